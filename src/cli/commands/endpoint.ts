@@ -15,7 +15,7 @@ const move: Subcommand = {
       .option('--keep-old', 'keep the old endpoint until trivet endpoint retire')
       .option(...dryRun)
       .action(async (options) => {
-        const { endpointMove } = await import('../actions/endpoint-move.ts');
+        const { endpointMove } = await import('../endpoint/move.ts');
         await endpointMove(options);
       });
   },
@@ -30,7 +30,7 @@ const rollback: Subcommand = {
       .run(flags.cluster(command, 'needs-file'))
       .option(...dryRun)
       .action(async (options) => {
-        const { endpointRollback } = await import('../actions/endpoint-move.ts');
+        const { endpointRollback } = await import('../endpoint/move.ts');
         await endpointRollback(options);
       }),
 };
@@ -45,7 +45,7 @@ const retire: Subcommand = {
       .option('--now', 'close the connections of clients that still use it')
       .option(...dryRun)
       .action(async (options) => {
-        const { endpointRetire } = await import('../actions/endpoint-move.ts');
+        const { endpointRetire } = await import('../endpoint/move.ts');
         await endpointRetire(options);
       }),
 };
@@ -64,7 +64,7 @@ const check: Subcommand = {
       )
       .addOption(flags.output())
       .action(async (options) => {
-        const { endpointCheck } = await import('../actions/endpoint.ts');
+        const { endpointCheck } = await import('../endpoint/check.ts');
         await endpointCheck(options);
       }),
 };

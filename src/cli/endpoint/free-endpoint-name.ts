@@ -1,10 +1,10 @@
 /** Finds a name for the endpoint that trivet gives to an adopted cluster. */
 
-import { hostsFile } from '../components/host/hosts-file.ts';
-import { factReader } from '../engine/fact-reader.ts';
-import { nodes } from '../model/cluster.ts';
-import { Failure } from '../model/failure.ts';
-import type { Session } from './with-cluster.ts';
+import { hostsFile } from '../../components/host/hosts-file.ts';
+import { factReader } from '../../engine/fact-reader.ts';
+import { nodes } from '../../model/cluster.ts';
+import { Failure } from '../../model/failure.ts';
+import type { Session } from '../with-cluster.ts';
 
 const candidates = ['apiserver.cluster.local', 'apiserver.trivet.local'];
 

@@ -1,12 +1,12 @@
 /** Evaluates which apiservers the endpoint reaches from each node, and renders the result as text. Pure. */
 
-import type { EndpointAsBuilt } from '../components/host/endpoint-as-built.ts';
-import type { IdleConnection } from '../health/idle-connection.ts';
-import type { EndpointSeen } from '../health/preflight/endpoint-seen.ts';
-import { judgeEndpoint, reachesOf } from '../health/preflight/judge-endpoint.ts';
-import { type Cluster, certifiedNames } from '../model/cluster.ts';
-import { Failure } from '../model/failure.ts';
-import type { Host } from '../model/host.ts';
+import type { EndpointAsBuilt } from '../../components/host/endpoint-as-built.ts';
+import type { IdleConnection } from '../../health/idle-connection.ts';
+import type { EndpointSeen } from '../../health/preflight/endpoint-seen.ts';
+import { judgeEndpoint, reachesOf } from '../../health/preflight/judge-endpoint.ts';
+import { type Cluster, certifiedNames } from '../../model/cluster.ts';
+import { Failure } from '../../model/failure.ts';
+import type { Host } from '../../model/host.ts';
 
 export interface EndpointReport {
   readonly endpoint: string;

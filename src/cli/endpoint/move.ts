@@ -19,13 +19,13 @@ import { changeCluster, type RunOptions } from '../change-cluster.ts';
 import { readClusterSpec } from '../cluster-options.ts';
 import { clusterFileOf, withFileChange } from '../edit-cluster-file.ts';
 import { endpointLines } from '../endpoint-lines.ts';
-import { balancerNames, firstValid, planEndpointChange, roleOf } from '../endpoint-settings.ts';
-import { formerCluster } from '../former-cluster.ts';
-import { formerClientsText, ownBalancerNotes } from '../former-endpoint-text.ts';
-import { freeEndpointName } from '../free-endpoint-name.ts';
 import { keepOnThisComputer } from '../kept-clusters.ts';
 import { runPreflight } from '../run-preflight.ts';
 import { withCluster } from '../with-cluster.ts';
+import { balancerNames, firstValid, planEndpointChange, roleOf } from './endpoint-settings.ts';
+import { formerCluster } from './former-cluster.ts';
+import { formerClientsText, ownBalancerNotes } from './former-endpoint-text.ts';
+import { freeEndpointName } from './free-endpoint-name.ts';
 
 export interface EndpointMoveOptions extends RunOptions {
   /** The new scheme; undefined: as in the cluster file. */

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { bind, clusterFile, specOf } from '../../test/fake-host/rehearsal.ts';
-import type { Connect } from '../model/connection.ts';
-import { Failure } from '../model/failure.ts';
+import { bind, clusterFile, specOf } from '../../../test/fake-host/rehearsal.ts';
+import type { Connect } from '../../model/connection.ts';
+import { Failure } from '../../model/failure.ts';
 import { freeEndpointName } from './free-endpoint-name.ts';
 
 const own = bind(specOf(clusterFile({ masters: 1, workers: 2 })), undefined);

@@ -11,9 +11,9 @@ import type { Fact } from '../../model/fact.ts';
 import { Failure } from '../../model/failure.ts';
 import type { Host } from '../../model/host.ts';
 import type { ClusterOptions } from '../cluster-options.ts';
-import { type EndpointReport, endpointReport, endpointText } from '../endpoint-report.ts';
 import { type OutputFormat, printResult } from '../print-result.ts';
 import { withCluster } from '../with-cluster.ts';
+import { type EndpointReport, endpointReport, endpointText } from './endpoint-report.ts';
 
 export interface EndpointCheckOptions extends ClusterOptions {
   /** Seconds; undefined: skip this check. */

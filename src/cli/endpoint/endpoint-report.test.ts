@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { bind, clusterFile, specOf } from '../../test/fake-host/rehearsal.ts';
-import { masters, nodes } from '../model/cluster.ts';
-import { Failure } from '../model/failure.ts';
+import { bind, clusterFile, specOf } from '../../../test/fake-host/rehearsal.ts';
+import { masters, nodes } from '../../model/cluster.ts';
+import { Failure } from '../../model/failure.ts';
 import { type EndpointGathered, endpointReport, endpointText } from './endpoint-report.ts';
 
 const cluster = bind(specOf(clusterFile({ masters: 3, workers: 1 }).replace('  hosts:', '  scheme: external\n  hosts:')), undefined);

@@ -1,9 +1,9 @@
 /** What people must know about the endpoint that a move leaves. */
 
-import type { EndpointLayout } from '../components/endpoint-move/endpoint-move.ts';
-import type { Cluster } from '../model/cluster.ts';
-import type { FormerClient } from '../operations/endpoint-move/former-clients.ts';
-import { age } from './backup/backup-lines.ts';
+import type { EndpointLayout } from '../../components/endpoint-move/endpoint-move.ts';
+import type { Cluster } from '../../model/cluster.ts';
+import type { FormerClient } from '../../operations/endpoint-move/former-clients.ts';
+import { age } from '../backup/backup-lines.ts';
 
 /** trivet retires only what it has installed. */
 export function ownBalancerNotes({ hosts }: Pick<Cluster, 'hosts'>, { scheme, endpoint: { address } }: EndpointLayout): readonly string[] {

@@ -2,9 +2,9 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { Failure } from '../model/failure.ts';
-import { parseClusterFile } from '../spec/parse-cluster-file.ts';
-import { formatProblem } from '../spec/problem.ts';
+import { Failure } from '../../model/failure.ts';
+import { parseClusterFile } from '../../spec/parse-cluster-file.ts';
+import { formatProblem } from '../../spec/problem.ts';
 import { planEndpointChange } from './endpoint-settings.ts';
 
 let directory = '';

@@ -1,12 +1,12 @@
 /** The new scheme and endpoint of `trivet endpoint move --to`, as a change of the cluster file. */
 
-import type { ClusterSpec } from '../model/cluster.ts';
-import { Failure } from '../model/failure.ts';
-import type { Scheme } from '../model/scheme.ts';
-import { schemeOf, schemeOfShortForm, schemes, shortFormsOf } from '../schemes/schemes.ts';
-import { type EndpointSettings, withEndpoint } from '../spec/edit-endpoint.ts';
-import { serviceSubnetOf } from '../spec/scheme-options.ts';
-import { type FileChange, planFileChange } from './edit-cluster-file.ts';
+import type { ClusterSpec } from '../../model/cluster.ts';
+import { Failure } from '../../model/failure.ts';
+import type { Scheme } from '../../model/scheme.ts';
+import { schemeOf, schemeOfShortForm, schemes, shortFormsOf } from '../../schemes/schemes.ts';
+import { type EndpointSettings, withEndpoint } from '../../spec/edit-endpoint.ts';
+import { serviceSubnetOf } from '../../spec/scheme-options.ts';
+import { type FileChange, planFileChange } from '../edit-cluster-file.ts';
 
 /** For addresses that exist on each node only: the default, and others where it is inside the cluster's networks. */
 const localAddresses = [undefined, '10.112.97.2', '172.31.97.2', '192.168.97.2'];
