@@ -43,7 +43,7 @@ const connection = 'Connection:';
 const options: readonly (readonly [group: string, flags: string, description: string])[] = [
   [instead, '--master <ip>', 'control-plane node; repeatable, also IP,IP or IP-IP or NAME=IP'],
   [instead, '--node <ip>', 'worker; same format'],
-  [instead, '--lb <ip>', 'load balancer host of the scheme external-pair; same format'],
+  [instead, '--lb <ip>', 'load balancer host of the scheme external-pair; also IP,IP or NAME=IP'],
   [instead, '--scheme <name>', 'high-availability scheme; see trivet schemes'],
   [instead, '--vip <ip>', 'virtual IP of the API: an unused address on the network of the control-plane nodes'],
   [instead, '--interface <name>', 'network interface of the virtual IP (default: detected)'],
@@ -71,7 +71,7 @@ export type ClusterUse =
   | 'creates'
   /** The new hosts. */
   | 'joins'
-  /** The new address. */
+  /** The new address and load balancers. */
   | 'moves'
   /** None: it works only with a cluster file. */
   | 'needs-file'
@@ -101,7 +101,7 @@ export function addClusterOptions(command: Command, use: ClusterUse = 'replace-f
     const heading =
       use === 'joins' && /^--(master|node) /.test(flags)
         ? 'New hosts:'
-        : use === 'moves' && flags.startsWith('--vip ')
+        : use === 'moves' && /^--(vip|lb) /.test(flags)
           ? 'New endpoint:'
           : undefined;
     const option = new Option(flags, description).helpGroup(heading ?? group).hideHelp(hidden && heading === undefined);

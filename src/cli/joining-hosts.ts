@@ -1,4 +1,4 @@
-/** The hosts that `trivet join` adds to the cluster file. */
+/** The hosts that `trivet join` and `trivet endpoint move` add to the cluster file. */
 
 import { Failure } from '../model/failure.ts';
 import type { Host } from '../model/host.ts';
@@ -9,15 +9,20 @@ import { hostAddresses } from '../spec/host-addresses.ts';
 export interface GivenHosts {
   readonly master?: readonly string[] | undefined;
   readonly node?: readonly string[] | undefined;
+  readonly lb?: readonly string[] | undefined;
 }
 
 /**
  * Hosts without a name get the next free one: m4, w2. Leaves out those that are in the file already: an interrupted run has written their lines.
  * Throws USAGE for an address that belongs to another host there.
  */
-export function joiningHosts(listed: readonly Host[], { master = [], node = [] }: GivenHosts): readonly NewHost[] {
+export function joiningHosts(listed: readonly Host[], { master = [], node = [], lb = [] }: GivenHosts): readonly NewHost[] {
   const names = new Set(listed.map(({ name }) => name));
-  const given = [...master.flatMap((text) => parse(text, 'master')), ...node.flatMap((text) => parse(text, 'worker'))];
+  const given = [
+    ...master.flatMap((text) => parse(text, 'master')),
+    ...node.flatMap((text) => parse(text, 'worker')),
+    ...lb.flatMap((text) => parse(text, 'lb')),
+  ];
   if (given.length === 0) {
     throw new Failure('USAGE', 'no host is given', { remedy: 'trivet join --node 192.0.2.22, or --master for a control-plane node' });
   }
@@ -27,13 +32,13 @@ export function joiningHosts(listed: readonly Host[], { master = [], node = [] }
       refuseOther(known, { name, address, role });
       return [];
     }
-    const own = name ?? freeName(role === 'master' ? 'm' : 'w', names);
+    const own = name ?? freeName(role.charAt(0), names);
     names.add(own);
     return [{ name: own, address, role, ...(port === undefined ? {} : { port }) }];
   });
 }
 
-function parse(text: string, role: 'master' | 'worker') {
+function parse(text: string, role: NewHost['role']) {
   const found = hostAddresses(text);
   if (found.kind === 'ok') return found.hosts.map((host) => ({ ...host, role }));
   throw new Failure('USAGE', `${found.typed}: ${found.message}`, { remedy: `expected ${found.expected}` });

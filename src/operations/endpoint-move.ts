@@ -14,10 +14,11 @@ import {
   kubeProxyConnected,
   kubeProxyEndpoint,
   ownApiservers,
+  podsReachEndpoint,
 } from '../components/endpoint-move/move-clients.ts';
-import { forgetMove, recordMove } from '../components/endpoint-move/move-record.ts';
+import { completeLeg, recordMove } from '../components/endpoint-move/move-record.ts';
 import { endpointAsBuilt } from '../components/host/endpoint-as-built.ts';
-import { machine } from '../components/host/host.ts';
+import { machine, machineSteps } from '../components/host/host.ts';
 import { kubernetesState } from '../components/kubeadm/kubernetes-state.ts';
 import { certificateSteps } from '../components/settings/certificate-names.ts';
 import { controlPlaneSettings } from '../components/settings/phases.ts';
@@ -42,6 +43,9 @@ export interface MoveOptions {
   readonly backupAfter?: BackupRequest | undefined;
   /** when-unused: waits until no client is left. now: closes their connections. later: both endpoints stay, until `endpoint retire`. */
   readonly retire: 'when-unused' | 'now' | 'later';
+  /** How long no client must have used the former endpoint. Default: 90. */
+  readonly unusedSeconds?: number | undefined;
+  readonly skipPodCheck?: boolean | undefined;
 }
 
 export interface MovePart {
@@ -59,44 +63,49 @@ export function endpointMove(move: EndpointMove, options: MoveOptions): Operatio
 }
 
 /** The table of contents: each part is verified before the next begins. */
-export function moveParts(move: EndpointMove, { backup, backupAfter, retire }: MoveOptions): readonly MovePart[] {
+export function moveParts(
+  move: EndpointMove,
+  { backup, backupAfter, retire, unusedSeconds, skipPodCheck }: MoveOptions,
+): readonly MovePart[] {
   const { from, to, former } = move;
   const index = up.stages.findIndex(({ phases }) => phases.includes(endpoint));
   const before = up.stages.slice(0, index);
   const beside = up.stages.slice(index, index + 1);
   const after = up.stages.slice(index + 1);
-  const urls = rolling([kubeconfigServers(move)], amongMembers(move, to, clientsServed));
+  // A rollback may leave an endpoint that has failed: nodes are not Ready, and kubectl does not work, until they have their former URL.
+  const served = amongMembers(move, to, move.back ? apiserversServe : clientsServed);
+  const urls = rolling([kubeconfigServers(move)], served);
+  const kubeProxy = [parallel(kubeProxyEndpoint(move)), parallel(kubeProxyConnected(move))];
+  const kubelets = [...(urlFirst(move) ? [] : [urls]), rolling([kubeletConnections(move)], [])];
   const binds = rolling([bindApiservers], amongMembers(move, from, endpointServed));
   const leftBalancers = undoEverything(() => former);
   return [
     {
       title: 'back up etcd and the keys; record both endpoints',
-      stages: [...(backup === undefined ? [] : [backupFirst(backup)]), parallel(recordMove(move))],
+      stages: [...(backup === undefined ? [] : [backupFirst(backup)]), parallel(recordMove(move, { keepsFormer: retire === 'later' }))],
     },
     {
       title: "add the new names to the apiservers' certificates, beside the old ones",
       stages: [rolling([endpointNames(move)], amongMembers(move, from, apiserversServe))],
     },
     {
-      title: 'set up the new endpoint beside the old one, and check it from every node',
+      title: 'set up the new endpoint beside the old one, and check it from every node and from pods',
       stages: [
         ...before.map(replaced(machine, withoutOwnName(move))),
         ...(to.scheme.bindsApiservers ? [binds] : []),
         ...beside.map(replaced(endpoint, besideTheFormer)),
         parallel(endpointAnswers(move)),
+        ...(skipPodCheck || move.back ? [] : [parallel(podsReachEndpoint(move))]),
       ],
     },
     {
       title: 'lead the clients on every node to it: names, kube-proxy, kubeconfigs, kubelets',
       stages: [
-        rolling([ownApiservers(move)], amongMembers(move, to, clientsServed)),
+        rolling([ownApiservers(move)], served),
         ...(urlFirst(move) ? [urls] : []),
         parallel(endpointName(move)),
-        parallel(kubeProxyEndpoint(move)),
-        parallel(kubeProxyConnected(move)),
-        ...(urlFirst(move) ? [] : [urls]),
-        rolling([kubeletConnections(move)], []),
-        ...(retire === 'now' ? [] : [parallel(countClients(move))]),
+        ...(move.back ? [...kubelets, ...kubeProxy] : [...kubeProxy, ...kubelets]),
+        ...(retire === 'now' ? [] : [parallel(countClients(move, unusedSeconds))]),
       ],
     },
     {
@@ -121,12 +130,12 @@ export function moveParts(move: EndpointMove, { backup, backupAfter, retire }: M
       : {
           title: retire === 'now' ? 'retire the old endpoint' : 'retire the old endpoint once no connection uses it',
           stages: [
-            parallel(retire === 'now' ? closeEndpoint(move) : endpointUnused(move)),
+            parallel(retire === 'now' ? closeEndpoint(move) : endpointUnused(move, unusedSeconds)),
             parallel(retireEndpoint(move)),
             ...(former.length === 0 ? [] : [parallel(leftBalancers.undo), parallel(leftBalancers.proveGone)]),
             ...(from.scheme.bindsApiservers && !to.scheme.bindsApiservers ? [rolling([bindApiservers], endpointServed)] : []),
             parallel(machine, endpoint),
-            parallel(forgetMove),
+            parallel(completeLeg(move)),
           ],
         },
   ];
@@ -162,14 +171,7 @@ function withBothNames({ from, to }: EndpointMove): (cluster: Cluster) => Cluste
 
 /** The endpoint's name changes later, and the record of the scheme last. */
 function withoutOwnName({ members }: EndpointMove): Phase {
-  const later = /^machine\/(hosts|keep-hosts|scheme)/;
-  return {
-    ...machine,
-    plan: async (input) => {
-      const steps = await machine.plan(input);
-      return members.includes(input.host.name) ? steps.filter(({ id }) => !later.test(id)) : steps;
-    },
-  };
+  return { ...machine, plan: (input) => machineSteps(input, { withEndpoint: !members.includes(input.host.name) }) };
 }
 
 const besideTheFormer: Phase = { ...endpoint, plan: async (input) => (await endpoint.plan(input)).filter(adds) };

@@ -17,7 +17,7 @@ export interface EndpointSettings {
   readonly serviceSubnet: string | undefined;
   /** Hosts of role lb that the scheme does not use. */
   readonly without: readonly string[];
-  /** Load balancers that a move has removed from the file, and the scheme needs again. */
+  /** Load balancers that the scheme needs, and the file lacks. */
   readonly balancers?: readonly Omit<NewHost, 'role'>[];
 }
 

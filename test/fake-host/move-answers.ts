@@ -58,6 +58,8 @@ export function moveAnswers(cluster: FakeCluster): Answer {
         if (value('kubelet') !== '') connect(machine);
         return {};
       }
+      // Fake hosts have no processes.
+      case 'pods-reach':
       case 'own-apiserver':
         return {};
       case 'configmap-server': {

@@ -22,7 +22,8 @@ import {
   podNetworkDaemon,
   readyNodes,
 } from '../lab/parts/cluster-without-trivet.ts';
-import { kubeletOn, podOn, startNamedClients } from '../lab/parts/named-clients.ts';
+import { endLabAfterAll } from '../lab/parts/end-lab.ts';
+import { adminOn, failuresDuring, kubeletOn } from '../lab/parts/named-clients.ts';
 
 const name = 'seedstest';
 const file = join(labDirectories(name).directory, 'adopted.yaml');
@@ -30,10 +31,8 @@ const nodes = ['m1', 'w1', 'w2'];
 const chosen = process.env.TRIVET_SEED_CLUSTER;
 let lab: Lab;
 
-afterAll(async () => {
-  await forgetHostKeys(lab);
-  await labDown(name, { emit });
-});
+afterAll(() => forgetHostKeys(lab));
+endLabAfterAll(name, file);
 
 async function newLab(masters: number): Promise<{ readonly bundle: string; readonly clusterFile: string }> {
   const bundle = await testBundle();
@@ -48,16 +47,9 @@ async function newLab(masters: number): Promise<{ readonly bundle: string; reado
 const move = (...args: readonly string[]) => trivet(['endpoint', 'move', ...args, '-f', file, '-y']);
 const nothingToDo = async () => expect(JSON.parse(await trivetOk('plan', '-f', file, '-o', 'json'))).toMatchObject({ steps: [] });
 
-/** The kubelets and pods on the workers have no failed request meanwhile. */
+/** The kubelets on the workers and kubectl have no failed request meanwhile. */
 async function unnoticed(work: () => Promise<unknown>): Promise<void> {
-  const clients = await startNamedClients(lab, [kubeletOn('w1'), kubeletOn('w2'), podOn('w1')]);
-  try {
-    await clients.take();
-    await work();
-    expect(Object.values(await clients.take()).flatMap(({ failed }) => failed)).toEqual([]);
-  } finally {
-    await clients.stop();
-  }
+  expect.soft(await failuresDuring(lab, 'endpoint move', [kubeletOn('w1'), kubeletOn('w2'), adminOn('m1')], work)).toEqual([]);
 }
 
 describe.skipIf(chosen !== undefined && chosen !== '000')(
@@ -92,7 +84,9 @@ describe.skipIf(chosen !== undefined && chosen !== '000')(
       await unnoticed(() => trivetOk('endpoint', 'move', '--to', 'local-care', '-f', file, '-y'));
       expect((await move('--to', 'vip-on-masters', '--vip', labNetwork.vip)).code).not.toBe(0);
       await outputOf(name, 'm1', 'systemctl disable --now keepalived');
-      await unnoticed(() => trivetOk('endpoint', 'move', '--to', 'vip-on-masters', '--vip', labNetwork.vip, '-f', file, '-y'));
+      await unnoticed(() =>
+        trivetOk('endpoint', 'move', '--to', 'vip-on-masters', '--vip', labNetwork.vip, '--unused-for', '10', '-f', file, '-y'),
+      );
       for (const host of ['m2', 'm3']) await podNetworkDaemon(name, host);
       await trivetOk('join', '--master', 'm2=192.0.2.12,m3=192.0.2.13', '-f', file, '-y');
       expect(JSON.parse(await trivetOk('status', '-f', file, '-o', 'json'))).toMatchObject({ healthy: true, etcd: { voters: 3 } });

@@ -1,6 +1,6 @@
 /**
- * Moves the endpoint of a running cluster from scheme to scheme while clients use it: about three minutes for each move. TRIVET_MOVES: the
- * schemes, such as vip-on-masters/none,local-care/nft. TRIVET_KILLS: kills of the interrupted move.
+ * Moves the endpoint of a running cluster from scheme to scheme, in both directions, while clients use it: about 25 minutes. Some moves are
+ * killed on the way. TRIVET_SEED: repeats a run.
  */
 
 import { readFile, writeFile } from 'node:fs/promises';
@@ -12,139 +12,110 @@ import { labDown } from '../../src/lab/lab-down.ts';
 import { type Lab, requireHost } from '../../src/lab/lab-file.ts';
 import { labNetwork } from '../../src/lab/lab-plan.ts';
 import { labUp } from '../../src/lab/lab-up.ts';
-import { emit, outputOf, testBundle, trivet, trivetOk, until } from '../lab/on-lab.ts';
-import { hostDiagnostics } from '../lab/parts/host-state.ts';
-import { killOften, runKilledAfter } from '../lab/parts/kill-often.ts';
-import { adminOn, kubeletOn, type NamedClients, podOn, startNamedClients } from '../lab/parts/named-clients.ts';
+import { withEndpoint } from '../../src/spec/edit-endpoint.ts';
+import { emit, expectNothingToChange, healthyStatus, outputOf, testBundle, trivet, trivetOk, vipHolders } from '../lab/on-lab.ts';
+import { endLabAfterAll, keptLab } from '../lab/parts/end-lab.ts';
+import { leftOn } from '../lab/parts/host-state.ts';
+import { killInPhase } from '../lab/parts/kill-often.ts';
+import { adminOn, failuresDuring, kubeletOn, type NamedClient, podOn } from '../lab/parts/named-clients.ts';
 import { lostWrites, noticedRow, type SteadyClients, startSteadyClients } from '../lab/parts/steady-clients.ts';
 import { seededRandom } from '../parts/seeded-random.ts';
 
 const name = 'endpointmove';
 const masters = ['m1', 'm2', 'm3'];
 const file = join(labDirectories(name).directory, 'moving.yaml');
-const chosen = process.env.TRIVET_MOVES ?? 'local-care/nft,local-proxy/haproxy,local-care/nft,vip-on-masters/haproxy,vip-on-masters/none';
-const kills = Number(process.env.TRIVET_KILLS ?? 6);
 const seed = Number(process.env.TRIVET_SEED ?? Date.now() % 1_000_000);
+const random = seededRandom(seed);
+const namespace = `clients-${seed}`;
+const variant = { scheme: 'vip-on-masters', proxy: 'none' } as const;
+const soon = ['--unused-for', '10', '-f', file];
+const moveTo = (...target: readonly string[]) => ['endpoint', 'move', '--to', ...target, ...soon];
 
 let lab: Lab;
 let steady: SteadyClients | undefined;
-let named: NamedClients | undefined;
+let clients: readonly NamedClient[] = [];
 let broken: string | undefined;
-const rows: object[] = [];
-const failures: string[] = [];
 
 beforeAll(async () => {
-  const bundle = await testBundle();
-  await labDown(name, { emit });
-  const made = await labUp({ name, shape: { masters: masters.length, workers: 1, etcd: 0, lb: 0 }, bundle, emit });
-  lab = made.lab;
-  const variant = { scheme: 'vip-on-masters', proxy: 'none' } as const;
-  await writeFile(file, variantFile(await readFile(made.clusterFile, 'utf8'), variant));
-  await trivetOk('up', '-f', file, '-y');
+  console.log(`seed: TRIVET_SEED=${seed}`);
+  lab = (await keptLab(name)) ?? (await createCluster());
   // Writes go to the control-plane nodes themselves, so they are measured through all moves.
   const endpoints = masters.map((machine) => ({ address: requireHost(lab, machine).address, port: 6443 }));
-  steady = await startSteadyClients(lab, variant, { endpoints });
-  const pods = await outputOf(
-    name,
-    'm1',
-    "kubectl --kubeconfig /etc/kubernetes/admin.conf -n steady-clients get pods -o 'jsonpath={.items[*].spec.nodeName}'",
-  );
-  named = await startNamedClients(lab, [kubeletOn('w1'), adminOn('m1'), podOn(pods.split(' ')[0] ?? 'm1')]);
+  steady = await startSteadyClients(lab, variant, { endpoints, namespace });
+  const nodeOfPod = `kubectl --kubeconfig /etc/kubernetes/admin.conf -n ${namespace} get pods -o 'jsonpath={.items[0].spec.nodeName}'`;
+  clients = [kubeletOn('w1'), adminOn('m1'), podOn(await outputOf(name, 'm1', nodeOfPod))];
 });
+
+endLabAfterAll(name, file);
 
 afterAll(async () => {
-  await Promise.allSettled([steady?.stop(), named?.stop()]);
+  await steady?.stop().catch((error: unknown) => console.log(error));
   console.table(steady?.noticed.map(noticedRow));
-  console.table(rows);
+});
+
+async function createCluster(): Promise<Lab> {
+  const bundle = await testBundle();
   await labDown(name, { emit });
-});
+  const made = await labUp({ name, shape: { masters: masters.length, workers: 1, etcd: 0, lb: 2 }, bundle, emit });
+  await writeFile(file, variantFile(await readFile(made.clusterFile, 'utf8'), variant));
+  await trivetOk('up', '-f', file, '-y');
+  return made.lab;
+}
 
-/** After a failed step the others are skipped. `work`: what the clients must not notice. */
-function step(what: string, work: () => Promise<unknown>): void {
+/** No client may notice the work, after which the cluster has this scheme. If the work itself fails, the later steps are skipped. */
+function step(what: string, scheme: string, work: () => Promise<unknown>): void {
   test(what, { timeout: 30 * 60_000 }, async ({ skip }) => {
-    if (broken !== undefined || steady === undefined || named === undefined) return skip(`${broken ?? 'the cluster'} failed`);
+    if (broken !== undefined) return skip(`${broken} failed`);
     broken = what;
-    await named.take();
-    try {
-      await steady.during(what, work);
-      await healthy();
-    } catch (error) {
-      console.log(await hostDiagnostics(lab));
-      throw error;
-    }
-    for (const [client, { requests, failed }] of Object.entries(await named.take())) {
-      rows.push({ what, client, requests, failed: failed.length });
-      for (const line of failed) failures.push(`${what}: ${client}: ${line}`);
-    }
+    const failures = await failuresDuring(lab, what, clients, async () => steady?.during(what, work));
+    expect(await healthyStatus(file)).toMatchObject({ scheme });
+    await expectNothingToChange(file);
     broken = undefined;
+    expect(failures).toEqual([]);
+    expect(steady?.noticed.at(-1)?.requests.application.failed).toBe(0);
   });
 }
 
-for (const [index, scheme] of chosen.split(',').entries()) {
-  step(`${index + 1}: to ${scheme}`, async () => {
-    await trivetOk('endpoint', 'move', ...argumentsFor(scheme), '-f', file, '-y');
-    expect((await status()).scheme).toBe(scheme);
-  });
-}
-
-step(`to another scheme, killed ${kills} times`, async () => {
-  console.log(`seed: TRIVET_SEED=${seed}`);
-  let round = 0;
-  const prepare = async () => {
-    const current = (await status()).scheme;
-    round += 1;
-    return ['endpoint', 'move', ...argumentsFor(current === 'local-care/nft' ? 'vip-on-masters/none' : 'local-care/nft'), '-f', file];
-  };
-  await killOften({ cluster: name, kills, random: seededRandom(seed), prepare });
-  expect(round).toBeGreaterThan(0);
+step('1: vip-on-masters to local-proxy, which takes two legs', 'local-proxy/haproxy', async () => {
+  await trivetOk(...moveTo('local-proxy'), '-y');
+  expect(await vipHolders(name, masters)).toEqual([]);
 });
 
-step('killed halfway, and rolled back', async () => {
-  const before = (await status()).scheme;
-  const args = ['endpoint', 'move', ...argumentsFor(before === 'local-care/nft' ? 'vip-on-masters/haproxy' : 'local-care/nft'), '-f', file];
-  const planned = JSON.parse(await trivetOk(...args, '--dry-run', '-o', 'json')).steps.length;
-  const { killed, last } = await runKilledAfter(name, args, { events: planned, delayMs: 0 });
-  console.log(`killed at ${last}`);
-  expect(killed).toBe(true);
-  const refused = await trivet(['up', '-f', file, '-y']);
-  expect([refused.code === 0, refused.stderr]).toEqual([false, expect.stringContaining('trivet endpoint rollback')]);
-  await trivetOk('endpoint', 'rollback', '-f', file, '-y');
-  expect((await status()).scheme).toBe(before);
+step('2: to local-care, by the cluster file and up', 'local-care/nft', async () => {
+  const settings = { scheme: 'local-care', address: '10.112.97.2', port: undefined, serviceSubnet: '10.96.0.0/12', without: [] };
+  await writeFile(file, withEndpoint(await readFile(file, 'utf8'), settings) ?? '');
+  expect(await trivet(['plan', '--exit-code', '-f', file])).toMatchObject({ code: 2, stderr: expect.stringContaining('The API moves') });
+  await trivetOk('up', '-f', file, '-y');
 });
 
-step('the old endpoint stays until it is retired', async () => {
-  const before = (await status()).scheme;
-  const scheme = before === 'local-care/nft' ? 'vip-on-masters/none' : 'local-care/nft';
-  await trivetOk('endpoint', 'move', ...argumentsFor(scheme), '--keep-old', '-f', file, '-y');
-  await trivetOk('endpoint', 'retire', '-f', file, '-y');
-  expect((await status()).scheme).toBe(scheme);
+step('3: to external-pair, keeping the old endpoint until it is retired', 'external-pair/haproxy', async () => {
+  const balancers = ['l1', 'l2'].map((host) => requireHost(lab, host).address).join();
+  await trivetOk(...moveTo('external-pair', '--vip', labNetwork.vip, '--lb', balancers), '--keep-old', '-y');
+  expect(await trivet(['up', '-f', file, '-y'])).toMatchObject({ code: 1, stderr: expect.stringContaining('trivet endpoint retire') });
+  await trivetOk('endpoint', 'retire', ...soon, '-y');
 });
 
-test('up has nothing to change, and no acknowledged write is lost', { timeout: 10 * 60_000 }, async () => {
-  expect(JSON.parse(await trivetOk('up', '-f', file, '-y', '-o', 'json'))).toMatchObject({ changed: 0, skipped: [] });
+step('4: to local-care, killed at every stage', 'local-care/nft', async () => {
+  const phases = ['backup', 'endpoint', 'kube-proxy-endpoint', 'count-clients', 'undo'];
+  for (const phase of phases) await killInPhase(name, moveTo('local-care'), phase, random);
+  await trivetOk(...moveTo('local-care'), '-y');
+  for (const host of ['l1', 'l2']) expect(await leftOn(lab, host)).toBe('');
+});
+
+step('5: to local-proxy', 'local-proxy/haproxy', () => trivetOk(...moveTo('local-proxy'), '-y'));
+
+step('6: to vip-on-masters, which takes two legs', 'vip-on-masters/none', () =>
+  trivetOk(...moveTo('vip-on-masters', '--vip', labNetwork.vip), '-y'),
+);
+
+step('7: killed while the old endpoint is removed, then between two legs, and rolled back', 'vip-on-masters/none', async () => {
+  for (const phase of ['retire-endpoint', 'record-next-move']) await killInPhase(name, moveTo('local-proxy'), phase, random);
+  await trivetOk('endpoint', 'rollback', ...soon, '-y');
+});
+
+test('no acknowledged write is lost', async () => {
   const acknowledged = (await steady?.stop()) ?? [];
+  console.log(`${acknowledged.length} writes were acknowledged`);
   expect(acknowledged.length).toBeGreaterThan(500);
-  expect(await lostWrites(lab, 'm1', acknowledged)).toEqual([]);
+  expect(await lostWrites(lab, 'm1', acknowledged, namespace)).toEqual([]);
 });
-
-test('no client that finds the API by its name, or by the Service, had a failed request', () => {
-  expect(failures).toEqual([]);
-});
-
-function argumentsFor(scheme: string): readonly string[] {
-  return ['--to', scheme, ...(scheme.startsWith('vip-on-masters') ? ['--vip', labNetwork.vip] : [])];
-}
-
-async function status() {
-  const { stdout, stderr } = await trivet(['status', '-f', file, '-o', 'json'], { env: { TRIVET_TEST_QUIET: '1' } });
-  if (stdout === '') throw new Error(stderr);
-  return JSON.parse(stdout);
-}
-
-async function healthy(): Promise<void> {
-  await until('the cluster is healthy', 180, async () => {
-    const { problems } = await status();
-    if (problems.length > 0) throw new Error(problems.join('; '));
-    return true;
-  });
-}

@@ -20,8 +20,8 @@ import { powerOff } from '../../src/lab/power.ts';
 import { withNewHosts } from '../../src/spec/edit-hosts.ts';
 import { emit, outputOf, testBundle, trivetOk, until } from '../lab/on-lab.ts';
 import { adoptWithTrivet, createWithKubeadm, forgetHostKeys, podNetworkDaemon } from '../lab/parts/cluster-without-trivet.ts';
-import { hostDiagnostics } from '../lab/parts/host-state.ts';
-import { addressOn, adminOn, kubeletOn, type NamedClient, podOn, startNamedClients } from '../lab/parts/named-clients.ts';
+import { endLabAfterAll } from '../lab/parts/end-lab.ts';
+import { addressOn, adminOn, failuresDuring, kubeletOn, podOn } from '../lab/parts/named-clients.ts';
 import { lostWrites, noticedRow, overBudget, type SteadyClients, startSteadyClients } from '../lab/parts/steady-clients.ts';
 
 const name = 'storytest';
@@ -66,11 +66,12 @@ beforeAll(async () => {
   });
 });
 
+afterAll(() => forgetHostKeys(lab));
+endLabAfterAll(name, file);
+
 afterAll(async () => {
   await steady?.stop().catch((error: unknown) => console.log(error));
   console.table(rows);
-  await forgetHostKeys(lab);
-  await labDown(name, { emit });
 });
 
 /** After a failed step the others are skipped. */
@@ -78,28 +79,9 @@ function step(what: string, work: () => Promise<void>): void {
   test(what, { timeout: 20 * 60_000 }, async ({ skip }) => {
     if (broken !== undefined) return skip(`${broken} failed`);
     broken = what;
-    try {
-      await work();
-    } catch (error) {
-      console.log(await hostDiagnostics(lab));
-      throw error;
-    }
+    await work();
     broken = undefined;
   });
-}
-
-/** Returns the failed requests of these clients on hosts during the work. */
-async function failuresDuring(what: string, clients: readonly NamedClient[], work: () => Promise<unknown>): Promise<readonly string[]> {
-  const named = await startNamedClients(lab, clients);
-  try {
-    await named.take();
-    await work();
-    const taken = Object.entries(await named.take());
-    for (const [client, { requests, failed }] of taken) rows.push({ operation: what, client, requests, failed: failed.length });
-    return taken.flatMap(([client, { failed }]) => failed.map((line) => `${client}: ${line}`));
-  } finally {
-    await named.stop();
-  }
 }
 
 /** No request fails, whichever way the client finds the API. */
@@ -112,11 +94,11 @@ async function unnoticed(what: string, work: () => Promise<unknown>): Promise<vo
     adminOn('m1'),
     addressOn('w2', requireHost(lab, 'm1').address),
   ];
-  const failures = await failuresDuring(what, clients, async () => steady?.during(what, work));
+  const failures = await failuresDuring(lab, what, clients, async () => steady?.during(what, work));
   const noticed = steady?.noticed.at(-1);
   if (noticed !== undefined) rows.push(noticedRow(noticed));
-  expect(failures).toEqual([]);
-  expect(Object.values(noticed?.requests ?? {}).map(({ failed }) => failed)).toEqual([0, 0, 0]);
+  expect.soft(failures).toEqual([]);
+  expect.soft(Object.values(noticed?.requests ?? {}).map(({ failed }) => failed)).toEqual([0, 0, 0]);
 }
 
 const joining = () => ['m2', 'm3'].map((host) => ({ name: host, address: requireHost(lab, host).address, role: 'master' as const }));
@@ -144,7 +126,7 @@ step('the first control-plane node is powered off: the clients wait no longer th
   steady = await startSteadyClients(lab, chosen(), { endpoints: [{ address, port }], application: 'workers', namespace: 'power-off' });
   const clients = [kubeletOn('w1'), kubeletOn('w2'), podOn('w1'), adminOn('m2')];
   // Kubernetes itself leads pods to the dead apiserver until its lease ends, so their failures are only counted.
-  await failuresDuring('power-off', clients, async () =>
+  await failuresDuring(lab, 'power-off', clients, async () =>
     steady?.during('power-off', async () => {
       await powerOff({ lab: name, machine: 'm1', emit });
       await delay(45_000);

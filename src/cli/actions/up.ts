@@ -23,10 +23,20 @@ import type { Session } from '../with-cluster.ts';
 export interface UpOptions extends RunOptions {
   /** How long evicting the pods of a host with a new address may take, in seconds. Default: 300. */
   readonly drainTimeout?: number;
+  /** Moves the endpoint if the cluster file has another one. Default: refuses such a file. */
+  readonly mayMoveEndpoint?: boolean;
 }
 
+/** Ends a run before its first change: a move does all that `up` does, in another order. */
+const otherEndpoint = new Error('the cluster file has another endpoint');
+
 export async function up(options: UpOptions): Promise<void> {
-  const left = await upOnce(options);
+  const left = await upOnce(options).catch(async (error: unknown) => {
+    if (error !== otherEndpoint) throw error;
+    const { runMove } = await import('../endpoint/run-move.ts');
+    await runMove(options, { retire: 'when-unused' });
+    return 0;
+  });
   if (left > 0 && !options.dryRun) await renumberOthers(options, left);
 }
 
@@ -76,7 +86,12 @@ export async function upOnce(options: UpOptions): Promise<number> {
       const hosts = [...renumbered.hosts, ...others];
       if (hosts.length > 0) return rejoin(session, { ...returning, hosts }, later, read);
       await refuseEmptyCluster(session.cluster, read);
-      const checked = await runPreflight(session, operation, read);
+      const checked = await runPreflight(session, operation, read).catch(async (error: unknown) => {
+        if (!options.mayMoveEndpoint || !(error instanceof Failure) || error.code !== 'PREFLIGHT') throw error;
+        const { needsMove } = await import('../endpoint/needs-move.ts');
+        // If the hosts cannot be read, preflight has named the reason.
+        throw (await needsMove(session.cluster, read).catch(() => false)) ? otherEndpoint : error;
+      });
       const reached = reachableHosts(checked.cluster, checked.cluster.hosts);
       const quorum = membershipAfterUp(checked.cluster, returning.members, []);
       return {

@@ -2,8 +2,9 @@
 
 import { foundCluster } from '../../components/cluster-file/found-cluster.ts';
 import { moveCommand } from '../../components/endpoint-move/move-obstacle.ts';
-import { type MoveRecord, moveRecord } from '../../components/endpoint-move/move-record.ts';
+import { endsOf, type MoveRecord, moveRecord } from '../../components/endpoint-move/move-record.ts';
 import { factReader } from '../../engine/fact-reader.ts';
+import { enteredVariable } from '../../lab/run-in-lab.ts';
 import { type ClusterSpec, masters } from '../../model/cluster.ts';
 import { Failure } from '../../model/failure.ts';
 import { describe, layoutOf } from '../../operations/endpoint-move/plan-move.ts';
@@ -43,7 +44,12 @@ export async function recoveredCluster(
   const addresses = new Map(found.hosts.map(({ name, address }) => [name, address]));
   const bundle = bundleHere(spec.kubernetes.version);
   return {
-    spec: { ...spec, bundle, hosts: hosts.map((host) => ({ ...host, address: addresses.get(host.name) ?? host.address })) },
+    spec: {
+      ...spec,
+      bundle,
+      lab: process.env[enteredVariable],
+      hosts: hosts.map((host) => ({ ...host, address: addresses.get(host.name) ?? host.address })),
+    },
     notes: [...(record === undefined ? [] : movingNotes(record)), ...missingFiles(result.spec)],
   };
 }
@@ -53,8 +59,9 @@ function ignoreUnreachable(error: unknown): undefined {
   return undefined;
 }
 
-function movingNotes({ former, next }: MoveRecord): readonly string[] {
-  const [from, to] = [layoutOf(former), layoutOf(next)];
+function movingNotes(record: MoveRecord): readonly string[] {
+  const { origin, goal } = endsOf(record);
+  const [from, to] = [layoutOf(origin), layoutOf(goal)];
   return [
     `its endpoint is being moved from ${describe(from)} to ${describe(to)}`,
     `  to go on: ${moveCommand(to)}`,

@@ -3,6 +3,8 @@
 import type { Subcommand } from './subcommand.ts';
 
 const dryRun = ['--dry-run', 'show what would be changed'] as const;
+const unusedFor = ['--unused-for <seconds>', 'retire the old endpoint when no client has used it for this long (default: 90)'] as const;
+const seconds = ['a whole number of seconds, 5 to 3600.', 5, 3600] as const;
 
 const move: Subcommand = {
   name: 'move',
@@ -13,6 +15,9 @@ const move: Subcommand = {
     return flags
       .run(flags.cluster(command.addOption(to.helpGroup('New endpoint:')), 'moves'))
       .option('--keep-old', 'keep the old endpoint until trivet endpoint retire')
+      .option('--budget <seconds>', 'stop if a node is without the API for this long (default: 20)', flags.number(...seconds))
+      .option('--skip-pod-check', 'move although pods cannot reach the new endpoint')
+      .option(...unusedFor, flags.number(...seconds))
       .option(...dryRun)
       .action(async (options) => {
         const { endpointMove } = await import('../endpoint/move.ts');
@@ -28,6 +33,7 @@ const rollback: Subcommand = {
   define: (command, flags) =>
     flags
       .run(flags.cluster(command, 'needs-file'))
+      .option(...unusedFor, flags.number(...seconds))
       .option(...dryRun)
       .action(async (options) => {
         const { endpointRollback } = await import('../endpoint/move.ts');
@@ -43,6 +49,7 @@ const retire: Subcommand = {
     flags
       .run(flags.cluster(command, 'needs-file'))
       .option('--now', 'close the connections of clients that still use it')
+      .option(...unusedFor, flags.number(...seconds))
       .option(...dryRun)
       .action(async (options) => {
         const { endpointRetire } = await import('../endpoint/move.ts');

@@ -14,6 +14,6 @@ export const up: Subcommand = {
       .option('--only <phase>', 'run only this phase')
       .action(async (options) => {
         const { upWithBundle } = await import('../actions/up.ts');
-        await upWithBundle(options);
+        await upWithBundle({ ...options, mayMoveEndpoint: options.from === undefined && options.only === undefined });
       }),
 };

@@ -31,10 +31,10 @@ function specOf(text: string) {
 }
 
 /** The endpoint and the scheme of the changed file. */
-async function changed(text: string, to: string, vip?: string) {
+async function changed(text: string, to: string, vip?: string, lb?: readonly string[]) {
   const path = join(directory, 'cluster.yaml');
   await writeFile(path, text);
-  const { after } = await planEndpointChange(path, specOf(text), { to, vip });
+  const { after } = await planEndpointChange(path, specOf(text), { to, vip, lb });
   expect(await readFile(path, 'utf8')).toBe(text);
   const { endpoint, schemeOptions, network } = specOf(after);
   return { text: after, is: `${schemeOptions.kind} ${endpoint.address}:${endpoint.port} ${network.serviceSubnet}` };
@@ -60,7 +60,18 @@ test('refuses what the cluster cannot have, and names the way out', async () => 
   expect(await refusal('local-proxy', '192.0.2.9')).toMatchObject({ code: 'USAGE', remedy: 'leave out --vip' });
   expect(await refusal('external', '192.0.2.11')).toMatchObject({ code: 'CLUSTER_FILE' });
   expect(await refusal('external-pair', '192.0.2.101')).toMatchObject({
-    code: 'CLUSTER_FILE',
-    findings: [expect.stringContaining('no host has the role lb')],
+    code: 'USAGE',
+    remedy: expect.stringContaining('--lb IP,IP'),
   });
+  await expect(changed(file, 'local-care', undefined, ['192.0.2.41'])).rejects.toThrow('uses no load balancer hosts');
+});
+
+test('load balancers are added together with their scheme, and only once', async () => {
+  const withPair = async (text: string) => (await changed(text, 'external-pair', '192.0.2.101', ['192.0.2.41,edge=192.0.2.42'])).text;
+  const text = await withPair(file);
+  expect(specOf(text).hosts.slice(3)).toMatchObject([
+    { name: 'l1', roles: ['lb'] },
+    { name: 'edge', address: '192.0.2.42' },
+  ]);
+  expect(await withPair(text)).toBe(text);
 });

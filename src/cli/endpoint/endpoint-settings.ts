@@ -3,24 +3,25 @@
 import type { ClusterSpec } from '../../model/cluster.ts';
 import { Failure } from '../../model/failure.ts';
 import type { Scheme } from '../../model/scheme.ts';
+import { spareLocalAddresses } from '../../operations/endpoint-move/find-route.ts';
 import { schemeOf, schemeOfShortForm, schemes, shortFormsOf } from '../../schemes/schemes.ts';
 import { type EndpointSettings, withEndpoint } from '../../spec/edit-endpoint.ts';
 import { serviceSubnetOf } from '../../spec/scheme-options.ts';
 import { type FileChange, planFileChange } from '../edit-cluster-file.ts';
-
-/** For addresses that exist on each node only: the default, and others where it is inside the cluster's networks. */
-const localAddresses = [undefined, '10.112.97.2', '172.31.97.2', '192.168.97.2'];
+import { joiningHosts } from '../joining-hosts.ts';
 
 export interface MoveTarget {
   /** As for `trivet up --scheme`. */
   readonly to: string;
   readonly vip: string | undefined;
+  /** New load balancer hosts, as in the flag. */
+  readonly lb?: readonly string[] | undefined;
   /** A new name for the endpoint. Absent: it keeps its own, unless that is an address. */
   readonly domain?: string | undefined;
 }
 
 /** Throws USAGE, or CLUSTER_FILE if the cluster cannot have this endpoint. */
-export async function planEndpointChange(file: string, spec: ClusterSpec, { to, vip, domain }: MoveTarget): Promise<FileChange> {
+export async function planEndpointChange(file: string, spec: ClusterSpec, { to, vip, lb, domain }: MoveTarget): Promise<FileChange> {
   const scheme = schemeNamed(to, spec.profile);
   const { address, port } = scheme;
   const current = schemeOf(spec.schemeOptions);
@@ -33,6 +34,14 @@ export async function planEndpointChange(file: string, spec: ClusterSpec, { to, 
       remedy: `trivet endpoint move --to ${to} --vip ADDRESS: ${address.kind === 'user' ? 'that of your load balancer' : 'an unused one on the network of the hosts that share it'}`,
     });
   }
+  if (lb !== undefined && roleOf(scheme) !== 'lb') {
+    throw new Failure('USAGE', `${to} uses no load balancer hosts`, { remedy: 'leave out --lb' });
+  }
+  if (lb === undefined && roleOf(scheme) === 'lb' && balancerNames(spec).length === 0) {
+    throw new Failure('USAGE', `${to} needs at least two hosts for its load balancers`, {
+      remedy: `trivet endpoint move --to ${to} --vip ${chosen} --lb IP,IP`,
+    });
+  }
   const settings: Omit<EndpointSettings, 'address'> = {
     scheme: to,
     ...(domain === undefined ? {} : { domain }),
@@ -40,9 +49,10 @@ export async function planEndpointChange(file: string, spec: ClusterSpec, { to, 
     port: port.kind === 'any' && roleOf(current) !== 'master' && spec.endpoint.port !== port.default ? spec.endpoint.port : undefined,
     serviceSubnet: serviceSubnetOf(scheme) === spec.network.serviceSubnet ? undefined : spec.network.serviceSubnet,
     without: roleOf(scheme) === 'lb' ? [] : balancerNames(spec),
+    balancers: lb === undefined ? [] : joiningHosts(spec.hosts, { lb }),
   };
   const fixed = address.kind === 'every-node' && address.fixed;
-  const candidates = chosen === undefined && !fixed ? localAddresses : [chosen];
+  const candidates = chosen === undefined && !fixed ? [undefined, ...spareLocalAddresses] : [chosen];
   return firstValid(
     file,
     `with ${to}`,

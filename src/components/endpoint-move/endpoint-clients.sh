@@ -5,7 +5,7 @@
 #   --close UNIT…   closes the connections, and stops the units that would accept new ones
 set -u
 : "${address:?}" "${ports:?}" "${table:?in nftables, family inet}" "${quiet:?seconds without a new connection}"
-chain="to-$address-$(echo "$ports" | tr ' ' -)"
+chain="to-$address-$(echo "$ports" | tr ' ' -)-${quiet}s"
 # An adopted host may lack nft: there, only connections that are open or were closed a moment ago are known.
 counts() { ! command -v nft > /dev/null || nft list chain inet "$table" "$chain" > /dev/null 2>&1; }
 case ${1-} in

@@ -10,6 +10,20 @@ export interface EndpointLayout {
   readonly endpoint: Endpoint;
 }
 
+/** An endpoint as the hosts record it. */
+export interface RecordedLayout {
+  readonly schemeOptions: SchemeOptions;
+  readonly endpoint: Endpoint;
+  /** HOST:PORT in kubeconfigs. */
+  readonly server: string;
+}
+
+/** The other endpoints of a move in several legs, each list with the nearest one first. */
+export interface Route {
+  readonly behind: readonly RecordedLayout[];
+  readonly ahead: readonly RecordedLayout[];
+}
+
 export interface EndpointMove {
   readonly from: EndpointLayout;
   readonly to: EndpointLayout;
@@ -23,6 +37,17 @@ export interface EndpointMove {
   readonly former: readonly Host[];
   /** Like `former`, but off: they cannot be cleaned, and must not block the move. */
   readonly silent?: readonly Host[];
+  /** Absent: this is the only leg. */
+  readonly route?: Route;
+}
+
+/** HOST:PORT in the kubeconfigs that trivet writes. */
+export function serverOf({ endpoint: { domain, port } }: EndpointLayout): string {
+  return `${domain}:${port}`;
+}
+
+export function reversed({ behind, ahead }: Route): Route {
+  return { behind: ahead, ahead: behind };
 }
 
 /** Whether the apiservers answer at the address too, as it is on a control-plane node. */

@@ -47,6 +47,32 @@ export function endpointAnswers(move: EndpointMove): Phase {
   };
 }
 
+/** A firewall or a pod network may treat pods differently from their nodes. No pod reaches an endpoint on its node's loopback address. */
+export function podsReachEndpoint(move: EndpointMove): Phase {
+  const [former = '', next = ''] = [move.from, move.to].map(({ endpoint: { address, port } }) => `${address}:${port}`);
+  return {
+    name: 'pods-reach-endpoint',
+    summary: 'check the new endpoint from pods',
+    usualSeconds: 1,
+    hosts: (cluster) => (next.startsWith('127.') ? [] : membersOf(move, nodes(cluster))),
+    adopted: true,
+    plan: async ({ host }) => [
+      {
+        id: 'pods-reach-endpoint/wait',
+        host: host.name,
+        title: `wait until pods reach ${next}`,
+        action: {
+          kind: 'wait',
+          argv: program('pods-reach.sh', { former, next }),
+          everySeconds: 1,
+          deadlineSeconds: 30,
+          hint: 'all clients still use the former endpoint. Allow the new one in your network policies and firewalls, and run the command again. If all pods use the Service kubernetes, which does not change: trivet endpoint move --skip-pod-check',
+        },
+      },
+    ],
+  };
+}
+
 /** Before kube-proxy restarts: its pods copy /etc/hosts when they start, and never again. */
 export function endpointName(move: EndpointMove): Phase {
   const former = move.from.endpoint;

@@ -1,24 +1,19 @@
 /** The record of a move on control-plane nodes: as long as it exists, the move can be continued and rolled back, from any computer. */
 
-import { type Endpoint, masters } from '../../model/cluster.ts';
-import type { Fact } from '../../model/fact.ts';
+import { type Cluster, masters } from '../../model/cluster.ts';
+import type { Fact, ReadFact } from '../../model/fact.ts';
 import type { Host } from '../../model/host.ts';
 import type { Phase } from '../../model/phase.ts';
-import type { SchemeOptions } from '../../model/scheme.ts';
 import { moveRecordPath } from '../host/endpoint-as-built.ts';
-import type { EndpointMove } from './endpoint-move.ts';
-
-export interface RecordedLayout {
-  readonly schemeOptions: SchemeOptions;
-  readonly endpoint: Endpoint;
-  /** HOST:PORT in kubeconfigs. */
-  readonly server: string;
-}
+import { type EndpointLayout, type EndpointMove, type RecordedLayout, type Route, reversed } from './endpoint-move.ts';
 
 export interface MoveRecord {
-  /** Where a rollback leads. */
   readonly former: RecordedLayout;
   readonly next: RecordedLayout;
+  /** As seen from `former` towards `next`. Absent: this is the only leg. */
+  readonly route?: Route;
+  /** The operator wants both endpoints until `trivet endpoint retire`. */
+  readonly keepsFormer?: true;
   /** The cluster file of the latest command, without credentials: `trivet adopt` gives it to an operator who has lost theirs. Absent: not known. */
   readonly file?: string;
   /** Load balancer hosts of either scheme. */
@@ -31,6 +26,20 @@ export const moveRecord: Fact<MoveRecord | undefined> = {
   argv: ['cat', moveRecordPath],
   parse: ({ code, stdout }) => (code === 0 && stdout.trim() !== '' ? JSON.parse(stdout) : undefined),
 };
+
+/** The record of the first control-plane node that has one. All must answer. */
+export async function recordedMove(cluster: Cluster, read: ReadFact): Promise<MoveRecord | undefined> {
+  return (await Promise.all(masters(cluster).map((host) => read(host, moveRecord)))).find((record) => record !== undefined);
+}
+
+/** Where the whole move began, which is where a rollback leads, and where it ends. */
+export function endsOf({ former, next, route }: MoveRecord): { readonly origin: RecordedLayout; readonly goal: RecordedLayout } {
+  return { origin: route?.behind.at(-1) ?? former, goal: route?.ahead.at(-1) ?? next };
+}
+
+export function recorded({ schemeOptions, endpoint }: EndpointLayout, server: string): RecordedLayout {
+  return { schemeOptions, endpoint, server };
+}
 
 /** They are reached like `first`, a control-plane node: the record has no credentials. trivet set them up, also in an adopted cluster. */
 export function recordedBalancers(record: MoveRecord | undefined, first: Host): readonly Host[] {
@@ -45,27 +54,38 @@ export function recordedBalancers(record: MoveRecord | undefined, first: Host): 
   }));
 }
 
-export function recordMove({ from, to, back, servers, members, former, silent = [] }: EndpointMove): Phase {
-  const layout = ({ schemeOptions, endpoint }: EndpointMove['from'], server: string): RecordedLayout => ({
-    schemeOptions,
-    endpoint,
-    server,
-  });
+export function recordMove(move: EndpointMove, { keepsFormer }: { readonly keepsFormer: boolean }): Phase {
+  const { from, to, servers, route } = move;
+  const leg = { former: recorded(from, servers.from), next: recorded(to, servers.to), ...(route && { route }) };
+  return writeRecord(move, { ...leg, ...(keepsFormer && { keepsFormer }) }, 'record-move', 'record both endpoints, for a rollback');
+}
+
+/** The last phase. Between two legs the record is replaced, not removed: there is no moment without a way on and a way back. */
+export function completeLeg(move: EndpointMove): Phase {
+  const { from, to, servers, route } = move;
+  const [next, ...ahead] = route?.ahead ?? [];
+  if (route === undefined || next === undefined) return forgetMove;
+  const leg = { former: recorded(to, servers.to), next, route: { behind: [recorded(from, servers.from), ...route.behind], ahead } };
+  return writeRecord({ ...move, former: [] }, leg, 'record-next-move', 'record the next endpoint');
+}
+
+/** `leg`: in the direction of the move, which the record of a rollback does not follow. */
+function writeRecord(move: EndpointMove, leg: Omit<MoveRecord, 'file' | 'balancers'>, name: string, summary: string): Phase {
+  const { back, members, former, silent = [] } = move;
+  const sides = back ? { former: leg.next, next: leg.former, ...(leg.route && { route: reversed(leg.route) }) } : leg;
   return {
-    name: 'record-move',
-    summary: 'record both endpoints, for a rollback',
+    name,
+    summary,
     usualSeconds: 1,
-    hosts: (cluster) => masters(cluster).filter(({ name }) => members.includes(name)),
+    hosts: (cluster) => masters(cluster).filter((host) => members.includes(host.name)),
     adopted: true,
     plan: async ({ cluster, host }) => {
       const balancers = [...cluster.hosts.filter(({ roles }) => roles.includes('lb')), ...former, ...silent];
-      const [source, target] = [layout(from, servers.from), layout(to, servers.to)];
-      const sides = back ? { former: target, next: source } : { former: source, next: target };
       const file = cluster.keptFile === undefined ? {} : { file: cluster.keptFile };
       const record: MoveRecord = { ...sides, ...file, balancers: balancers.map(addressesOf).toSorted(byName) };
       return [
         {
-          id: 'record-move/file',
+          id: `${name}/file`,
           host: host.name,
           title: `write ${moveRecordPath}`,
           action: { kind: 'file', path: moveRecordPath, content: `${JSON.stringify(record)}\n`, mode: 0o600, owner: 'root:root' },
@@ -78,8 +98,8 @@ export function recordMove({ from, to, back, servers, members, former, silent = 
 const addressesOf = ({ name, address, internalAddress }: Host) => ({ name, address, internalAddress });
 const byName = (one: { readonly name: string }, other: { readonly name: string }) => one.name.localeCompare(other.name);
 
-/** Last: from then on `up` and the other commands that change the cluster work again. */
-export const forgetMove: Phase = {
+/** From then on `up` and the other commands that change the cluster work again. */
+const forgetMove: Phase = {
   name: 'forget-move',
   summary: 'the move is complete',
   usualSeconds: 1,

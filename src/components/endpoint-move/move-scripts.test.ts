@@ -115,7 +115,7 @@ describe('watch-clients.sh', () => {
     const here = at(code);
     mkdirSync(here);
     writeFileSync(join(here, 'kubelet.conf'), 'clusters:\n- cluster:\n    server: https://api.example:6443\n');
-    const program = shellProgram('components/endpoint-move/watch-clients.sh', { patience: 1, kubeconfig: join(here, 'kubelet.conf') });
+    const program = shellProgram('components/endpoint-move/watch-clients.sh', { budget: 1, kubeconfig: join(here, 'kubelet.conf') });
     writeFileSync(join(here, 'curl'), `#!/bin/sh\nfor url; do :; done; echo "$url" > "$HERE/url"; printf ${code}\n`, { mode: 0o755 });
     const env = { PATH: `${here}:/usr/bin:/bin`, HERE: here };
     // Standard input ends after two seconds, as when the operator's command has ended.
@@ -214,4 +214,16 @@ test('withBindAddress adds and removes only the argument of the schemes', () => 
   expect([withBindAddress(bound, host, true), withBindAddress(bound, host, false)]).toEqual([bound, pod]);
   const own = pod.replace('--profiling=false', '--bind-address=10.0.0.1');
   expect(withBindAddress(own, host, false)).toBe(own);
+});
+
+test.each([
+  ['both endpoints', '*', 0],
+  ['neither, by a network policy', 'none', 0],
+  ['only the former one', '*192.0.2.11:6443*', 1],
+])('pods-reach.sh: a pod reaches %s', (_, reached, status) => {
+  mkdirSync(at('proc/7'), { recursive: true });
+  writeFileSync(at('proc/7/comm'), 'coredns\n');
+  const parameters = { former: '192.0.2.11:6443', next: '192.0.2.100:6443', proc: at('proc') };
+  const nsenter = `[ "$1" = "--net=$HERE/proc/7/ns/net" ] && case $* in ${reached}) ;; *) exit 7 ;; esac`;
+  expect(run('pods-reach.sh', parameters, { nsenter }).status).toBe(status);
 });

@@ -1,8 +1,8 @@
 #!/bin/bash
-# Requests the API as the kubelet on this host does, every second on a new connection. Exits with 3 if no request was answered for $patience
+# Requests the API at the server of a kubeconfig, every second on a new connection. Exits with 3 if no request was answered for $budget
 # seconds, and with 0 when standard input ends or is silent for a minute. Needs bash: dash's read has no -t.
 set -u
-: "${patience:?seconds}" "${kubeconfig:=/etc/kubernetes/kubelet.conf}"
+: "${budget:?seconds}" "${kubeconfig:?}"
 pem=/var/lib/kubelet/pki/kubelet-client-current.pem
 [ -r $pem ] || pem=
 echo watching
@@ -13,7 +13,7 @@ while :; do
   code=$(curl -s --noproxy '*' -o /dev/null --max-time 3 --cacert /etc/kubernetes/pki/ca.crt ${pem:+--cert $pem --key $pem} \
     -w '%{http_code}' "$server/readyz?exclude=etcd&exclude=etcd-readiness")
   case $code in 000 | 5??) ;; *) answered=$SECONDS ;; esac
-  [ $((SECONDS - answered)) -lt "$patience" ] || exit 3
+  [ $((SECONDS - answered)) -lt "$budget" ] || exit 3
   read -r -t 1 _
   status=$?
   # Above 128: nothing within the second.

@@ -2,7 +2,7 @@
 
 import { type Cluster, type ClusterSpec, hasOwnRecords, nodes } from '../../model/cluster.ts';
 import type { Host } from '../../model/host.ts';
-import type { Phase } from '../../model/phase.ts';
+import type { Phase, PlanInput } from '../../model/phase.ts';
 import type { Step } from '../../model/step.ts';
 import { keepStep } from '../kernel-state/kernel-state.ts';
 import { schemeRecordPath } from './endpoint-as-built.ts';
@@ -15,75 +15,82 @@ export const machine: Phase = {
   usualSeconds: 2,
   hosts: (cluster) => cluster.hosts.filter((host) => hasOwnRecords(cluster, host)),
   adopted: true,
-  plan: async ({ cluster, host, read }) => {
-    const step = (id: string, title: string, action: Step['action']): Step => ({ id: `machine/${id}`, host: host.name, title, action });
-    const names = [
-      step('cluster', 'record the name of the cluster', {
-        kind: 'file',
-        path: '/var/lib/trivet/cluster',
-        content: `${cluster.name}\n`,
-        mode: 0o644,
-        owner: 'root:root',
-      }),
-      // Preflight refuses another one from then on: its check scheme-change.
-      step('scheme', 'record the scheme', {
-        kind: 'file',
-        path: schemeRecordPath,
-        content: `${cluster.scheme.variant}\n`,
-        mode: 0o644,
-        owner: 'root:root',
-      }),
-      ...(await hostsSteps({
-        host,
-        read,
-        phase: 'machine',
-        title: host.adopted ? 'add the endpoint to /etc/hosts' : 'add the endpoint and all hosts to /etc/hosts',
-        content: hostsBlock(cluster, host),
-      })),
-    ];
-    if (host.adopted) return names;
-    const isNode = nodes(cluster).includes(host);
-    // LVS forwards packets for other hosts.
-    const sysctls = isNode ? sysctlsOfNodes(cluster) : cluster.scheme.packages(cluster, host).includes('ipvsadm') ? [forwarding] : [];
-    const modules = [
-      step('modules-file', 'load the kernel modules at boot', {
-        kind: 'file',
-        path: '/etc/modules-load.d/trivet.conf',
-        content: '# Written by trivet.\noverlay\nbr_netfilter\n',
-        mode: 0o644,
-        owner: 'root:root',
-      }),
-      step('modules', 'load the kernel modules overlay and br_netfilter', {
-        kind: 'command',
-        argv: ['sh', '-c', 'grep -qw overlay /proc/filesystems || modprobe overlay; test -d /proc/sys/net/bridge || modprobe br_netfilter'],
-        check: ['sh', '-c', 'grep -qw overlay /proc/filesystems && test -d /proc/sys/net/bridge'],
-        timeoutSeconds: 30,
-        hint: 'the kernel has no such module: install the distribution kernel package that carries overlay and br_netfilter',
-      }),
-    ];
-    const settings = [
-      step('sysctl-file', 'set the sysctls at boot', {
-        kind: 'file',
-        path: '/etc/sysctl.d/90-trivet.conf',
-        content: `# Written by trivet.\n${sysctls.map(([key, value]) => `${key} = ${value}\n`).join('')}`,
-        mode: 0o644,
-        owner: 'root:root',
-      }),
-      step('sysctl', 'set the sysctls', {
-        kind: 'command',
-        argv: ['sh', '-ec', sysctls.map(([key, value]) => `echo ${value} > ${procPath(key)}`).join('\n')],
-        check: ['sh', '-c', sysctls.map(([key, value]) => `test "$(cat ${procPath(key)})" = ${value}`).join(' && ')],
-        timeoutSeconds: 30,
-        hint: 'root cannot set them on this host: is it a container with a read-only /proc/sys/net?',
-      }),
-      keepStep(host, 'machine/keep-sysctls', {
-        name: 'host',
-        sysctls: sysctls.map(([key, value]) => [key.replaceAll('.', '/'), value] as const),
-      }),
-    ];
-    return [...names, ...(isNode ? [keepUsersFiles(host), ...modules] : []), ...(sysctls.length > 0 ? settings : [])];
-  },
+  plan: (input) => machineSteps(input, { withEndpoint: true }),
 };
+
+/** `withEndpoint`: also the lines in /etc/hosts and the record of the scheme, which a move of the endpoint changes later. */
+export async function machineSteps(
+  { cluster, host, read }: PlanInput,
+  { withEndpoint }: { readonly withEndpoint: boolean },
+): Promise<readonly Step[]> {
+  const step = (id: string, title: string, action: Step['action']): Step => ({ id: `machine/${id}`, host: host.name, title, action });
+  const clusterName = step('cluster', 'record the name of the cluster', {
+    kind: 'file',
+    path: '/var/lib/trivet/cluster',
+    content: `${cluster.name}\n`,
+    mode: 0o644,
+    owner: 'root:root',
+  });
+  const ofEndpoint = [
+    // Preflight refuses another one from then on: its check scheme-change.
+    step('scheme', 'record the scheme', {
+      kind: 'file',
+      path: schemeRecordPath,
+      content: `${cluster.scheme.variant}\n`,
+      mode: 0o644,
+      owner: 'root:root',
+    }),
+    ...(await hostsSteps({
+      host,
+      read,
+      phase: 'machine',
+      title: host.adopted ? 'add the endpoint to /etc/hosts' : 'add the endpoint and all hosts to /etc/hosts',
+      content: hostsBlock(cluster, host),
+    })),
+  ];
+  const names = [clusterName, ...(withEndpoint ? ofEndpoint : [])];
+  if (host.adopted) return names;
+  const isNode = nodes(cluster).includes(host);
+  // LVS forwards packets for other hosts.
+  const sysctls = isNode ? sysctlsOfNodes(cluster) : cluster.scheme.packages(cluster, host).includes('ipvsadm') ? [forwarding] : [];
+  const modules = [
+    step('modules-file', 'load the kernel modules at boot', {
+      kind: 'file',
+      path: '/etc/modules-load.d/trivet.conf',
+      content: '# Written by trivet.\noverlay\nbr_netfilter\n',
+      mode: 0o644,
+      owner: 'root:root',
+    }),
+    step('modules', 'load the kernel modules overlay and br_netfilter', {
+      kind: 'command',
+      argv: ['sh', '-c', 'grep -qw overlay /proc/filesystems || modprobe overlay; test -d /proc/sys/net/bridge || modprobe br_netfilter'],
+      check: ['sh', '-c', 'grep -qw overlay /proc/filesystems && test -d /proc/sys/net/bridge'],
+      timeoutSeconds: 30,
+      hint: 'the kernel has no such module: install the distribution kernel package that carries overlay and br_netfilter',
+    }),
+  ];
+  const settings = [
+    step('sysctl-file', 'set the sysctls at boot', {
+      kind: 'file',
+      path: '/etc/sysctl.d/90-trivet.conf',
+      content: `# Written by trivet.\n${sysctls.map(([key, value]) => `${key} = ${value}\n`).join('')}`,
+      mode: 0o644,
+      owner: 'root:root',
+    }),
+    step('sysctl', 'set the sysctls', {
+      kind: 'command',
+      argv: ['sh', '-ec', sysctls.map(([key, value]) => `echo ${value} > ${procPath(key)}`).join('\n')],
+      check: ['sh', '-c', sysctls.map(([key, value]) => `test "$(cat ${procPath(key)})" = ${value}`).join(' && ')],
+      timeoutSeconds: 30,
+      hint: 'root cannot set them on this host: is it a container with a read-only /proc/sys/net?',
+    }),
+    keepStep(host, 'machine/keep-sysctls', {
+      name: 'host',
+      sysctls: sysctls.map(([key, value]) => [key.replaceAll('.', '/'), value] as const),
+    }),
+  ];
+  return [...names, ...(isNode ? [keepUsersFiles(host), ...modules] : []), ...(sysctls.length > 0 ? settings : [])];
+}
 
 /** trivet's lines in /etc/hosts: the endpoint and, on hosts that trivet set up, all hosts. */
 export function hostsBlock({ endpoint, hosts }: ClusterSpec, { adopted }: Pick<Host, 'adopted'>): string {

@@ -11,7 +11,7 @@ import type { Phase } from '../../model/phase.ts';
 
 const clientsTable = 'trivet-endpoint-clients';
 /** Longer than the interval of a client that connects once a minute. */
-const quietSeconds = 90;
+const usualQuietSeconds = 90;
 
 /** The hosts on which clients may use the former endpoint. Hosts that have not joined yet have none. */
 function hostsLeft(cluster: Cluster, move: EndpointMove): readonly Host[] {
@@ -21,7 +21,7 @@ function hostsLeft(cluster: Cluster, move: EndpointMove): readonly Host[] {
 }
 
 /** Once the nodes' own clients have moved: endpointUnused() needs the connections of some time, and the next stages take some anyway. */
-export function countClients(move: EndpointMove): Phase {
+export function countClients(move: EndpointMove, quietSeconds = usualQuietSeconds): Phase {
   const { address } = move.from.endpoint;
   return {
     name: 'count-clients',
@@ -36,8 +36,8 @@ export function countClients(move: EndpointMove): Phase {
         title: `count new connections to ${address}`,
         action: {
           kind: 'command',
-          argv: [...clientsProgram(move), '--count'],
-          check: [...clientsProgram(move), '--counts'],
+          argv: [...clientsProgram(move, quietSeconds), '--count'],
+          check: [...clientsProgram(move, quietSeconds), '--counts'],
           timeoutSeconds: 60,
           hint: `nft list table inet ${clientsTable}`,
         },
@@ -48,7 +48,7 @@ export function countClients(move: EndpointMove): Phase {
 }
 
 /** Fails with the clients that are left. */
-export function endpointUnused(move: EndpointMove): Phase {
+export function endpointUnused(move: EndpointMove, quietSeconds = usualQuietSeconds): Phase {
   const { address } = move.from.endpoint;
   return {
     name: 'endpoint-unused',
@@ -63,7 +63,7 @@ export function endpointUnused(move: EndpointMove): Phase {
         title: `wait until no client has used ${address} for ${quietSeconds} s`,
         action: {
           kind: 'wait',
-          argv: clientsProgram(move),
+          argv: clientsProgram(move, quietSeconds),
           everySeconds: 2,
           deadlineSeconds: quietSeconds + 180,
           hint: 'both endpoints serve. Restart the clients above, or give them the new address; then: trivet endpoint retire. To close their connections: trivet endpoint retire --now',
@@ -73,7 +73,7 @@ export function endpointUnused(move: EndpointMove): Phase {
   };
 }
 
-export function clientsProgram(move: EndpointMove): readonly string[] {
+export function clientsProgram(move: EndpointMove, quietSeconds = usualQuietSeconds): readonly string[] {
   const parameters = { address: move.from.endpoint.address, ports: portsLeft(move).join(' '), table: clientsTable, quiet: quietSeconds };
   return ['sh', '-c', shellProgram('components/endpoint-move/endpoint-clients.sh', parameters), 'endpoint-clients'];
 }

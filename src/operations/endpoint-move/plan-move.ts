@@ -1,8 +1,14 @@
 /** Decides from where to where the endpoint of a running cluster moves, and refuses what would interrupt its clients. */
 
-import type { EndpointLayout, EndpointMove } from '../../components/endpoint-move/endpoint-move.ts';
+import {
+  type EndpointLayout,
+  type EndpointMove,
+  type RecordedLayout,
+  reversed,
+  serverOf,
+} from '../../components/endpoint-move/endpoint-move.ts';
 import { moveCommand, moveObstacle } from '../../components/endpoint-move/move-obstacle.ts';
-import { type MoveRecord, moveRecord, type RecordedLayout, recordedBalancers } from '../../components/endpoint-move/move-record.ts';
+import { endsOf, type MoveRecord, recorded, recordedBalancers, recordedMove } from '../../components/endpoint-move/move-record.ts';
 import { clusterTraces } from '../../components/host/cluster-traces.ts';
 import { endpointAsBuilt } from '../../components/host/endpoint-as-built.ts';
 import { kubernetesState } from '../../components/kubeadm/kubernetes-state.ts';
@@ -13,7 +19,7 @@ import { Failure } from '../../model/failure.ts';
 import type { Host } from '../../model/host.ts';
 import { schemeOf } from '../../schemes/schemes.ts';
 import { stateOf } from '../skipped-hosts.ts';
-import { wayOut } from './way-out.ts';
+import { findRoute, legsOf } from './find-route.ts';
 
 export interface FormerCluster extends EndpointLayout {
   readonly hosts: readonly Host[];
@@ -30,6 +36,7 @@ export interface PlanMoveInput {
 }
 
 export interface PlannedMove {
+  /** The next leg. */
   readonly move: EndpointMove;
   /** A move is under way. */
   readonly continues: boolean;
@@ -45,40 +52,44 @@ export async function planMove({ cluster, former, back, read }: PlanMoveInput): 
       remedy: 'trivet up creates it with the endpoint of the file',
     });
   }
-  const record = (await Promise.all(control.map((host) => read(host, moveRecord)))).find((one) => one !== undefined);
-  const to: EndpointLayout = { scheme: cluster.scheme, schemeOptions: cluster.schemeOptions, endpoint: cluster.endpoint };
-  const { server } = await read(first, endpointAsBuilt(first.internalAddress));
-  const from = record === undefined ? sourceOf(to, former) : otherSide(record, to, back);
+  const record = await recordedMove({ ...cluster, hosts: control }, read);
+  const goal: EndpointLayout = { scheme: cluster.scheme, schemeOptions: cluster.schemeOptions, endpoint: cluster.endpoint };
+  const leg = record === undefined ? await newLeg(sourceOf(goal, former), goal, first, read) : recordedLeg(record, goal, back);
   const balancers = [...(former?.hosts ?? []).filter(({ roles }) => roles.includes('lb')), ...recordedBalancers(record, first)];
   const known = new Set(cluster.hosts.map(({ name }) => name));
   const left = [...new Map(balancers.filter(({ name }) => !known.has(name)).map((host) => [host.name, host])).values()];
   const states = await Promise.all(left.map((host) => stateOf(host, read)));
   const move: EndpointMove = {
-    from,
-    to,
+    ...leg,
     back,
-    servers: {
-      // On an adopted host, admin.conf may name the apiserver beside it.
-      from:
-        from.server ??
-        (server === undefined || first.adopted ? `${from.endpoint.domain}:${from.endpoint.port}` : `${server.host}:${server.port}`),
-      to: (back ? record?.former.server : undefined) ?? `${to.endpoint.domain}:${to.endpoint.port}`,
-    },
     members: members.map(({ name }) => name),
     former: left.filter((_, index) => states[index] !== 'unreachable'),
     silent: left.filter((_, index) => states[index] === 'unreachable'),
   };
   const obstacle = moveObstacle(cluster, move);
-  if (obstacle !== undefined) {
-    throw new Failure(
-      'PREFLIGHT',
-      `${from.scheme.variant} cannot become ${to.scheme.variant} without an interruption: ${obstacle.message}`,
-      {
-        remedy: obstacle.remedy ?? wayOut(cluster, move),
-      },
-    );
+  if (obstacle === undefined) return { move, continues: record !== undefined };
+  const route = (obstacle.remedy === undefined ? findRoute(cluster, move) : undefined) ?? [];
+  const [firstLeg, ...later] = legsOf(move, route);
+  // Between two addresses on the network, clients outside the cluster would have neither for some minutes: the operator must plan that.
+  if (firstLeg !== undefined && record === undefined && (move.from.scheme.nodeLocal || move.to.scheme.nodeLocal)) {
+    const ahead = later.map(({ to, servers }) => recorded(to, servers.to));
+    return { move: { ...firstLeg, route: { behind: [], ahead } }, continues: false };
   }
-  return { move, continues: record !== undefined };
+  const inSteps =
+    firstLeg === undefined
+      ? 'trivet schemes lists other schemes; join more control-plane nodes first, if there is only one'
+      : `move in steps: ${route.slice(1).map(moveCommand).join(', then ')}`;
+  const message = `${move.from.scheme.variant} cannot become ${move.to.scheme.variant} without an interruption: ${obstacle.message}`;
+  throw new Failure('PREFLIGHT', message, { remedy: obstacle.remedy ?? inSteps });
+}
+
+type Leg = Pick<EndpointMove, 'from' | 'to' | 'servers' | 'route'>;
+
+async function newLeg(from: EndpointLayout, to: EndpointLayout, master: Host, read: ReadFact): Promise<Leg> {
+  const { server } = await read(master, endpointAsBuilt(master.internalAddress));
+  // On an adopted host, admin.conf may name the apiserver beside it.
+  const used = server === undefined || master.adopted ? serverOf(from) : `${server.host}:${server.port}`;
+  return { from, to, servers: { from: used, to: serverOf(to) } };
 }
 
 /** Hosts that trivet has set up completely; the others join during the move. */
@@ -91,9 +102,7 @@ async function joinedHosts(cluster: Cluster, read: ReadFact): Promise<readonly H
   return cluster.hosts.filter((_, index) => joined[index]);
 }
 
-type Source = EndpointLayout & { readonly server?: string };
-
-function sourceOf(to: EndpointLayout, former: FormerCluster | undefined): Source {
+function sourceOf(to: EndpointLayout, former: FormerCluster | undefined): EndpointLayout {
   if (former === undefined) {
     throw new Failure('PREFLIGHT', 'the cluster does not know its former endpoint', {
       remedy: 'restore scheme and controlPlaneEndpoint in the cluster file, then: trivet endpoint move --to SCHEME',
@@ -111,14 +120,25 @@ function sourceOf(to: EndpointLayout, former: FormerCluster | undefined): Source
   });
 }
 
-function otherSide(record: MoveRecord, to: EndpointLayout, back: boolean): Source {
+/** `wanted`: the endpoint of the cluster file. */
+function recordedLeg(record: MoveRecord, wanted: EndpointLayout, back: boolean): Leg {
+  const ends = endsOf(record);
+  const [origin, goal] = [layoutOf(ends.origin), layoutOf(ends.goal)];
+  if (!sameLayout(back ? origin : goal, wanted)) {
+    throw new Failure(
+      'PREFLIGHT',
+      `the endpoint is moving from ${describe(origin)} to ${describe(goal)}, and the cluster file has ${describe(wanted)}`,
+      { remedy: `to go on: ${moveCommand(goal)}. To go back: trivet endpoint rollback` },
+    );
+  }
   const [source, target] = back ? [record.next, record.former] : [record.former, record.next];
-  if (sameLayout(layoutOf(target), to)) return { ...layoutOf(source), server: source.server };
-  throw new Failure(
-    'PREFLIGHT',
-    `the endpoint is moving from ${describe(layoutOf(record.former))} to ${describe(layoutOf(record.next))}, and the cluster file has ${describe(to)}`,
-    { remedy: `to go on: ${moveCommand(layoutOf(record.next))}. To go back: trivet endpoint rollback` },
-  );
+  const route = record.route !== undefined && back ? reversed(record.route) : record.route;
+  return {
+    from: layoutOf(source),
+    to: route === undefined || route.ahead.length === 0 ? wanted : layoutOf(target),
+    servers: { from: source.server, to: target.server },
+    ...(route && { route }),
+  };
 }
 
 export function layoutOf({ schemeOptions, endpoint }: RecordedLayout): EndpointLayout {

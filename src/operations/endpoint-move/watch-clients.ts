@@ -6,8 +6,10 @@ import { Failure, isUnreachable } from '../../model/failure.ts';
 import type { Host } from '../../model/host.ts';
 
 export interface WatchInput {
-  /** Those whose kubelets use the endpoint: workers. */
+  /** Those that have joined. */
   readonly hosts: readonly Host[];
+  /** How long a node may be without the API. */
+  readonly budgetSeconds?: number | undefined;
   readonly connect: Connect;
   readonly signal: AbortSignal;
 }
@@ -19,17 +21,22 @@ export interface ClientWatch {
 }
 
 /** Longer than a kubelet's resolver keeps an address, and than a virtual IP needs to move. */
-export const patienceSeconds = 20;
+const usualBudgetSeconds = 20;
 /** Each is a process on the operator's computer. More nodes find the same faults. */
 const atMost = 10;
 
-export async function watchClients({ hosts, connect, signal }: WatchInput): Promise<ClientWatch> {
+export async function watchClients({ hosts, budgetSeconds = usualBudgetSeconds, connect, signal }: WatchInput): Promise<ClientWatch> {
   const lost = Promise.withResolvers<Failure>();
-  const argv = ['bash', '-c', shellProgram('components/endpoint-move/watch-clients.sh', { patience: patienceSeconds }), 'watch-clients'];
-  const watching = hosts.slice(0, atMost).map(async (host): Promise<Held | undefined> => {
+  const control = hosts.filter(({ roles }) => roles.includes('master'));
+  const workers = hosts.filter((host) => host.roles.includes('worker') && !control.includes(host));
+  // The kubelets of control-plane nodes use their own apiservers.
+  const [watched, kubeconfig] = workers.length > 0 ? [workers, '/etc/kubernetes/kubelet.conf'] : [control, '/etc/kubernetes/admin.conf'];
+  const program = shellProgram('components/endpoint-move/watch-clients.sh', { budget: budgetSeconds, kubeconfig });
+  const argv = ['bash', '-c', program, 'watch-clients'];
+  const watching = watched.slice(0, atMost).map(async (host): Promise<Held | undefined> => {
     try {
       const held = await (await connect(host, signal)).hold(argv);
-      void held.ended.then((code) => (code === 3 ? lost.resolve(unserved(host)) : undefined));
+      void held.ended.then((code) => (code === 3 ? lost.resolve(unserved(host, budgetSeconds)) : undefined));
       return held;
     } catch (error) {
       // The move itself reports it.
@@ -41,8 +48,8 @@ export async function watchClients({ hosts, connect, signal }: WatchInput): Prom
   return { lost: lost.promise, release: async () => void (await Promise.allSettled(watches.map((held) => held?.release()))) };
 }
 
-function unserved({ name }: Host): Failure {
-  return new Failure('KUBERNETES_UNREACHABLE', `${name} could not connect to the API for ${patienceSeconds} s, so the move has stopped`, {
+function unserved({ name }: Host, seconds: number): Failure {
+  return new Failure('KUBERNETES_UNREACHABLE', `${name} could not connect to the API for ${seconds} s, so the move has stopped`, {
     host: name,
     remedy:
       'both endpoints stay as they are. trivet endpoint check shows which nodes are affected; trivet endpoint rollback goes back, and the same command goes on',

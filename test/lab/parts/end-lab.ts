@@ -5,13 +5,15 @@ import { availableParallelism, loadavg } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, type TestContext } from 'vitest';
 import { labDown } from '../../../src/lab/lab-down.ts';
-import { requireLab } from '../../../src/lab/lab-file.ts';
+import { type Lab, requireLab } from '../../../src/lab/lab-file.ts';
 import { stateDirectory } from '../../../src/local/directories.ts';
 import { emit, trivet } from '../on-lab.ts';
 import { hostDiagnostics } from './host-state.ts';
 
 /** CI keeps only a part of the output. */
 const most = { lines: 150, charactersInLine: 240 };
+
+const keeps = process.env.TRIVET_KEEP_LAB !== undefined;
 
 type Task = Pick<TestContext['task'], 'result'> & { readonly tasks?: readonly Task[] };
 
@@ -20,8 +22,13 @@ export function endLabAfterAll(lab: string, status: string | (() => Promise<stri
   // biome-ignore lint/correctness/noEmptyPattern: vitest demands a pattern, and passes the suite after it.
   afterAll(async ({}, suite) => {
     if (hasFailed(suite)) await explain(lab, typeof status === 'string' ? () => statusOf(status) : status);
-    await labDown(lab, { emit });
+    if (!keeps) await labDown(lab, { emit });
   });
+}
+
+/** With TRIVET_KEEP_LAB=1, the lab that an earlier run has left: `vitest -t` then repeats one test without creating the cluster again. */
+export async function keptLab(lab: string): Promise<Lab | undefined> {
+  return keeps ? requireLab(lab).catch(() => undefined) : undefined;
 }
 
 function hasFailed({ result, tasks = [] }: Task): boolean {

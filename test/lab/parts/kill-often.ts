@@ -44,6 +44,13 @@ export async function killOften({ cluster, kills, random, prepare }: KillOften):
   }
 }
 
+/** Starts the command, and kills it at a random moment soon after the first step of a phase has begun. Throws if it ends before. */
+export async function killInPhase(cluster: string, args: readonly string[], phase: string, random: () => number): Promise<void> {
+  const { killed, last } = await runKilledAfter(cluster, args, { phase, events: 1, delayMs: Math.round(random() * 300) });
+  if (!killed) throw new Error(`trivet ${args.join(' ')} completed without a step in ${phase}`);
+  console.log(`killed at ${last}`);
+}
+
 interface KilledRun {
   readonly killed: boolean;
   /** Also true if it was killed after its report. */
@@ -56,11 +63,11 @@ interface KilledRun {
   readonly last: string;
 }
 
-/** Starts the command and kills it `delayMs` after its n-th step event; undefined: does not kill it. */
+/** Starts the command and kills it `delayMs` after its n-th step event, in `phase` if that is given; undefined: does not kill it. */
 export async function runKilledAfter(
   cluster: string,
   args: readonly string[],
-  kill: { readonly events: number; readonly delayMs: number } | undefined,
+  kill: { readonly events: number; readonly delayMs: number; readonly phase?: string } | undefined,
 ): Promise<KilledRun> {
   const before = new Set(await readdir(logs));
   let pid = 0;
@@ -78,7 +85,8 @@ export async function runKilledAfter(
       .filter((name) => name.startsWith(`${cluster}-`) && !before.has(name))
       .flatMap(stepEvents);
   if (kill !== undefined) {
-    while (!ended && seen().length < kill.events) await delay(20);
+    const counted = () => seen().filter(({ phase }) => kill.phase === undefined || phase === kill.phase);
+    while (!ended && counted().length < kill.events) await delay(20);
     await delay(kill.delayMs);
     if (!ended) endNow(pid);
   }
@@ -104,7 +112,7 @@ function endNow(pid: number): void {
 }
 
 /** Reads the events of started and changed steps from the log of a run. */
-function stepEvents(log: string): readonly { readonly host: string; readonly step: string; readonly state: string }[] {
+function stepEvents(log: string): readonly Readonly<Record<'phase' | 'host' | 'step' | 'state', string>>[] {
   const lines = readFileSync(join(logs, log), 'utf8').split('\n').slice(0, -1);
   return lines
     .map((line) => JSON.parse(line))

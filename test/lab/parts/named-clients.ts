@@ -20,7 +20,7 @@ export interface NamedClients {
 const directory = '/run/named-clients';
 const pem = '/var/lib/kubelet/pki/kubelet-client-current.pem';
 
-/** A new connection every 100 ms. Each line of the log: when it began, how many milliseconds it took, the status. */
+/** A new connection every 100 ms. Each line of the log: when it began, how many milliseconds it took, curl's exit code, the status. */
 function loop(name: string, request: string): string {
   return `mkdir -p ${directory}
 while :; do
@@ -31,7 +31,7 @@ while :; do
 done`;
 }
 
-const curl = `curl -s --noproxy '*' -o /dev/null --max-time 5 --cacert /etc/kubernetes/pki/ca.crt --cert ${pem} --key ${pem} -w '%{http_code}'`;
+const curl = `curl -s --noproxy '*' -o /dev/null --max-time 5 --cacert /etc/kubernetes/pki/ca.crt --cert ${pem} --key ${pem} -w '%{exitcode} %{http_code}'`;
 
 /** The kubeconfig is read again for each request, as by a program that has just started. */
 const byKubeconfig = (file: string) => () => `${curl} "$(sed -n 's/^ *server: *//p' ${file})/version"`;
@@ -54,7 +54,7 @@ export const podOn = (host: string): NamedClient => ({
   name: `pod-${host}`,
   host,
   request: (service) =>
-    `for p in /proc/[0-9]*; do [ "$(cat $p/comm)" = pause ] && [ "$(readlink $p/ns/net)" != "$(readlink /proc/1/ns/net)" ] && break; done 2> /dev/null; nsenter --net=$p/ns/net ${curl} --connect-to kubernetes:443:${service}:443 https://kubernetes/version`,
+    `for p in /proc/[0-9]*; do read -r comm < $p/comm && [ "$comm" = pause ] && ! [ $p/ns/net -ef /proc/1/ns/net ] && break; done 2> /dev/null; nsenter --net=$p/ns/net ${curl} --connect-to kubernetes:443:${service}:443 https://kubernetes/version`,
 });
 
 /** With a fixed address, as in a kubeconfig that nobody changes. */
@@ -63,6 +63,25 @@ export const addressOn = (host: string, address: string): NamedClient => ({
   host,
   request: () => `${curl} https://${address}:6443/version`,
 });
+
+/** Returns the failed requests of these clients during the work, and prints how many each has sent. */
+export async function failuresDuring(
+  lab: Lab,
+  what: string,
+  clients: readonly NamedClient[],
+  work: () => Promise<unknown>,
+): Promise<readonly string[]> {
+  const named = await startNamedClients(lab, clients);
+  try {
+    await work();
+    const taken = Object.entries(await named.take());
+    const counts = taken.map(([client, { requests, failed }]) => `${client} ${failed.length} of ${requests}`);
+    console.log(`${what}: failed requests: ${counts.join(', ')}`);
+    return taken.flatMap(([client, { failed }]) => failed.map((line) => `${client}: ${line}`));
+  } finally {
+    await named.stop();
+  }
+}
 
 export async function startNamedClients(lab: Lab, clients: readonly NamedClient[]): Promise<NamedClients> {
   const service = await outputOf(
@@ -78,7 +97,7 @@ export async function startNamedClients(lab: Lab, clients: readonly NamedClient[
     await outputOf(
       lab.name,
       host,
-      `printf %s ${quote([loop(name, request(service))])} > ${file} && systemd-run --quiet --collect --unit named-client-${run}-${name} sh ${file}`,
+      `printf %s ${quote([loop(name, request(service))])} > ${file} && systemd-run --quiet --collect --property RuntimeMaxSec=2h --unit named-client-${run}-${name} sh ${file}`,
     );
   }
   const take: NamedClients['take'] = async () =>

@@ -11,7 +11,7 @@ import type { Connection } from '../../../src/model/connection.ts';
 import type { ReadFact } from '../../../src/model/fact.ts';
 import { Failure } from '../../../src/model/failure.ts';
 import { receiptPath } from '../../../src/model/receipt.ts';
-import { type FormerCluster, planMove } from '../../../src/operations/endpoint-move/plan-move.ts';
+import { type FormerCluster, layoutOf, planMove } from '../../../src/operations/endpoint-move/plan-move.ts';
 import { endpointMove, type MoveOptions, type MovePart, moveParts } from '../../../src/operations/endpoint-move.ts';
 import { removeWhileMoving } from '../../../src/operations/remove.ts';
 import { unlistedHosts } from '../../../src/operations/reset/unlisted-hosts.ts';
@@ -64,17 +64,23 @@ async function living(file: string) {
     text: string,
     how: {
       readonly back?: boolean;
+      /** Stops after so many. */
+      readonly legs?: number;
       readonly retire?: MoveOptions['retire'];
       readonly change?: (connection: Connection) => Connection;
     } = {},
   ) => {
     const target: Cluster = { ...bind(specOf(text), bundle), movesEndpoint: true };
     for (const host of target.hosts) machineOf(host);
-    const { move: planned } = await planMove({ cluster: target, former: current, back: how.back ?? false, read: read() });
-    const operation = endpointMove(planned, { backup: undefined, retire: how.retire ?? 'when-unused' });
-    const result = await run(operation, target, (connection) => watched(how.change?.(connection) ?? connection));
-    if (result.error === undefined) current = target;
-    return { ...result, target };
+    for (let legs = 1; ; legs += 1) {
+      const { move: leg } = await planMove({ cluster: target, former: current, back: how.back ?? false, read: read() });
+      const operation = endpointMove(leg, { backup: undefined, retire: how.retire ?? 'when-unused' });
+      const cluster: Cluster = { ...bind({ ...target, ...leg.to }, bundle), movesEndpoint: true };
+      const result = await run(operation, cluster, (connection) => watched(how.change?.(connection) ?? connection));
+      const complete = result.error === undefined && (leg.route?.ahead ?? []).length === 0;
+      if (complete) current = target;
+      if (complete || result.error !== undefined || legs === how.legs) return { ...result, target, legs };
+    }
   };
   return { ...whole, move, unserved };
 }
@@ -130,6 +136,21 @@ describe('endpoint move', () => {
     }
     expect(killed).toBe(3);
     expect((await run(up, bind(specOf(from), bundle))).steps('changed')).toEqual([]);
+  });
+
+  test('endpoints that cannot serve side by side: others in between, and from each of them on to the end or back to the start', async () => {
+    const [from, to] = [fileOf('vip-on-masters/haproxy'), fileOf('local-care/proxy')];
+    const { fake, move, run, unserved } = await living(from);
+    const m1 = fake.machines.get('m1');
+    expect(await move(to, { legs: 2 })).toMatchObject({ error: undefined });
+    expect(runningOn(m1)).toEqual(['trivet-balancer']);
+    await expect(move(fileOf('local-proxy/haproxy'))).rejects.toThrow(/from vip-on-masters.* to local-care.proxy/);
+    expect(await move(from, { back: true })).toMatchObject({ error: undefined, legs: 3 });
+    expect([runningOn(m1), m1?.files.has(moveRecordPath)]).toEqual([['keepalived', 'trivet-balancer'], false]);
+    await move(to, { legs: 1 });
+    expect(await move(to)).toMatchObject({ error: undefined, legs: 2 });
+    expect([runningOn(m1), m1?.files.has(moveRecordPath), unserved]).toEqual([['trivet-care'], false, []]);
+    expect((await run(up, bind(specOf(to), bundle))).steps('changed')).toEqual([]);
   });
 
   test('goes back from an endpoint that never answered', async () => {
@@ -282,7 +303,7 @@ function programsOf(cluster: Cluster, name: string): readonly string[] {
   ];
 }
 
-test('every pair of schemes: the stages, or why another scheme is needed in between', async () => {
+test('every pair of schemes: the stages, the schemes in between, or why it is refused', async () => {
   const read = async <T>(_: unknown, { name }: { readonly name: string }): Promise<T> =>
     JSON.parse(JSON.stringify(answers[name.split(' ')[0] ?? ''] ?? null)) ?? undefined;
   const texts = new Map<string, string>();
@@ -292,10 +313,13 @@ test('every pair of schemes: the stages, or why another scheme is needed in betw
       const [cluster, former] = [to, from].map(({ variant }) => bind(specOf(fileOf(variant)), undefined));
       if (cluster === undefined || former === undefined) throw new Error('no cluster');
       const result = await planMove({ cluster, former, back: false, read }).then(
-        ({ move }) => stagesOf(moveParts(move, { backup: undefined, retire: 'when-unused' })),
+        ({ move }) =>
+          move.route === undefined
+            ? stagesOf(moveParts(move, { backup: undefined, retire: 'when-unused' }))
+            : `through ${[move.to, ...move.route.ahead.slice(0, -1).map(layoutOf)].map(({ scheme }) => scheme.variant).join(', ')}`,
         (error: Failure) => `refused: ${error.message.replace(/^.*?: /, '')}. ${error.remedy}`,
       );
-      if (!result.startsWith('refused') && !texts.has(result)) texts.set(result, `stages ${String.fromCodePoint(65 + texts.size)}`);
+      if (!/^(refused|through)/.test(result) && !texts.has(result)) texts.set(result, `stages ${String.fromCodePoint(65 + texts.size)}`);
       lines.push(`${from.variant} → ${to.variant}: ${texts.get(result) ?? result}\n`);
     }
   }

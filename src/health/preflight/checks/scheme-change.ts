@@ -1,4 +1,4 @@
-/** Preflight check: the hosts were built with the scheme and endpoint of the file. Only `trivet endpoint move` moves an endpoint. */
+/** Preflight check: the hosts were built with the scheme and endpoint of the file. Another endpoint needs a move. */
 
 import type { EndpointAsBuilt } from '../../../components/host/endpoint-as-built.ts';
 import type { Judge, Problem } from '../../../model/check.ts';
