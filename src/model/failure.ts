@@ -35,3 +35,18 @@ export class Failure extends Error {
 export function isUnreachable(error: unknown): error is Failure {
   return error instanceof Failure && ['CONNECTION_REFUSED', 'CONNECTION_TIMEOUT', 'CONNECTION_LOST'].includes(error.code);
 }
+
+/** Whether the error can be reported as a problem of a host. An interruption or a bug must end the command instead. */
+export function isHostFailure(error: unknown): error is Failure {
+  return error instanceof Failure && error.code !== 'INTERRUPTED' && error.code !== 'INTERNAL';
+}
+
+/** Returns undefined if the host cannot be reached, refuses the login, or fails the command. */
+export async function unlessUnreadable<T>(reading: Promise<T>): Promise<T | undefined> {
+  try {
+    return await reading;
+  } catch (error) {
+    if (isHostFailure(error)) return undefined;
+    throw error;
+  }
+}
