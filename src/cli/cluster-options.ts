@@ -81,6 +81,7 @@ export type ClusterUse =
   | 'replace-file';
 
 const paragraphs: Partial<Readonly<Record<ClusterUse, string>>> = {
+  'creates-file': 'Add workers with --worker IP, an alias of --node.',
   finds:
     'Without a cluster file: --master IP, the address of any control-plane node. --user, --port, --pk and --passwd-file say how to connect.',
   'replace-file': 'Instead of a cluster file, the cluster flags of trivet up work here too.',

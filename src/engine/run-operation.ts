@@ -116,13 +116,23 @@ async function unreachable({ operation, cluster, connect, signal }: RunOperation
   return combineFailures(failures.flat());
 }
 
-/** Returns the stages selected by --from and --only. */
-function chooseStages({ name, stages }: Operation, from: string | undefined, only: readonly string[] | undefined): readonly Stage[] {
-  const names = stages.flatMap((stage) => stage.phases.map((phase) => phase.name));
-  const unknown = [...(from === undefined ? [] : [from]), ...(only ?? [])].find((phase) => !names.includes(phase));
+export function phaseNames({ stages }: Operation): readonly string[] {
+  return stages.flatMap((stage) => stage.phases.map((phase) => phase.name));
+}
+
+/** Throws USAGE, with the list of phases. */
+export function refuseUnknownPhases(operation: Operation, given: readonly (string | undefined)[]): void {
+  const names = phaseNames(operation);
+  const unknown = given.find((phase) => phase !== undefined && !names.includes(phase));
   if (unknown !== undefined) {
-    throw new Failure('USAGE', `${name} has no phase ${unknown}`, { remedy: `Its phases are: ${names.join(', ')}.` });
+    throw new Failure('USAGE', `${operation.name} has no phase ${unknown}`, { remedy: `Its phases are: ${names.join(', ')}.` });
   }
+}
+
+/** Returns the stages selected by --from and --only. */
+function chooseStages(operation: Operation, from: string | undefined, only: readonly string[] | undefined): readonly Stage[] {
+  refuseUnknownPhases(operation, [from, ...(only ?? [])]);
+  const { stages } = operation;
   const begin = from === undefined ? 0 : stages.findIndex((stage) => stage.phases.some((phase) => phase.name === from));
   return stages
     .slice(begin)

@@ -13,7 +13,7 @@ export const failureCodes = {
   AUTHENTICATION: 'The host rejects the SSH key or the password.',
   SUDO: 'The SSH user cannot become root on the host.',
   PASSWORD_MISSING: 'A password is required, and its source does not provide one.',
-  PREFLIGHT: 'Preflight found errors; all of them are listed.',
+  PREFLIGHT: 'Preflight found errors. It checks the hosts and the cluster before a command changes them, and lists all errors at once.',
   LOCKED: 'Another operator is changing this cluster.',
   UNSAFE_REMOVAL: 'Removing these hosts would stop the cluster or cut off its clients; nothing was changed.',
   QUORUM_LOST: 'etcd has lost its quorum, so its members cannot be changed.',

@@ -1,7 +1,7 @@
 /** Implements trivet up and trivet plan: preflight, plan, confirmation, run. */
 
 import { batchingFactReader } from '../../engine/fact-reader.ts';
-import type { RunOperationResult } from '../../engine/run-operation.ts';
+import { phaseNames, type RunOperationResult, refuseUnknownPhases } from '../../engine/run-operation.ts';
 import { requestSurvey } from '../../health/preflight/gather-survey.ts';
 import { type Cluster, isNodeLocal, reachableHosts } from '../../model/cluster.ts';
 import type { ReadFact } from '../../model/fact.ts';
@@ -42,6 +42,10 @@ export async function up(options: UpOptions): Promise<void> {
 
 /** `trivet up`. For a new cluster without a bundle, whose hosts lack programs, it offers to create one. */
 export async function upWithBundle(options: UpOptions): Promise<void> {
+  // Before any host is contacted. A run in which hosts rejoin has more phases than usual.
+  const possible = phaseNames(withBackup(replace, []));
+  const unknown = [options.from, options.only].filter((phase) => phase !== undefined && !possible.includes(phase));
+  refuseUnknownPhases(operation, unknown);
   await up(options).catch(async (error: unknown) => {
     if (!(error instanceof Failure) || error.code !== 'BUNDLE_MISSING' || options.dryRun) throw error;
     const { offerBundle, wantedBundle } = await import('../offer-bundle.ts');

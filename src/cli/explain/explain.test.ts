@@ -10,7 +10,7 @@ test.each([
   ['podSubnet', /^spec\.network\.podSubnet: text/],
   ['address', /^There are several keys of this name:\n {2}spec\.hosts\.address /],
   ['spec.scheme.kind', /Values: local-care, vip-on-masters/],
-  ['preflight', /^PREFLIGHT: Preflight found errors/],
+  ['preflight', /^PREFLIGHT: Preflight found errors[\s\S]*cgroup-v1[\s\S]*trivet\splan[\s\S]*ignorePreflightErrors/],
   ['130', /^exit code 130: Interrupted/],
   ['trivet-vip-watch', /^trivet-vip-watch, a systemd unit: decides whether[\s\S]*journalctl -u trivet-vip-watch\n/],
   ['trivet-backup.timer', /journalctl -u trivet-backup\nWhile it is stopped: This host makes no more backups/],

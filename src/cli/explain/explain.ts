@@ -37,6 +37,7 @@ export function explanation(what: string | undefined): string {
       .join('');
   const code = what.toUpperCase();
   const meaning = codes.get(code);
+  if (code === 'PREFLIGHT') return preflightText();
   if (meaning !== undefined) return paragraph(`${/^\d/.test(code) ? `exit code ${code}` : code}: ${meaning}`);
   const unit = new Map(Object.entries(units)).get(/\.(service|timer)$/.test(what) ? what : `${what}.service`);
   if (unit !== undefined) return unitText(what, unit);
@@ -96,6 +97,18 @@ function keyText({ path, description, type, choices, required, ...key }: Explain
     key.default === undefined ? '' : `\nDefault: ${key.default}\n`,
     fields.length === 0 ? '' : `\nKeys:\n${fields.map(line).join('')}`,
   ].join('');
+}
+
+function preflightText(): string {
+  return [
+    `PREFLIGHT: ${failureCodes.PREFLIGHT}`,
+    'The checks cover SSH access, the operating system and kernel, memory and disk space, swap, ports, clocks, the network, the virtual IP, and files of other clusters.',
+    'Each listed error starts with the name of its check, followed by the hosts, the problem and a remedy. To learn more about a check, pass its name: trivet explain cgroup-v1.',
+    'Fix the errors and run the command again. trivet plan repeats the checks of trivet up without changing anything. Warnings do not stop a command.',
+    'To turn certain errors into warnings, see trivet explain spec.kubernetes.ignorePreflightErrors.',
+  ]
+    .map(paragraph)
+    .join('\n');
 }
 
 function unitText(name: string, { does, hosts, stopped }: UnitExplanation): string {

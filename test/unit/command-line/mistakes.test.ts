@@ -96,6 +96,17 @@ describe.concurrent('a mistake on the command line', () => {
     expect(existsSync(join(trivet.directory, 'wrong.yaml'))).toBe(false);
   });
 
+  test('the help of init explains --worker, which its example uses', async () => {
+    expect((await trivet.run(['init', '--help'])).stdout).toContain('--worker IP, an alias of --node');
+  });
+
+  test.each(['--from', '--only'])('up %s with an unknown phase lists the phases, although no host answers', async (flag) => {
+    const { code, stderr } = await trivet.run(['up', '-f', file(`phase${flag}.yaml`, good), flag, 'nonsense']);
+    expect(code).toBe(2);
+    expect(stderr).toMatch(/up has no phase nonsense[\s\S]*first-master/);
+    expect(stderr).not.toContain('checking');
+  });
+
   test('-f before the command', async () => {
     const { code } = await trivet.run(['-f', file('before.yaml', good), 'render', 'm1', '--offline']);
     expect(code).toBe(0);
