@@ -1,17 +1,9 @@
 /** Preflight: checks all hosts before anything is changed, and fails with all errors at once. */
 
-import { expiredCertificates } from '../components/certificates/expired-certificates.ts';
 import { clusterTraces } from '../components/host/cluster-traces.ts';
-import { vrrpPeers } from '../components/keepalived/vrrp-peers.ts';
-import { authorityKey } from '../components/kubeadm/authority-key.ts';
-import { borrowedAddresses } from '../components/kubeadm/borrowed-addresses.ts';
 import { kubernetesState } from '../components/kubeadm/kubernetes-state.ts';
-import { mountedFiles } from '../components/kubeadm/mounted-files.ts';
-import { kubernetesVersion } from '../components/kubeadm/running-version.ts';
-import { clusterMembers } from '../components/nodes/cluster-members.ts';
-import { fixedSettings } from '../components/settings/fixed-settings.ts';
 import { batchingFactReader } from '../engine/fact-reader.ts';
-import { preflightChecks } from '../health/checks.ts';
+import { componentChecks, preflightChecks } from '../health/checks.ts';
 import { formatFindings } from '../health/preflight/format-findings.ts';
 import { type Check, type CheckInput, type Problem, runChecks } from '../model/check.ts';
 import { type Cluster, masters, nodes, reachableHosts } from '../model/cluster.ts';
@@ -96,16 +88,7 @@ async function problemsOf(session: Session, read: ReadFact): Promise<readonly Pr
   const [first, ...others] = await Promise.all([
     runChecks(preflightChecks, input),
     checkExternalEtcd(session, read),
-    ...[
-      expiredCertificates,
-      clusterMembers,
-      vrrpPeers,
-      kubernetesVersion,
-      fixedSettings,
-      authorityKey,
-      mountedFiles,
-      borrowedAddresses,
-    ].map((check) => problemsOrReason(check, input)),
+    ...componentChecks.map((check) => problemsOrReason(check, input)),
   ]);
   // An unreachable host is reported only once.
   const isKnown = ({ check, host }: Problem) => check === 'reachable' && first.some((problem) => problem.host === host);

@@ -3,6 +3,14 @@
  * for status, in doctor/subjects.ts for doctor.
  */
 
+import { expiredCertificates } from '../components/certificates/expired-certificates.ts';
+import { vrrpPeers } from '../components/keepalived/vrrp-peers.ts';
+import { authorityKey } from '../components/kubeadm/authority-key.ts';
+import { borrowedAddresses } from '../components/kubeadm/borrowed-addresses.ts';
+import { mountedFiles } from '../components/kubeadm/mounted-files.ts';
+import { kubernetesVersion } from '../components/kubeadm/running-version.ts';
+import { clusterMembers } from '../components/nodes/cluster-members.ts';
+import { fixedSettings } from '../components/settings/fixed-settings.ts';
 import { type Check, checksOf, type Judge } from '../model/check.ts';
 import { clusterFacts } from './cluster-facts.ts';
 import { clusterJudges } from './cluster-judges.ts';
@@ -102,6 +110,18 @@ export const preflightChecks: readonly Check[] = checksOf(gatherSurvey, {
   'external-endpoint': externalEndpoint,
   reach: ofNewHosts(reach),
 });
+
+/** Preflight checks that belong to components. They read their own facts, and throw if they cannot. */
+export const componentChecks: readonly Check[] = [
+  expiredCertificates,
+  clusterMembers,
+  vrrpPeers,
+  kubernetesVersion,
+  fixedSettings,
+  authorityKey,
+  mountedFiles,
+  borrowedAddresses,
+];
 
 /** What trivet installs has requirements; on adopted hosts it installs nothing. */
 function ofNewHosts(judge: Judge<Survey>): Judge<Survey> {

@@ -2,7 +2,7 @@
 
 /**
  * Whether the apiserver serves clients. 401 counts: the apiserver is ready and rejects anonymous clients. 403 does not: a starting
- * apiserver returns it until it has loaded the roles. The shell programs on hosts (vip-watch, api-gate) and haproxy's configuration
+ * apiserver returns it until it has loaded the roles. The shell programs on hosts (such as vip-watch) and haproxy's configuration
  * repeat this rule because they cannot import it. Drills and trivet care accept 403 too if they ask anonymously, because a cluster may refuse
  * anonymous clients for good.
  */

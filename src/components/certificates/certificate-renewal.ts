@@ -19,17 +19,15 @@ export const certificateRenewal: Phase = {
   summary: 'renew certificates before they end, on one host after another',
   usualSeconds: 1,
   hosts: renewingHosts,
-  plan: async ({ cluster, host }) => certificateSets(cluster, host).flatMap((set) => timerSteps(cluster, host, set)),
+  plan: async ({ cluster, host }) => certificateSets(cluster, host).flatMap((set) => renewalSteps(cluster, host, set, { timer: true })),
 };
 
 /** For renewals now: adopted hosts get the program too, but no timer. */
 export const renewalPrograms: Phase = {
   ...certificateRenewal,
   adopted: true,
-  plan: async (input) => {
-    const steps = await certificateRenewal.plan(input);
-    return input.host.adopted ? steps.filter(({ id }) => /-(config|program)$/.test(id)) : steps;
-  },
+  plan: async ({ cluster, host }) =>
+    certificateSets(cluster, host).flatMap((set) => renewalSteps(cluster, host, set, { timer: !host.adopted })),
 };
 
 /** The sets of certificates on a host that trivet renews. */
@@ -70,7 +68,7 @@ export function renewNow(name: string, set: CertificateSet, among: (host: Host) 
   };
 }
 
-function timerSteps(cluster: Cluster, host: Host, set: CertificateSet): readonly Step[] {
+function renewalSteps(cluster: Cluster, host: Host, set: CertificateSet, { timer }: { readonly timer: boolean }): readonly Step[] {
   const unit = renewalUnit(set);
   const step = (id: string, title: string, action: Step['action']): Step => ({
     id: `certificate-renewal/${set}-${id}`,
@@ -80,10 +78,14 @@ function timerSteps(cluster: Cluster, host: Host, set: CertificateSet): readonly
   });
   const file = (id: string, path: string, content: string, more: { readonly mode?: number; readonly restarts?: string } = {}) =>
     step(id, `write ${path}`, { kind: 'file', path, content, mode: 0o644, owner: 'root:root', ...more });
-  return [
+  const program = [
     // An external etcd has its configuration since its certificates were first issued.
     ...(set === 'etcd' ? [] : [file('config', renewalConfigPath, renewalDocuments(cluster, host))]),
     file('program', programOf(set), renewalScript(cluster, host, set), { mode: 0o755 }),
+  ];
+  if (!timer) return program;
+  return [
+    ...program,
     file('service', `/etc/systemd/system/${unit}.service`, serviceUnit(set)),
     file('timer', `/etc/systemd/system/${unit}.timer`, timerUnit(set, renewalSchedule(cluster, host).onCalendar), {
       restarts: `${unit}.timer`,

@@ -1,6 +1,7 @@
 /** Determines the etcd leader over time from the observations of all members. Pure. */
 
 import type { RecordedEvent } from '../../model/event.ts';
+import { majority } from '../../model/quorum.ts';
 import type { Observation } from '../agent/observation.ts';
 import type { HostObservations } from './host-observations.ts';
 
@@ -64,6 +65,6 @@ function leaderOf(observed: readonly EtcdObservation[], members: number): { read
   const term = Math.max(...answers.map((observation) => observation.term));
   const holder = answers.find((observation) => observation.term === term && observation.leader !== undefined)?.leader;
   const without = answers.filter((observation) => observation.leader === undefined).length;
-  const believed = holder !== undefined && (without <= members / 2 || answers.filter(({ leader }) => leader === holder).length > 1);
+  const believed = holder !== undefined && (without < majority(members) || answers.filter(({ leader }) => leader === holder).length > 1);
   return believed ? { holder, term } : { holder: undefined };
 }

@@ -3,7 +3,7 @@
 import type { ClusterSpec } from '../../model/cluster.ts';
 import { Failure } from '../../model/failure.ts';
 import { reveal } from '../../model/secret.ts';
-import { external } from '../../schemes/external/external.ts';
+import { everyScheme } from '../../schemes/schemes.ts';
 import { defaultKubernetesVersion, knownVersions, minorOf, versionsOfMinor } from '../../versions/versions.ts';
 import { parseIpv4 } from '../ipv4.ts';
 import { labelPattern } from '../schema-values.ts';
@@ -235,7 +235,7 @@ function endpointOf({ endpoint = {}, scheme }: ForeignCluster, hosts: readonly N
     notes.push({ settings: [`the endpoint ${shown(given ?? '')}`], text });
     return { controlPlaneEndpoint: { ...data, port: undefined }, scheme: undefined };
   }
-  if (scheme === external.name) {
+  if (everyScheme.some((one) => one.name === scheme && one.balancer === 'user')) {
     const text =
       'your load balancer (scheme external), which must forward to port 6443 of every control-plane node. If nothing has that address yet, delete the line scheme: then trivet keeps it on the control-plane nodes';
     notes.push({ settings: [`the endpoint ${shown(given ?? '')}`], text });

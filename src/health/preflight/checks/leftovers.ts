@@ -2,6 +2,7 @@
 
 import type { Judge, Problem } from '../../../model/check.ts';
 import type { Cluster } from '../../../model/cluster.ts';
+import { majority } from '../../../model/quorum.ts';
 import { belongs, isByHand, isMaster, isNode, type Survey, type SurveyedHost } from '../survey.ts';
 
 export const leftovers: Judge<Survey> = (survey) => {
@@ -19,7 +20,7 @@ function otherCluster({ host, traces }: SurveyedHost, { cluster, hosts }: Survey
   const { clusterName } = traces;
   // Probably the name in the cluster file was changed: nothing may suggest to delete the cluster first.
   const control = hosts.filter((other) => isMaster(other.host));
-  const isRenamed = control.filter((other) => other.traces?.clusterName === clusterName).length > control.length / 2;
+  const isRenamed = control.filter((other) => other.traces?.clusterName === clusterName).length >= majority(control.length);
   return [
     {
       severity: 'error',
