@@ -8,7 +8,7 @@ import { pipeline } from 'node:stream/promises';
 import { type Extract, extract } from 'tar-stream';
 import type { BundleContents, BundleTrust } from '../model/bundle.ts';
 import type { Emit } from '../model/event.ts';
-import { Failure } from '../model/failure.ts';
+import { Failure, messageOf } from '../model/failure.ts';
 import { unpackedDirectory } from './bundle-paths.ts';
 import { invalidBundle, wrongDigest } from './check-files.ts';
 import { checkTrust, signatureName } from './check-trust.ts';
@@ -158,7 +158,7 @@ async function* files(file: string, signal?: AbortSignal): AsyncGenerator<{ read
     }
   } catch (cause) {
     if (cause instanceof Failure || signal?.aborted) throw cause;
-    throw new Failure('BUNDLE', `${file} is not a valid tar, or is truncated: ${cause instanceof Error ? cause.message : String(cause)}`, {
+    throw new Failure('BUNDLE', `${file} is not a valid tar, or is truncated: ${messageOf(cause)}`, {
       remedy: 'copy it again from its source',
       cause,
     });

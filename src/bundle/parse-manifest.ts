@@ -5,6 +5,7 @@
 
 import * as z from 'zod';
 import type { BundleContents, BundleManifest } from '../model/bundle.ts';
+import { messageOf } from '../model/failure.ts';
 import { isOlder } from '../versions/upgrade-path.ts';
 import { type Digest, sha256 } from './hash-file.ts';
 
@@ -52,7 +53,7 @@ export function parseManifest(text: string): { readonly contents: BundleContents
   try {
     json = JSON.parse(text);
   } catch (error) {
-    return { problems: [`${manifestName}: not JSON: ${error instanceof Error ? error.message : String(error)}`] };
+    return { problems: [`${manifestName}: not JSON: ${messageOf(error)}`] };
   }
   const parsed = manifest.safeParse(json);
   if (!parsed.success) {

@@ -2,6 +2,7 @@
 
 import { mkdir, open, readFile, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { messageOf } from '../model/failure.ts';
 import { type Address, addressText, parseAddress } from './address.ts';
 import { isRecord } from './json.ts';
 import type { CareLog } from './log.ts';
@@ -134,5 +135,4 @@ async function replaceFile(directory: string, path: string, text: string): Promi
   }
 }
 
-const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
 const codeOf = (error: unknown): unknown => (error instanceof Error && 'code' in error ? error.code : undefined);

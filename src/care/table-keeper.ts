@@ -1,5 +1,6 @@
 /** Applies the wanted table to the data plane, one change at a time, and restores it after foreign changes. */
 
+import { messageOf } from '../model/failure.ts';
 import { type Address, addressText } from './address.ts';
 import type { Dataplane, Haste, Table } from './dataplane/dataplane.ts';
 import type { CareLog } from './log.ts';
@@ -72,7 +73,7 @@ export function keepTable({ dataplane, log, now, compareEveryMs = 5000, retryMs 
     } catch (error) {
       due ??= 'exact';
       failuresInARow += 1;
-      const trouble = error instanceof Error ? error.message : String(error);
+      const trouble = messageOf(error);
       // The old table stays active: a data plane applies all or nothing, or can repeat the change.
       if (trouble !== status.trouble) log('error', `cannot apply the table: ${trouble}`, { subject: 'dataplane', remedy: remedyOf(error) });
       status = { ...status, failed: status.failed + 1, trouble };
@@ -87,7 +88,7 @@ export function keepTable({ dataplane, log, now, compareEveryMs = 5000, retryMs 
       const connections = await dataplane.cut(backend);
       log('info', `cut ${connections} connections to ${text}`, { backend: text, connections, tookMs: Math.round(now() - startedMs) });
     } catch (error) {
-      log('error', `connections to ${text} cannot be cut: ${error instanceof Error ? error.message : error}`, { backend: text });
+      log('error', `connections to ${text} cannot be cut: ${messageOf(error)}`, { backend: text });
     }
   };
 

@@ -2,6 +2,7 @@
 
 import { mkdir, readFile, rename, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
+import { messageOf } from '../model/failure.ts';
 import type { BackendState } from './judge/backend-health.ts';
 import type { CareLog } from './log.ts';
 
@@ -29,7 +30,7 @@ export function openTrackFile(path: string, log: CareLog): TrackFile {
         log('info', `track file: ${word}`, { subject: 'track-file', path });
       }
     } catch (error) {
-      log('error', `cannot write the track file ${path}: ${error instanceof Error ? error.message : error}`, { subject: 'track-file' });
+      log('error', `cannot write the track file ${path}: ${messageOf(error)}`, { subject: 'track-file' });
     }
   };
   return {

@@ -1,6 +1,6 @@
 /** Prints errors with the next command to run. Only defects of trivet have a stack trace. */
 
-import { Failure } from '../model/failure.ts';
+import { Failure, messageOf } from '../model/failure.ts';
 
 /** Writes to standard error and returns the exit code: 2 for wrong usage, 130 after Ctrl-C, otherwise 1. */
 export function printError(error: unknown, write: (text: string) => void = (text) => process.stderr.write(text)): number {
@@ -15,8 +15,7 @@ export function printError(error: unknown, write: (text: string) => void = (text
 
 /** For `-o json`, on standard output. Absent parts are left out. */
 export function errorJson(error: unknown): Readonly<Record<string, unknown>> {
-  if (!(error instanceof Failure))
-    return { kind: 'Error', code: 'INTERNAL', message: error instanceof Error ? error.message : String(error) };
+  if (!(error instanceof Failure)) return { kind: 'Error', code: 'INTERNAL', message: messageOf(error) };
   const { code, message, host, findings: problems, remedy: next, log } = error;
   return { kind: 'Error', code, message, host, problems, next, log };
 }

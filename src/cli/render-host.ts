@@ -2,7 +2,7 @@
 
 import type { Cluster } from '../model/cluster.ts';
 import type { Fact, ReadFact } from '../model/fact.ts';
-import { Failure } from '../model/failure.ts';
+import { isHostFailure } from '../model/failure.ts';
 import type { Host } from '../model/host.ts';
 import type { Operation } from '../model/operation.ts';
 import { hostsOfPhase, type Phase } from '../model/phase.ts';
@@ -82,7 +82,7 @@ async function tryRead<T>(readFact: ReadFact, host: Host, fact: Fact<T>): Promis
   try {
     return { value: await readFact(host, fact) };
   } catch (error) {
-    if (error instanceof Failure && error.code !== 'INTERRUPTED' && error.code !== 'INTERNAL') return undefined;
+    if (isHostFailure(error)) return undefined;
     throw error;
   }
 }

@@ -8,7 +8,7 @@ import { formatFindings } from '../health/preflight/format-findings.ts';
 import { type Check, type CheckInput, type Problem, runChecks } from '../model/check.ts';
 import { type Cluster, masters, nodes, reachableHosts } from '../model/cluster.ts';
 import type { ReadFact } from '../model/fact.ts';
-import { Failure } from '../model/failure.ts';
+import { Failure, isHostFailure } from '../model/failure.ts';
 import type { Operation } from '../model/operation.ts';
 import { skippedHosts, stateOf } from '../operations/skipped-hosts.ts';
 import { checkExternalEtcd } from './check-external-etcd.ts';
@@ -109,7 +109,7 @@ async function problemsOrReason(check: Check, input: CheckInput): Promise<readon
   try {
     return await check.run(input);
   } catch (error) {
-    if (!(error instanceof Failure) || error.code === 'INTERRUPTED' || error.code === 'INTERNAL') throw error;
+    if (!isHostFailure(error)) throw error;
     const { message, host, remedy = 'trivet status shows what is wrong' } = error;
     return [{ severity: 'error', check: 'reachable', message, remedy, ...(host === undefined ? {} : { host }) }];
   }

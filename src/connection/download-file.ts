@@ -6,7 +6,7 @@ import { basename, dirname, join } from 'node:path';
 import { Writable } from 'node:stream';
 import { finished } from 'node:stream/promises';
 import type { DownloadOptions, RunResult } from '../model/connection.ts';
-import { Failure } from '../model/failure.ts';
+import { Failure, messageOf } from '../model/failure.ts';
 import type { Host } from '../model/host.ts';
 import { missingStatus, sendScript } from './file-scripts.ts';
 import type { RemoteCommand } from './remote-command.ts';
@@ -88,7 +88,7 @@ async function receive({ host, execute, path, signal }: DownloadInput, file: Fil
 }
 
 function localFailure(target: string, cause: unknown): Failure {
-  const message = cause instanceof Error ? cause.message : String(cause);
+  const message = messageOf(cause);
   const isFull = /ENOSPC|EDQUOT/.test(message);
   return new Failure(isFull ? 'DISK_FULL' : 'STEP_FAILED', `cannot write ${target} on this computer: ${message}`, {
     cause,

@@ -1,6 +1,6 @@
 /** Converts thrown values to Failures, and combines several Failures into one. */
 
-import { Failure } from '../model/failure.ts';
+import { Failure, messageOf } from '../model/failure.ts';
 
 /** INTERRUPTED after an abort; INTERNAL for anything else that is not a Failure. */
 export function asFailure(error: unknown, signal: AbortSignal, host: string): Failure {
@@ -15,7 +15,7 @@ export function asFailure(error: unknown, signal: AbortSignal, host: string): Fa
       cause: error,
     });
   }
-  return new Failure('INTERNAL', error instanceof Error ? error.message : String(error), { host, cause: error });
+  return new Failure('INTERNAL', messageOf(error), { host, cause: error });
 }
 
 /** Returns the first failure, with the others among its findings. */

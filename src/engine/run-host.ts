@@ -2,7 +2,7 @@
 
 import type { Emit } from '../model/event.ts';
 import type { ReadFact } from '../model/fact.ts';
-import { Failure } from '../model/failure.ts';
+import { Failure, messageOf } from '../model/failure.ts';
 import type { Phase, PlanInput } from '../model/phase.ts';
 import type { Step } from '../model/step.ts';
 import { checkSteps } from './check.ts';
@@ -126,7 +126,7 @@ async function applyStep(session: HostSession, step: Step, report: Report): Prom
   } catch (error) {
     report(step, 'failed', {
       seconds: secondsSince(session.clock, start),
-      message: error instanceof Error ? error.message : String(error),
+      message: messageOf(error),
     });
     throw error;
   }

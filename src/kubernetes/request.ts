@@ -2,7 +2,7 @@
 
 import type { IncomingMessage } from 'node:http';
 import { type Agent, request as httpsRequest } from 'node:https';
-import { Failure } from '../model/failure.ts';
+import { Failure, messageOf } from '../model/failure.ts';
 
 export interface ApiRequest {
   readonly method: 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
@@ -39,7 +39,7 @@ export class Unanswered extends Error {
   readonly sent: boolean;
 
   constructor(server: string, cause: unknown, sent: boolean) {
-    super(`${server}: ${cause instanceof Error ? cause.message : String(cause)}`, { cause });
+    super(`${server}: ${messageOf(cause)}`, { cause });
     this.sent = sent;
   }
 }

@@ -2,7 +2,7 @@
 
 import { setTimeout as delay } from 'node:timers/promises';
 import { monotonicMs } from '../drill/probes/monotonic.ts';
-import { Failure } from '../model/failure.ts';
+import { Failure, messageOf } from '../model/failure.ts';
 import { type ArmedUndo, registerUndo, unregisterUndo } from './armed-undo.ts';
 import { requireHost, requireLab } from './lab-file.ts';
 import { powerOn } from './power.ts';
@@ -40,7 +40,7 @@ async function undone(lab: string, machine: string): Promise<boolean> {
     await powerOn({ lab, machine, emit: () => undefined });
     return true;
   } catch (error) {
-    process.stderr.write(`${new Date().toISOString()} ${machine}: ${error instanceof Error ? error.message : String(error)}\n`);
+    process.stderr.write(`${new Date().toISOString()} ${machine}: ${messageOf(error)}\n`);
     return error instanceof Failure && error.code === 'LAB_MISSING';
   }
 }

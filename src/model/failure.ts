@@ -50,3 +50,8 @@ export async function unlessUnreadable<T>(reading: Promise<T>): Promise<T | unde
     throw error;
   }
 }
+
+/** Returns the message of anything that was thrown. */
+export function messageOf(error: unknown): string {
+  return error instanceof Error ? error.message : String(error);
+}

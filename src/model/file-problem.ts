@@ -1,3 +1,5 @@
+import { messageOf } from './failure.ts';
+
 /** Returns why a file cannot be read, to be put after its path: "does not exist" or "cannot be read: permission denied". */
 export function fileProblem(error: unknown): string {
   const code = error instanceof Error && 'code' in error ? String(error.code) : undefined;
@@ -11,6 +13,6 @@ export function fileProblem(error: unknown): string {
     case 'EPERM':
       return 'cannot be read: permission denied';
     default:
-      return `cannot be read (${code ?? (error instanceof Error ? error.message : String(error))})`;
+      return `cannot be read (${code ?? messageOf(error)})`;
   }
 }

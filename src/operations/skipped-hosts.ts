@@ -6,7 +6,7 @@ import { type KubernetesState, kubernetesState } from '../components/kubeadm/kub
 import type { Problem } from '../model/check.ts';
 import { type Cluster, masters } from '../model/cluster.ts';
 import type { ReadFact } from '../model/fact.ts';
-import { Failure, isUnreachable } from '../model/failure.ts';
+import { isHostFailure, isUnreachable } from '../model/failure.ts';
 import type { Host } from '../model/host.ts';
 import type { Operation } from '../model/operation.ts';
 import { majority, quorumOf } from '../model/quorum.ts';
@@ -45,7 +45,7 @@ export async function stateOf(host: Host, read: ReadFact): Promise<KubernetesSta
     return await read(host, kubernetesState);
   } catch (error) {
     if (isUnreachable(error)) return 'unreachable';
-    if (error instanceof Failure && error.code !== 'INTERRUPTED' && error.code !== 'INTERNAL') return 'refused';
+    if (isHostFailure(error)) return 'refused';
     throw error;
   }
 }

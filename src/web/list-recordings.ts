@@ -11,7 +11,7 @@ import { readHeader } from '../drill/recording/read-header.ts';
 import { readRecording } from '../drill/recording/read-recording.ts';
 import type { RecordingHeader } from '../drill/recording/recording.ts';
 import { type Judged, judged } from '../drill/report/judged.ts';
-import { Failure } from '../model/failure.ts';
+import { Failure, messageOf } from '../model/failure.ts';
 import type { RecordingRow } from './view.ts';
 
 /** The newest ones. `trivet drill report` reads the others. */
@@ -52,7 +52,7 @@ export function listRecordings(directory: string): RecordingsList {
       settle(entry, { result: one.verdict.result, ...(why !== undefined && one.verdict.result !== 'pass' && { why: why.text }) });
       return one;
     } catch (error) {
-      settle(entry, { result: 'unreadable', why: error instanceof Error ? error.message : String(error) });
+      settle(entry, { result: 'unreadable', why: messageOf(error) });
       throw error;
     }
   }

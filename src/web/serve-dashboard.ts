@@ -5,7 +5,7 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
 import type { Judged } from '../drill/report/judged.ts';
-import { Failure } from '../model/failure.ts';
+import { Failure, messageOf } from '../model/failure.ts';
 import { clusterHtml, clusterPolicy } from './cluster-html.ts';
 import { type Hub, streamTo } from './event-stream.ts';
 import { admit } from './gate.ts';
@@ -47,14 +47,14 @@ export async function serveDashboard(input: ServeInput): Promise<Served> {
   const server = createServer((request, response) => {
     void answer(request, response, { ...input, streams, port: portOf(server) }).catch((error: unknown) => {
       if (response.headersSent) response.destroy();
-      else sendText(response, 500, error instanceof Error ? error.message : String(error));
+      else sendText(response, 500, messageOf(error));
     });
   });
   server.listen(input.port, '127.0.0.1');
   try {
     await once(server, 'listening');
   } catch (error) {
-    throw new Failure('USAGE', `127.0.0.1:${input.port} cannot be used: ${error instanceof Error ? error.message : String(error)}`, {
+    throw new Failure('USAGE', `127.0.0.1:${input.port} cannot be used: ${messageOf(error)}`, {
       remedy: 'choose another --port, or omit it to use a free one',
       cause: error,
     });

@@ -1,6 +1,7 @@
 /** Verifies a discovered member by a TLS handshake against the cluster's CA before it gets any traffic. */
 
 import { connect } from 'node:tls';
+import { messageOf } from '../../model/failure.ts';
 import type { Address } from '../address.ts';
 
 export interface VerifyOptions {
@@ -20,7 +21,7 @@ export async function verifyMember(member: Address, options: VerifyOptions): Pro
     await shakeHands(member, options);
     return { kind: 'verified' };
   } catch (error) {
-    return { kind: 'unverified', why: error instanceof Error ? error.message : String(error) };
+    return { kind: 'unverified', why: messageOf(error) };
   }
 }
 

@@ -4,6 +4,7 @@
  */
 
 import { createPrivateKey, X509Certificate } from 'node:crypto';
+import { messageOf } from '../../model/failure.ts';
 import type { Secret } from '../../model/secret.ts';
 import { readCredentials } from '../discovery/credentials.ts';
 import type { CareLog } from '../log.ts';
@@ -50,7 +51,7 @@ export async function openIdentity({ kubeconfig, log, now = Date.now, rereadMs =
     } catch (error) {
       // A certificate that was read before stays in use.
       const remedy = `check the user of the current context: kubectl config view --kubeconfig ${kubeconfig}`;
-      report(`cannot use the client certificate of ${kubeconfig}: ${error instanceof Error ? error.message : String(error)}`, { remedy });
+      report(`cannot use the client certificate of ${kubeconfig}: ${messageOf(error)}`, { remedy });
     }
   };
   await read();

@@ -1,5 +1,6 @@
 /** Converts a response or an error into the outcome of a check. */
 
+import { messageOf } from '../../model/failure.ts';
 import { serves } from '../../model/serves.ts';
 import type { ProbeResult } from '../judge/probe.ts';
 import type { HealthCheck } from '../settings.ts';
@@ -33,7 +34,7 @@ export function outcomeOfStatus(status: number, { check, anonymous }: Asked, ms:
 /** `what`: connect, TLS handshake, GET. */
 export function outcomeOfError(error: unknown, what: string): Outcome {
   const code = errorCode(error);
-  const detail = `${what}: ${code ?? (error instanceof Error ? error.message : String(error))}`;
+  const detail = `${what}: ${code ?? messageOf(error)}`;
   if (code === 'ECONNREFUSED') return { result: 'refused', detail: 'connection refused' };
   if (code === 'EHOSTUNREACH' || code === 'ENETUNREACH' || code === 'EHOSTDOWN') return { result: 'unreachable', detail };
   if (code !== undefined && ['EMFILE', 'ENFILE', 'ENOBUFS', 'ENOMEM', 'EADDRNOTAVAIL'].includes(code)) {

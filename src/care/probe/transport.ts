@@ -2,6 +2,7 @@
 
 import { connect, type Socket } from 'node:net';
 import { connect as connectTls, type TLSSocket } from 'node:tls';
+import { messageOf } from '../../model/failure.ts';
 import type { Address } from '../address.ts';
 import type { HealthCheck } from '../settings.ts';
 import type { Identity } from './identity.ts';
@@ -83,7 +84,7 @@ async function handshake(raw: Socket, name: string | undefined, input: Transport
 }
 
 function distrust(reason: unknown, name: string): string {
-  const text = reason instanceof Error ? reason.message : String(reason);
+  const text = messageOf(reason);
   if (text.includes('ALTNAME')) return `its certificate is not valid for ${name}`;
   if (/SELF_SIGNED|UNABLE_TO|ISSUER|SIGNATURE/.test(text)) return `its certificate is signed by another CA (${text})`;
   return `its certificate is not valid: ${text}`;

@@ -2,6 +2,7 @@
 
 import { readFileSync, statSync } from 'node:fs';
 import { createSecureContext, type SecureContext } from 'node:tls';
+import { messageOf } from '../../model/failure.ts';
 import type { CareLog } from '../log.ts';
 import type { HealthCheck } from '../settings.ts';
 import type { Identity } from './identity.ts';
@@ -43,7 +44,7 @@ export function openTrust(check: HealthCheck, log: CareLog): Trust {
       } catch (error) {
         // The last good CA stays in use while its file is replaced.
         if (known === undefined) {
-          const why = isMissing(error) ? 'does not exist yet' : `cannot be used: ${error instanceof Error ? error.message : String(error)}`;
+          const why = isMissing(error) ? 'does not exist yet' : `cannot be used: ${messageOf(error)}`;
           return unverified(`${check.caFile} ${why}`, identity);
         }
       }

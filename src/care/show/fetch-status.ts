@@ -1,7 +1,7 @@
 /** Fetches the status of the running daemon from its Unix socket. */
 
 import { request } from 'node:http';
-import { Failure } from '../../model/failure.ts';
+import { Failure, messageOf } from '../../model/failure.ts';
 import type { CareStatus } from '../status.ts';
 import { readCareStatus } from './read-status.ts';
 
@@ -55,7 +55,7 @@ function unanswered(socket: string, cause: unknown): Failure {
         remedy: 'sudo trivet care status',
       });
     default: {
-      const why = cause instanceof Error ? cause.message : String(cause);
+      const why = messageOf(cause);
       return new Failure('CARE_STATUS', `trivet care does not answer on ${socket}: ${why}`, {
         cause,
         remedy: 'journalctl --unit trivet-care --lines 50',

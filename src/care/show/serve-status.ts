@@ -4,7 +4,7 @@ import { chmod, lstat, mkdir, unlink } from 'node:fs/promises';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { connect } from 'node:net';
 import { dirname } from 'node:path';
-import { Failure } from '../../model/failure.ts';
+import { Failure, messageOf } from '../../model/failure.ts';
 import { type Address, addressText } from '../address.ts';
 import type { CareStatus } from '../status.ts';
 import { metricsText } from './metrics-text.ts';
@@ -89,7 +89,7 @@ async function listen(input: ServeStatusInput, where: { path: string } | { host:
       answer(input, request, response);
     } catch (error) {
       // The server listens before the daemon is ready, so that a second daemon cannot start.
-      const why = error instanceof Error ? error.message : String(error);
+      const why = messageOf(error);
       response.writeHead(503, { 'content-type': 'text/plain; charset=utf-8', connection: 'close' }).end(`${why}\n`);
     }
   });
@@ -117,7 +117,7 @@ async function prepareSocket(socket: string): Promise<void> {
     if (await answers(socket)) throw new Error('another trivet care uses it');
     await unlink(socket);
   } catch (cause) {
-    const why = cause instanceof Error ? cause.message : String(cause);
+    const why = messageOf(cause);
     throw new Failure('CARE_STATUS', `cannot serve the status on ${socket}: ${why}`, {
       cause,
       remedy: `check: trivet care status --socket ${socket}; or use another one: --socket PATH`,

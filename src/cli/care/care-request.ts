@@ -2,7 +2,7 @@
 
 import { readFileSync } from 'node:fs';
 import type { CareSettings } from '../../care/settings.ts';
-import { Failure } from '../../model/failure.ts';
+import { Failure, messageOf } from '../../model/failure.ts';
 import { careSettings } from './care-settings.ts';
 import { combine, type FlagValues, valuesFromArguments, valuesFromEnvironment, valuesFromFile } from './flag-values.ts';
 import { flags } from './flags.ts';
@@ -45,14 +45,10 @@ function withFile(flagValues: FlagValues, readText: (path: string) => string): F
   try {
     return combine(flagValues, valuesFromFile(path, readText(path)));
   } catch (error) {
-    throw new Failure(
-      'USAGE',
-      `${flagValues.label('config')}: ${path} cannot be read: ${error instanceof Error ? error.message : String(error)}`,
-      {
-        remedy: 'correct the path; trivet care --help describes the file',
-        cause: error,
-      },
-    );
+    throw new Failure('USAGE', `${flagValues.label('config')}: ${path} cannot be read: ${messageOf(error)}`, {
+      remedy: 'correct the path; trivet care --help describes the file',
+      cause: error,
+    });
   }
 }
 

@@ -1,7 +1,7 @@
 /** Implements `trivet care status`, which queries the daemon on this host through its socket. */
 
 import { parseArgs } from 'node:util';
-import { Failure } from '../../model/failure.ts';
+import { Failure, messageOf } from '../../model/failure.ts';
 import { formatVersion } from '../format-version.ts';
 import { environmentName } from './flags.ts';
 
@@ -46,7 +46,7 @@ function parse(args: readonly string[]): { readonly socket?: string; readonly ou
       options: { socket: { type: 'string' }, output: { type: 'string', short: 'o' }, alive: { type: 'boolean' } },
     }).values;
   } catch (cause) {
-    const message = cause instanceof Error ? cause.message : String(cause);
+    const message = messageOf(cause);
     throw new Failure('USAGE', `trivet care status: ${message}`, {
       remedy: 'trivet care status [--socket FILE] [-o json] [--alive]',
       cause,

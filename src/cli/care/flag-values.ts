@@ -1,6 +1,7 @@
 /** Collects flags as text: arguments take precedence over the environment, and the environment over the file. */
 
 import { parseArgs } from 'node:util';
+import { messageOf } from '../../model/failure.ts';
 import { environmentName, type Flag, flags } from './flags.ts';
 import { splitList } from './go-values.ts';
 import { nearestWord } from './nearest-word.ts';
@@ -121,7 +122,7 @@ function entriesOf(text: string, problem: (text: string) => void): readonly (rea
     if (typeof value === 'object' && value !== null && !Array.isArray(value)) return Object.entries(value);
     problem('is not a JSON object: {"vs": "IP:PORT", "rs": ["IP:PORT"]}');
   } catch (error) {
-    problem(`is not JSON: ${error instanceof Error ? error.message : String(error)}`);
+    problem(`is not JSON: ${messageOf(error)}`);
   }
   return [];
 }

@@ -5,7 +5,7 @@ import { jsonReport } from '../../drill/report/json-report.ts';
 import type { Judged } from '../../drill/report/judged.ts';
 import { markdownReport } from '../../drill/report/markdown-report.ts';
 import { textReport } from '../../drill/report/text-report.ts';
-import { Failure } from '../../model/failure.ts';
+import { Failure, messageOf } from '../../model/failure.ts';
 import { reportHtml } from '../../web/report-html.ts';
 import { type OutputFormat, printResult } from '../print-result.ts';
 import { type DrillOutcome, summaryMarkdown, summaryRow, summaryText } from './drill-summary.ts';
@@ -50,6 +50,6 @@ export async function writeReport(path: string, content: string): Promise<void> 
   try {
     await writeFile(path, content);
   } catch (error) {
-    throw new Failure('USAGE', `${path} cannot be written: ${error instanceof Error ? error.message : String(error)}`, { cause: error });
+    throw new Failure('USAGE', `${path} cannot be written: ${messageOf(error)}`, { cause: error });
   }
 }

@@ -4,7 +4,7 @@ import { createHash } from 'node:crypto';
 import { createReadStream, type ReadStream } from 'node:fs';
 import { createGunzip } from 'node:zlib';
 import { extract } from 'tar-stream';
-import { Failure } from '../../model/failure.ts';
+import { Failure, messageOf } from '../../model/failure.ts';
 import { type BackupManifest, parseManifest } from './backup-manifest.ts';
 
 export interface LocalBackup {
@@ -32,7 +32,7 @@ export async function readBackup(path: string): Promise<LocalBackup> {
     bytes += chunk.length;
   });
   const { manifest, files } = await contentOf(source, 'all').catch((cause: unknown) => {
-    const message = cause instanceof Error ? cause.message : String(cause);
+    const message = messageOf(cause);
     throw new Failure('BACKUP', `${path} is damaged, or is not a backup: ${message}`, { remedy: 'trivet backup list shows others', cause });
   });
   if (manifest === undefined) {

@@ -4,7 +4,7 @@ import { randomBytes } from 'node:crypto';
 import { stat } from 'node:fs/promises';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Connection } from '../../model/connection.ts';
-import { Failure } from '../../model/failure.ts';
+import { Failure, messageOf } from '../../model/failure.ts';
 import { Secret } from '../../model/secret.ts';
 import type { AgentInput, AgentProgram, RunningAgent } from './agent.ts';
 import type { AgentPlan } from './agent-plan.ts';
@@ -142,7 +142,7 @@ async function gone({ host, id, connect }: AgentInput): Promise<string> {
     const { stdout } = await connection.run(['systemctl', 'is-active', agentUnit(id)], { signal: within, timeoutSeconds: 5 });
     if (stdout.trim() !== 'active') return 'the agent is no longer running (did the host reboot?)';
   } catch (error) {
-    return `the host does not answer (${error instanceof Error ? error.message : String(error)})`;
+    return `the host does not answer (${messageOf(error)})`;
   }
   return new Promise(() => undefined);
 }

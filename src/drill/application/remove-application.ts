@@ -1,7 +1,7 @@
 /** Removes a drill's application in any state. Uncordons nodes first, as cordons do the most harm. */
 
 import type { KubernetesClient } from '../../kubernetes/client.ts';
-import { Failure } from '../../model/failure.ts';
+import { Failure, messageOf } from '../../model/failure.ts';
 import { type ApiCalls, apiCalls } from './api-calls.ts';
 import { drillOf, uncordon } from './cordon.ts';
 import { applicationLabel, namespaceOf } from './objects.ts';
@@ -19,7 +19,7 @@ export async function removeApplication(
   if (errors.length === 0) return;
   throw new Failure('DRILL_EXERCISE', 'the application of the drill could not be removed completely', {
     cause: errors[0],
-    findings: errors.map((error) => (error instanceof Error ? error.message : String(error))),
+    findings: errors.map(messageOf),
     remedy: [...[...cordoned].map((node) => `kubectl uncordon ${node}`), `kubectl delete namespace ${namespaceOf(id)}`].join('; '),
   });
 }

@@ -1,7 +1,7 @@
 /** Injects a fault on a host: checks whether that is possible, arms the undo on the host, and only then acts. */
 
 import type { Connection } from '../../model/connection.ts';
-import { Failure } from '../../model/failure.ts';
+import { Failure, messageOf } from '../../model/failure.ts';
 import { monotonicMs } from '../probes/monotonic.ts';
 import { armUndo, undoUnit } from './arm-undo.ts';
 import { actionOn, checkAvailable } from './available.ts';
@@ -58,7 +58,7 @@ async function run(connection: Connection, input: InjectInput, scripts: FaultScr
   const fault = input.fault.name;
   const sentMs = monotonicMs();
   const result = await connection.run(['sh', '-c', injectScript(id, scripts)], { timeoutSeconds: 60 }).catch((cause: unknown) => {
-    const message = `${fault} was undone on ${victim.name}, as the connection was lost during the injection: ${cause instanceof Error ? cause.message : cause}`;
+    const message = `${fault} was undone on ${victim.name}, as the connection was lost during the injection: ${messageOf(cause)}`;
     throw new Failure('DRILL_FAULT', message, { host: victim.name, cause });
   });
   const receivedMs = monotonicMs();
@@ -95,7 +95,7 @@ async function byPower(input: InjectInput, power: Power, switches: LabPower): Pr
       await undo();
       return { atMs: monotonicMs() };
     } catch (cause) {
-      const words = cause instanceof Error ? cause.message : String(cause);
+      const words = messageOf(cause);
       throw new Failure('DRILL_HEAL', `${fault.name} may still be on ${victim.name}: ${words}`, {
         host: victim.name,
         cause,

@@ -1,5 +1,6 @@
 /** Starts attempts at fixed intervals, without waiting for earlier ones. */
 
+import { messageOf } from '../../model/failure.ts';
 import { monotonicMs } from './monotonic.ts';
 import { pause } from './pause.ts';
 import type { ProbeEvent } from './probe-event.ts';
@@ -40,7 +41,7 @@ export async function startEvery(
   const start = (number: number) => {
     const startedMs = monotonicMs();
     const one: Promise<void> = attempt(number)
-      .catch((error: unknown) => ({ ok: false, detail: error instanceof Error ? error.message : String(error) }))
+      .catch((error: unknown) => ({ ok: false, detail: messageOf(error) }))
       .then((outcome) => {
         underWay.delete(one);
         emit({ kind: 'probe', ...name, startedMs, endedMs: monotonicMs(), ...outcome });

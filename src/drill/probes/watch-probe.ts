@@ -2,6 +2,7 @@
 
 import { StringDecoder } from 'node:string_decoder';
 import * as z from 'zod';
+import { messageOf } from '../../model/failure.ts';
 import { type ApiDialer, apiDialer } from './api-dialer.ts';
 import { type ApiSession, type ConnectionTimeouts, openSession } from './api-session.ts';
 import { type CounterTarget, counterName } from './counter-probe.ts';
@@ -75,7 +76,7 @@ async function watchOn(
       const reason = await watchUntilEnd(one, { ...api.headers, ':path': path }, options, onChange);
       if (!signal.aborted) report(openedMs, false, `cut ${one.peer} ${reason}`);
     } catch (error) {
-      if (!signal.aborted) report(openedMs, false, `refused ${error instanceof Error ? error.message : String(error)}`);
+      if (!signal.aborted) report(openedMs, false, `refused ${messageOf(error)}`);
     }
     await new Promise((resolve) => setTimeout(resolve, retryMs));
   }

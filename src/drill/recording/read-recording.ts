@@ -3,7 +3,7 @@
 import { createReadStream } from 'node:fs';
 import { basename } from 'node:path';
 import { createGunzip } from 'node:zlib';
-import { Failure } from '../../model/failure.ts';
+import { Failure, messageOf } from '../../model/failure.ts';
 import { type Fields, Unreadable } from './fields.ts';
 import { type Line, linesOf } from './lines.ts';
 import { kindOf, readEvent, sourceOf } from './read-event.ts';
@@ -34,7 +34,7 @@ export async function readRecording(source: string | AsyncIterable<Uint8Array | 
     }
   } catch (error) {
     if (error instanceof Failure) throw error;
-    const reason = error instanceof Error ? error.message : String(error);
+    const reason = messageOf(error);
     // A compressed file may be truncated. The part before that is read as an incomplete recording.
     if (!reader.begun()) throw new Failure('DRILL_RECORDING', `${shown} cannot be read: ${reason}`, { cause: error });
     reader.broken(reason);

@@ -4,7 +4,7 @@ import { closeSync, fsyncSync, mkdirSync, openSync, readFileSync, renameSync, rm
 import { dirname } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import type { RecordedEvent } from '../../model/event.ts';
-import { Failure } from '../../model/failure.ts';
+import { Failure, messageOf } from '../../model/failure.ts';
 import { countKey, type RecordingFooter, type RecordingHeader, recordingFormat } from './recording.ts';
 
 export interface DrillRecorder {
@@ -84,7 +84,7 @@ function attempt<T>(file: string, work: () => T): T {
   try {
     return work();
   } catch (error) {
-    throw new Failure('DRILL_RECORDING', `${file} cannot be written: ${error instanceof Error ? error.message : String(error)}`, {
+    throw new Failure('DRILL_RECORDING', `${file} cannot be written: ${messageOf(error)}`, {
       cause: error,
     });
   }

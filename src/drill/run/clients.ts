@@ -1,7 +1,7 @@
 /** Starts the clients in all places and the sampling of the cluster, and collects their events. */
 
 import type { RecordedEvent } from '../../model/event.ts';
-import { Failure } from '../../model/failure.ts';
+import { Failure, messageOf } from '../../model/failure.ts';
 import type { RunningAgent } from '../agent/agent.ts';
 import type { ClusterSampler } from '../samples/sample-cluster.ts';
 import type { DrillContext } from './context.ts';
@@ -112,8 +112,4 @@ async function stopProbes(probes: OutsideProbes): Promise<StoppedOne> {
   } catch (error) {
     return { from: outside, events: probes.events, errorMs: 0, missing: messageOf(error) };
   }
-}
-
-function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import type { KubernetesClient } from '../../kubernetes/client.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import type { RecordedEvent } from '../../model/event.ts';
-import { Failure } from '../../model/failure.ts';
+import { Failure, messageOf } from '../../model/failure.ts';
 import type { Application, ApplicationInput } from '../application/exercise.ts';
 import type { ConnectionTimeouts } from '../probes/api-session.ts';
 import { readRecording } from '../recording/read-recording.ts';
@@ -65,7 +65,7 @@ export async function runDrill(plan: DrillPlan, context: DrillContext, options: 
     try {
       await work();
     } catch (error) {
-      emit({ kind: 'warning', message: `${what} was not removed: ${error instanceof Error ? error.message : String(error)}` });
+      emit({ kind: 'warning', message: `${what} was not removed: ${messageOf(error)}` });
     }
   };
   try {

@@ -10,7 +10,7 @@ import { vrrpSeen } from '../../components/keepalived/vrrp-seen.ts';
 import type { CheckInput } from '../../model/check.ts';
 import { type Cluster, masters, nodes } from '../../model/cluster.ts';
 import type { Fact } from '../../model/fact.ts';
-import { Failure } from '../../model/failure.ts';
+import { unlessUnreadable } from '../../model/failure.ts';
 import type { Host } from '../../model/host.ts';
 import { serves } from '../../model/serves.ts';
 import { clusterFacts } from '../cluster-facts.ts';
@@ -25,16 +25,16 @@ export async function examine(input: CheckInput, reads: Readonly<Record<string, 
   const { cluster, hosts, read, now = Date.now } = input;
   const [facts, examined, surveyed] = await Promise.all([
     clusterFacts(input),
-    Promise.all(hosts.map((host) => unlessUnreachable(examineHost(cluster, host, read, reads)))),
-    Promise.all(hosts.map((host) => unlessUnreachable(surveyHost(input, host)))),
+    Promise.all(hosts.map((host) => unlessUnreadable(examineHost(cluster, host, read, reads)))),
+    Promise.all(hosts.map((host) => unlessUnreadable(surveyHost(input, host)))),
   ]);
   const answered = examined.filter((host) => host !== undefined);
   const serving = healthOf(masters(cluster), facts.hosts).find(({ health }) => serves(health.apiserver))?.host;
   // trivet's own keepalived accepts no other senders.
   const listener = answered.find(byHand)?.host;
   const [objects, adverts] = await Promise.all([
-    serving && unlessUnreachable(read(serving, clusterObjects(serving.internalAddress))),
-    listener && unlessUnreachable(read(listener, vrrpSeen(listener.internalAddress))),
+    serving && unlessUnreadable(read(serving, clusterObjects(serving.internalAddress))),
+    listener && unlessUnreadable(read(listener, vrrpSeen(listener.internalAddress))),
   ]);
   const survey: Survey = {
     cluster,
@@ -95,14 +95,4 @@ async function surveyHost({ cluster, read, now = Date.now }: CheckInput, host: H
     hostsFile: undefined,
     reach: undefined,
   };
-}
-
-/** The check `reachable` reports the host. */
-async function unlessUnreachable<T>(reading: Promise<T>): Promise<T | undefined> {
-  try {
-    return await reading;
-  } catch (error) {
-    if (error instanceof Failure && error.code !== 'INTERRUPTED' && error.code !== 'INTERNAL') return undefined;
-    throw error;
-  }
 }

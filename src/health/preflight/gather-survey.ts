@@ -24,7 +24,7 @@ import { kubernetesState } from '../../components/kubeadm/kubernetes-state.ts';
 import type { CheckInput, Problem } from '../../model/check.ts';
 import { type Cluster, masters } from '../../model/cluster.ts';
 import type { Fact } from '../../model/fact.ts';
-import { Failure } from '../../model/failure.ts';
+import { type Failure, isHostFailure } from '../../model/failure.ts';
 import type { Host } from '../../model/host.ts';
 import { endpointSeen } from './endpoint-seen.ts';
 import { enoughTries } from './judge-endpoint.ts';
@@ -90,7 +90,7 @@ function reader({ read }: GatherInput, host: Host, findings: Problem[]): Read {
     try {
       return await read(host, fact);
     } catch (error) {
-      if (!(error instanceof Failure) || error.code === 'INTERRUPTED' || error.code === 'INTERNAL') throw error;
+      if (!isHostFailure(error)) throw error;
       if (!failed) findings.push(unreadable(host, error));
       failed = true;
       return undefined;

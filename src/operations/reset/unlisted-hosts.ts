@@ -6,7 +6,7 @@ import { nodesAt } from '../../components/nodes/cluster-nodes.ts';
 import { hostReceipt } from '../../engine/receipt.ts';
 import { type Cluster, isAdopted, masters } from '../../model/cluster.ts';
 import type { ReadFact } from '../../model/fact.ts';
-import { Failure } from '../../model/failure.ts';
+import { unlessUnreadable } from '../../model/failure.ts';
 import type { Host } from '../../model/host.ts';
 
 export interface UnlistedHosts {
@@ -21,13 +21,13 @@ export interface UnlistedHosts {
 /** Ignores hosts that do not answer: a cluster that no longer works can be reset too. */
 export async function unlistedHosts(cluster: Cluster, read: ReadFact): Promise<UnlistedHosts> {
   const control = masters(cluster);
-  const records = await Promise.all(control.map((host) => answerOf(read(host, moveRecord))));
+  const records = await Promise.all(control.map((host) => unlessUnreadable(read(host, moveRecord))));
   const record = records.find((one) => one !== undefined);
   const listed = new Set(cluster.hosts.flatMap(({ name, internalAddress }) => [name, internalAddress]));
   const isListed = (name: string, address: string | undefined) => listed.has(name) || (address !== undefined && listed.has(address));
   const [first] = control;
   const former = first === undefined ? [] : recordedBalancers(record, first).filter((host) => !isListed(host.name, host.internalAddress));
-  const receipts = await Promise.all(former.map((host) => answerOf(read(host, hostReceipt))));
+  const receipts = await Promise.all(former.map((host) => unlessUnreadable(read(host, hostReceipt))));
   const silent = former.filter((_, index) => receipts[index] === undefined);
   const others = isAdopted(cluster) ? [] : await Promise.all([unlistedNodes(cluster, isListed, read), unlistedPeers(cluster, read)]);
   return {
@@ -48,7 +48,7 @@ async function unlistedNodes(
   isListed: (name: string, address: string | undefined) => boolean,
   read: ReadFact,
 ): Promise<readonly string[]> {
-  const answers = await Promise.all(masters(cluster).map((host) => answerOf(read(host, nodesAt(host.internalAddress)))));
+  const answers = await Promise.all(masters(cluster).map((host) => unlessUnreadable(read(host, nodesAt(host.internalAddress)))));
   const nodes = answers.find((one) => one !== undefined) ?? [];
   return nodes
     .filter(({ name, internalAddress }) => !isListed(name, internalAddress))
@@ -59,17 +59,7 @@ async function unlistedNodes(
 }
 
 async function unlistedPeers(cluster: Cluster, read: ReadFact): Promise<readonly string[]> {
-  const problems = (await answerOf(vrrpPeers.run({ cluster, hosts: cluster.hosts, read }))) ?? [];
+  const problems = (await unlessUnreadable(vrrpPeers.run({ cluster, hosts: cluster.hosts, read }))) ?? [];
   // Reset also cleans one that the file lists with another role.
   return problems.filter(({ host }) => host === undefined).map(({ message }) => `${message}, so it is not cleaned: restore its line first`);
-}
-
-/** undefined: the host cannot be reached, or refuses the login. */
-async function answerOf<T>(reading: Promise<T>): Promise<T | undefined> {
-  try {
-    return await reading;
-  } catch (error) {
-    if (error instanceof Failure && error.code !== 'INTERRUPTED' && error.code !== 'INTERNAL') return undefined;
-    throw error;
-  }
 }

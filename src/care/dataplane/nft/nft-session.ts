@@ -1,7 +1,7 @@
 /** Keeps one nft process that runs a transaction for each line: 1.5 ms each, where a new process costs 45. */
 
 import { type ChildProcess, spawn } from 'node:child_process';
-import { Failure } from '../../../model/failure.ts';
+import { Failure, messageOf } from '../../../model/failure.ts';
 import { parseJson } from '../../json.ts';
 import { errorOutput, programEnvironment, runProgram } from '../run-program.ts';
 
@@ -62,7 +62,7 @@ export function openNftSession(options: NftSessionOptions = {}): NftSession {
         failures += 1;
         if (failures === 2 && !toldFallback) {
           toldFallback = true;
-          options.fellBack?.(error instanceof Error ? error.message : String(error));
+          options.fellBack?.(messageOf(error));
         }
       }
     }

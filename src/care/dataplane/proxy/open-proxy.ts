@@ -2,7 +2,7 @@
 
 import { once } from 'node:events';
 import { createServer, type Server, type Socket } from 'node:net';
-import { Failure } from '../../../model/failure.ts';
+import { Failure, messageOf } from '../../../model/failure.ts';
 import { type Address, addressText } from '../../address.ts';
 import type { Dataplane, DataplaneInput, Table } from '../dataplane.ts';
 import { readChanges } from '../host-changes.ts';
@@ -149,7 +149,7 @@ function notListening(service: Address, error: unknown): Failure {
     });
   const remedy =
     code === 'EACCES' ? 'Ports below 1024 need the capability NET_BIND_SERVICE, or root.' : `Probe at: ip addr show to ${service.ip}`;
-  return new Failure('CARE_DATAPLANE', `cannot listen on ${text}: ${error instanceof Error ? error.message : String(error)}`, {
+  return new Failure('CARE_DATAPLANE', `cannot listen on ${text}: ${messageOf(error)}`, {
     remedy,
     cause: error,
   });
