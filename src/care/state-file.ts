@@ -3,8 +3,8 @@
 import { mkdir, open, readFile, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { messageOf } from '../model/failure.ts';
+import { isRecord } from '../model/json.ts';
 import { type Address, addressText, parseAddress } from './address.ts';
-import { isRecord } from './json.ts';
 import type { CareLog } from './log.ts';
 
 export interface SavedMembers {

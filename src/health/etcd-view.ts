@@ -4,6 +4,7 @@ import { type EtcdMember, etcdctl } from '../components/etcd/etcd-members.ts';
 import { jsonLines } from '../components/kubeadm/api-curl.ts';
 import type { EtcdAccess } from '../model/etcd-topology.ts';
 import type { Fact } from '../model/fact.ts';
+import { fieldsOf, listOf } from '../model/json.ts';
 
 export interface MemberDetail extends EtcdMember {
   /** Hexadecimal, as etcdctl expects it. */
@@ -54,13 +55,13 @@ esac`,
 /** Parses the list of members and then their states, from the gateway (an object each) or from etcdctl (one list). */
 export function parseEtcdView(stdout: string): readonly MemberDetail[] {
   const objects = jsonLines(withTextIds(stdout));
-  const list = objects.map(record).find(({ members }) => Array.isArray(members));
+  const list = objects.map(fieldsOf).find(({ members }) => Array.isArray(members));
   const states = objects
-    .flatMap((object) => (Array.isArray(object) ? object.map((each) => record(record(each).Status)) : [record(object)]))
+    .flatMap((object) => (Array.isArray(object) ? object.map((each) => fieldsOf(fieldsOf(each).Status)) : [fieldsOf(object)]))
     .filter(({ members, header }) => members === undefined && header !== undefined);
-  const byId = new Map(states.map((state) => [String(record(state.header).member_id), state]));
+  const byId = new Map(states.map((state) => [String(fieldsOf(state.header).member_id), state]));
   return listOf(list?.members).map((item) => {
-    const member = record(item);
+    const member = fieldsOf(item);
     const state = byId.get(String(member.ID));
     return {
       id: BigInt(String(member.ID ?? 0)).toString(16),
@@ -85,12 +86,4 @@ export function parseEtcdView(stdout: string): readonly MemberDetail[] {
  */
 function withTextIds(stdout: string): string {
   return stdout.replaceAll(/("(?:ID|member_id|leader)":)(\d+)/g, '$1"$2"').replaceAll('}{"header":', '}\n{"header":');
-}
-
-function record(value: unknown): Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null ? { ...value } : {};
-}
-
-function listOf(value: unknown): readonly unknown[] {
-  return Array.isArray(value) ? value : [];
 }

@@ -3,6 +3,7 @@
 import { basename } from 'node:path';
 import { stringify } from 'yaml';
 import type { ClusterSpec, EtcdOptions, Json, JsonObject } from '../model/cluster.ts';
+import { isObject } from '../model/json.ts';
 import { clusterFileData } from './cluster-file-data.ts';
 import { record } from './record.ts';
 
@@ -40,8 +41,4 @@ function withoutSecrets(configuration: JsonObject): JsonObject {
       return [[key, isObject(value) ? withoutSecrets(value) : value]];
     }),
   );
-}
-
-function isObject(value: Json): value is JsonObject {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }

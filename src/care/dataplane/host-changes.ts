@@ -2,8 +2,8 @@
 
 import { mkdir, open, readFile, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { isRecord, parseJson, textOf } from '../../model/json.ts';
 import type { Address } from '../address.ts';
-import { isRecord, parseJson, textOf } from '../json.ts';
 import { serviceName } from './service-names.ts';
 
 export interface HostChanges {

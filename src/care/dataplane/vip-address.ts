@@ -1,8 +1,8 @@
 /** Assigns the VIP to this host: to lo for the proxy, to a dummy interface in mode link. The host never answers ARP for it. */
 
 import { Failure } from '../../model/failure.ts';
+import { parseJson, recordsOf, textOf } from '../../model/json.ts';
 import type { Address } from '../address.ts';
-import { parseJson, recordsOf, textOf } from '../json.ts';
 import type { DataplaneInput } from './dataplane.ts';
 import { forgetChanges, readChanges, writeChanges } from './host-changes.ts';
 import { errorOutput, programOutput, runIfInstalled, runProgram } from './run-program.ts';

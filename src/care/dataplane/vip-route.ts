@@ -1,8 +1,8 @@
 /** Mode route: a route to the VIP with the node's own source address, so that local connections need no masquerading. */
 
 import { Failure } from '../../model/failure.ts';
+import { parseJson, recordsOf, textOf } from '../../model/json.ts';
 import { type Address, addressText } from '../address.ts';
-import { parseJson, recordsOf, textOf } from '../json.ts';
 import { errorOutput, programOutput, runProgram } from './run-program.ts';
 import { hostPrefix, isLoopback } from './service-names.ts';
 

@@ -1,7 +1,7 @@
 /** Extracts the members from EndpointSlice default/kubernetes, given as unknown JSON. */
 
+import { isRecord } from '../../model/json.ts';
 import { type Address, addressText, parseAddress } from '../address.ts';
-import { isRecord } from '../json.ts';
 
 export type SliceContent =
   | { readonly kind: 'members'; readonly members: readonly Address[]; readonly resourceVersion: string }

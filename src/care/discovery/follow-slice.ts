@@ -2,8 +2,8 @@
 
 import type { IncomingMessage } from 'node:http';
 import { Failure } from '../../model/failure.ts';
+import { isRecord } from '../../model/json.ts';
 import { addressText } from '../address.ts';
-import { isRecord } from '../json.ts';
 import { type ApiserverAccess, type ApiserverConnection, connectApiserver, unanswered } from './connect-apiserver.ts';
 import { readSlice, readSliceList, type SliceContent } from './endpoint-slice.ts';
 

@@ -2,6 +2,7 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import type { Json, JsonObject } from '../../model/cluster.ts';
+import { isObject } from '../../model/json.ts';
 
 /**
  * Whether the patch would change nothing. Compares objects key by key, and as a whole with `$patch: replace`; lists of named items
@@ -40,8 +41,4 @@ function isNamedList(value: Json): value is readonly JsonObject[] {
 
 function isList(value: Json | undefined): value is readonly Json[] {
   return Array.isArray(value);
-}
-
-function isObject(value: Json | undefined): value is JsonObject {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }

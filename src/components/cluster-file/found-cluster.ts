@@ -2,6 +2,7 @@
 
 import { parse } from 'yaml';
 import type { Fact } from '../../model/fact.ts';
+import { fieldsOf } from '../../model/json.ts';
 import { lines, readSections, sections } from '../host/sections.ts';
 import { apiCurl, jsonLines } from '../kubeadm/api-curl.ts';
 import { type ClusterNode, parseNodes } from '../nodes/cluster-nodes.ts';
@@ -58,8 +59,8 @@ printf '%s\\n' "$all"`,
   }),
   parse: ({ stdout }) => {
     const section = readSections(stdout);
-    const objects = jsonLines(section('objects')).map(record);
-    const data = (name: string) => record(objects.find(({ metadata }) => record(metadata).name === name)?.data);
+    const objects = jsonLines(section('objects')).map(fieldsOf);
+    const data = (name: string) => fieldsOf(objects.find(({ metadata }) => fieldsOf(metadata).name === name)?.data);
     const kept = data(clusterSecret)['cluster.yaml'];
     const nodes = objects.find(({ kind }) => kind === 'NodeList');
     const configuration = data('kubeadm-config').ClusterConfiguration;
@@ -73,11 +74,7 @@ printf '%s\\n' "$all"`,
       serverAddress: section('server-address') || undefined,
       namedAddress: section('named-address') || undefined,
       nodes: nodes === undefined ? [] : parseNodes(JSON.stringify(nodes)),
-      configuration: typeof configuration === 'string' ? record(parse(configuration)) : {},
+      configuration: typeof configuration === 'string' ? fieldsOf(parse(configuration)) : {},
     };
   },
 };
-
-function record(value: unknown): Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null ? { ...value } : {};
-}

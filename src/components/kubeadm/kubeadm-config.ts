@@ -5,6 +5,7 @@ import type { Cluster, Json, JsonObject } from '../../model/cluster.ts';
 import { masters } from '../../model/cluster.ts';
 import { Failure } from '../../model/failure.ts';
 import type { Host } from '../../model/host.ts';
+import { isObject } from '../../model/json.ts';
 import { isLockedGate } from '../../versions/versions.ts';
 import { fileMounts, filesNamedIn } from '../control-plane-files/control-plane-files.ts';
 import { clientGoTimeouts } from '../kubelet/client-go-timeouts.ts';
@@ -294,8 +295,4 @@ function mergeLists(below: readonly Json[], value: readonly Json[]): readonly Js
 /** False for an empty list, which removes all items. */
 function isNamedList(value: Json | undefined): value is readonly JsonObject[] {
   return Array.isArray(value) && value.length > 0 && value.every((item) => isObject(item) && typeof item.name === 'string');
-}
-
-function isObject(value: Json | undefined): value is JsonObject {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }

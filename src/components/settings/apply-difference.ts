@@ -2,6 +2,7 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import type { Json, JsonObject } from '../../model/cluster.ts';
+import { isObject } from '../../model/json.ts';
 
 /**
  * Returns `live` with the differences between `before` and `after`; the rest of it stays, such as changes made by hand. Compares objects by
@@ -61,10 +62,6 @@ export function keyOf(item: Json): string | undefined {
 
 export function isKeyedList(value: Json | undefined): value is readonly Json[] {
   return Array.isArray(value) && value.every((item) => keyOf(item) !== undefined);
-}
-
-export function isObject(value: Json | undefined): value is JsonObject {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
 /** An empty object for anything else. */

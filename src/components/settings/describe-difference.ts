@@ -2,7 +2,8 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import type { Json } from '../../model/cluster.ts';
-import { asList, asObject, isKeyedList, isObject, keyOf } from './apply-difference.ts';
+import { isObject } from '../../model/json.ts';
+import { asList, asObject, isKeyedList, keyOf } from './apply-difference.ts';
 
 /**
  * For example `--profiling=false`, `no --v`, `mount /etc/kubernetes/audit.yaml`, `maxPods: 200`. Empty if nothing differs. Environment

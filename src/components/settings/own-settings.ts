@@ -1,8 +1,9 @@
 /** What a cluster file must say about kubeadm's configuration so that `up` finds nothing to change in a cluster that it did not create. */
 
 import type { Cluster, Json, JsonObject, KubeadmPassthrough } from '../../model/cluster.ts';
+import { isObject } from '../../model/json.ts';
 import type { ClusterSettings } from '../kubeadm/kubeadm-config.ts';
-import { asObject, isObject } from './apply-difference.ts';
+import { asObject } from './apply-difference.ts';
 import { describeDifference } from './describe-difference.ts';
 import { sameSettings, wantedSettings } from './settings.ts';
 

@@ -2,6 +2,7 @@
 
 import { type ClusterSpec, masters } from '../../model/cluster.ts';
 import type { Fact } from '../../model/fact.ts';
+import { fieldsOf, parseJson } from '../../model/json.ts';
 import type { BalancerBackend, BalancerHealth } from '../balancer/balancer-health.ts';
 
 /** The default of --socket. */
@@ -26,28 +27,16 @@ export function careHealth(cluster: ClusterSpec): Fact<BalancerHealth> {
 
 /** undefined: the daemon does not answer. */
 function backendsIn(json: string, nowSeconds: number, names: ReadonlyMap<string, string>): readonly BalancerBackend[] | undefined {
-  const { backends } = record(parsed(json));
+  const { backends } = fieldsOf(parseJson(json));
   if (!Array.isArray(backends)) return undefined;
   return backends.map((item: unknown) => {
-    const { address, state, since, lastLook } = record(item);
+    const { address, state, since, lastLook } = fieldsOf(item);
     const began = Date.parse(String(since)) / 1000;
     return {
       name: names.get(String(address)) ?? String(address),
       state: String(state),
       sinceSeconds: Number.isNaN(began) ? 0 : Math.max(0, Math.round(nowSeconds - began)),
-      lastCheck: String(record(lastLook).detail ?? ''),
+      lastCheck: String(fieldsOf(lastLook).detail ?? ''),
     };
   });
-}
-
-function parsed(json: string): unknown {
-  try {
-    return JSON.parse(json);
-  } catch {
-    return undefined;
-  }
-}
-
-function record(value: unknown): Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null ? { ...value } : {};
 }

@@ -4,6 +4,7 @@ import { timingSafeEqual } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer, type Socket } from 'node:net';
 import { createInterface } from 'node:readline';
+import { parseJson } from '../../model/json.ts';
 import { monotonicMs } from '../probes/monotonic.ts';
 import type { Outbox } from './outbox.ts';
 import { type AgentRequest, requestSchema } from './protocol.ts';
@@ -131,7 +132,7 @@ function serveClient(socket: Socket, input: OperatorServerInput, onRequest: () =
   lines.on('line', (line) => {
     if (authenticated) {
       onRequest();
-      const request = requestSchema.safeParse(jsonOf(line));
+      const request = requestSchema.safeParse(parseJson(line));
       if (request.success) handle(request.data);
       else socket.destroy();
     } else if (isToken(line, input.token)) {
@@ -145,12 +146,4 @@ function serveClient(socket: Socket, input: OperatorServerInput, onRequest: () =
 function isToken(line: string, token: string): boolean {
   const [given, wanted] = [Buffer.from(line), Buffer.from(token)];
   return given.length === wanted.length && timingSafeEqual(given, wanted);
-}
-
-function jsonOf(line: string): unknown {
-  try {
-    return JSON.parse(line);
-  } catch {
-    return undefined;
-  }
 }

@@ -4,6 +4,7 @@ import type { ApiAnswer, KubernetesClient } from '../../kubernetes/client.ts';
 import type { ApiRequest } from '../../kubernetes/request.ts';
 import type { JsonObject } from '../../model/cluster.ts';
 import { Failure } from '../../model/failure.ts';
+import { isObject } from '../../model/json.ts';
 
 /** A temporary failure: no API server answered, or it was too busy. All calls may be retried. */
 export class TemporaryError extends Error {
@@ -88,8 +89,4 @@ function messageOf({ body }: ApiAnswer): string {
   const { message, reason, text } = body;
   for (const word of [message, reason, text]) if (typeof word === 'string' && word !== '') return word.trim().slice(0, 300);
   return JSON.stringify(body).slice(0, 200);
-}
-
-function isObject(value: unknown): value is JsonObject {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }

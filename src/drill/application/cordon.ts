@@ -1,6 +1,7 @@
 /** Cordons a node, and uncordons nodes that a drill has cordoned. */
 
 import type { JsonObject } from '../../model/cluster.ts';
+import { isObject } from '../../model/json.ts';
 import type { ApiCalls } from './api-calls.ts';
 import { applicationLabel } from './objects.ts';
 
@@ -25,8 +26,4 @@ export function drillOf({ metadata }: JsonObject): string | undefined {
 
 function pathOf(node: string): string {
   return `/api/v1/nodes/${node}`;
-}
-
-function isObject(value: unknown): value is JsonObject {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }

@@ -3,6 +3,7 @@
 import { parse } from 'yaml';
 import { jsonLines, ownApiCurl, ownApiserver } from '../../components/kubeadm/api-curl.ts';
 import type { Fact } from '../../model/fact.ts';
+import { fieldsOf, textOf } from '../../model/json.ts';
 
 export interface Workload {
   readonly name: string;
@@ -62,19 +63,19 @@ ${ownApiCurl} "${ownApiserver}/${tokens}" | grep -oE '"(token-id|expiration)":' 
 }
 
 export function parseObjects(stdout: string): ClusterObjects {
-  const objects = jsonLines(stdout).map(record);
-  const data = (name: string) => record(objects.find(({ metadata }) => record(metadata).name === name)?.data);
-  const configuration = record(yaml(data('kubeadm-config').ClusterConfiguration));
-  const networking = record(configuration.networking);
+  const objects = jsonLines(stdout).map(fieldsOf);
+  const data = (name: string) => fieldsOf(objects.find(({ metadata }) => fieldsOf(metadata).name === name)?.data);
+  const configuration = fieldsOf(yaml(data('kubeadm-config').ClusterConfiguration));
+  const networking = fieldsOf(configuration.networking);
   const known = data('kubeadm-config').ClusterConfiguration !== undefined;
   const count = (key: string) => Number(new RegExp(`(\\d+) "${key}":`).exec(stdout)?.[1] ?? 0);
   return {
-    controlPlaneEndpoint: known ? (text(configuration.controlPlaneEndpoint) ?? '') : undefined,
-    podSubnet: text(networking.podSubnet),
-    serviceSubnet: text(networking.serviceSubnet),
+    controlPlaneEndpoint: known ? (textOf(configuration.controlPlaneEndpoint) ?? '') : undefined,
+    podSubnet: textOf(networking.podSubnet),
+    serviceSubnet: textOf(networking.serviceSubnet),
     clusterInfoServer: serverIn(data('cluster-info').kubeconfig),
     kubeProxyServer: serverIn(data('kube-proxy')['kubeconfig.conf']),
-    corefile: text(data('coredns').Corefile),
+    corefile: textOf(data('coredns').Corefile),
     workloads: objects.flatMap(({ kind, items }) =>
       (kind === 'DeploymentList' || kind === 'DaemonSetList') && Array.isArray(items) ? items.map(workload) : [],
     ),
@@ -83,31 +84,23 @@ export function parseObjects(stdout: string): ClusterObjects {
 }
 
 function workload(item: unknown): Workload {
-  const { metadata, spec, status } = record(item);
-  const { desiredNumberScheduled, numberAvailable, availableReplicas } = record(status);
+  const { metadata, spec, status } = fieldsOf(item);
+  const { desiredNumberScheduled, numberAvailable, availableReplicas } = fieldsOf(status);
   return {
-    name: String(record(metadata).name),
-    wanted: Number(desiredNumberScheduled ?? record(spec).replicas ?? 0),
+    name: String(fieldsOf(metadata).name),
+    wanted: Number(desiredNumberScheduled ?? fieldsOf(spec).replicas ?? 0),
     available: Number(numberAvailable ?? availableReplicas ?? 0),
   };
 }
 
 function serverIn(kubeconfig: unknown): string | undefined {
-  return /server:\s*(\S+)/.exec(text(kubeconfig) ?? '')?.[1];
+  return /server:\s*(\S+)/.exec(textOf(kubeconfig) ?? '')?.[1];
 }
 
 function yaml(value: unknown): unknown {
   try {
-    return parse(text(value) ?? '');
+    return parse(textOf(value) ?? '');
   } catch {
     return undefined;
   }
-}
-
-function text(value: unknown): string | undefined {
-  return typeof value === 'string' ? value : undefined;
-}
-
-function record(value: unknown): Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null ? { ...value } : {};
 }

@@ -4,10 +4,11 @@
  */
 
 import type { Taint } from '../../model/host.ts';
+import { listOf } from '../../model/json.ts';
 import { parseIpv4 } from '../ipv4.ts';
 import { record } from '../record.ts';
 import type { ForeignCluster, ForeignHost, Note, Tool } from './foreign-cluster.ts';
-import { explain, type Hints, isEmpty, listOf, notNeeded, type Settings, settings, textOf } from './settings.ts';
+import { explain, type Hints, isEmpty, notNeeded, type Settings, settings, textOf } from './settings.ts';
 import { isControlPlaneTaint, labelsOf } from './taint-text.ts';
 
 const kinds = ['ClusterConfiguration', 'InitConfiguration', 'JoinConfiguration', 'KubeletConfiguration', 'KubeProxyConfiguration'];

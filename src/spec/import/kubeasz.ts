@@ -3,6 +3,7 @@
  * https://github.com/easzlab/kubeasz/tree/master/example
  */
 
+import { listOf } from '../../model/json.ts';
 import {
   ansibleHints,
   ansibleSsh,
@@ -18,7 +19,7 @@ import {
 import { type Inventory, readInventory, readVariables } from './ansible-inventory.ts';
 import type { ForeignCluster, ForeignHost, Note, Tool } from './foreign-cluster.ts';
 import { groupNames, podNetworkNote } from './kubespray.ts';
-import { type Hints, listOf, notNeeded, ofPlugin, portOf } from './settings.ts';
+import { type Hints, notNeeded, ofPlugin, portOf } from './settings.ts';
 
 /** Until version 3 the groups had other names. */
 const masterGroups = ['kube_master', 'kube-master'];

@@ -3,6 +3,7 @@
  * https://github.com/kubernetes-sigs/kubespray/blob/master/docs/ansible/vars.md
  */
 
+import { listOf } from '../../model/json.ts';
 import { record } from '../record.ts';
 import type { Variables } from './ansible-groups.ts';
 import {
@@ -21,7 +22,7 @@ import {
 import { isComputed, readInventory } from './ansible-inventory.ts';
 import type { ForeignCluster, ForeignHost, Note, ParsedFile, Tool } from './foreign-cluster.ts';
 import { isIni } from './parse-file.ts';
-import { type Hints, isTrue, listOf, notNeeded, ofPlugin, portOf, textOf } from './settings.ts';
+import { type Hints, isTrue, notNeeded, ofPlugin, portOf, textOf } from './settings.ts';
 import { taintOf } from './taint-text.ts';
 
 /** Until 2021 the groups had other names. */

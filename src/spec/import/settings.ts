@@ -1,5 +1,6 @@
 /** Settings of another tool. Unread ones are listed at the end, so that nothing is dropped silently. */
 
+import { isRecord, listOf } from '../../model/json.ts';
 import { record, takeOut } from '../record.ts';
 import type { Note } from './foreign-cluster.ts';
 
@@ -40,10 +41,6 @@ export function portOf(value: unknown): number | undefined {
   return /^\d{1,5}$/.test(text) ? Number(text) : undefined;
 }
 
-export function listOf(value: unknown): readonly unknown[] {
-  return Array.isArray(value) ? value : [];
-}
-
 /** A boolean as YAML 1.1, Ansible and Go write it. */
 export function isTrue(value: unknown): boolean {
   return value === true || (typeof value === 'string' && /^(true|yes|on)$/i.test(value.trim()));
@@ -52,23 +49,19 @@ export function isTrue(value: unknown): boolean {
 /** The paths of all values that mean something. Lists count as one value. */
 function leaves(value: unknown, path: readonly string[]): readonly string[] {
   if (isEmpty(value) || isOff(value)) return [];
-  if (!isMap(value)) return [path.join('.')];
+  if (!isRecord(value)) return [path.join('.')];
   return Object.entries(value).flatMap(([key, inner]) => leaves(inner, [...path, key]));
 }
 
 export function isEmpty(value: unknown): boolean {
   if (value === undefined || value === null || value === '') return true;
   if (Array.isArray(value)) return value.length === 0;
-  return isMap(value) && Object.values(value).every(isEmpty);
+  return isRecord(value) && Object.values(value).every(isEmpty);
 }
 
 /** A feature that is off has nothing to carry over. */
 export function isOff(value: unknown): boolean {
   return value === false || (typeof value === 'string' && /^(false|no|off)$/i.test(value.trim()));
-}
-
-function isMap(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
 /** What to do about a setting and those below it, or about all with such a start (kubelet_*) or end (*_dir). The first that fits counts. */

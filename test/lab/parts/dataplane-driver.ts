@@ -6,8 +6,8 @@ import { cleanDataplane } from '../../../src/care/dataplane/clean-dataplane.ts';
 import type { Dataplane, DataplaneInput, Table } from '../../../src/care/dataplane/dataplane.ts';
 import { openDataplane } from '../../../src/care/dataplane/open-dataplane.ts';
 import { unavailableReason } from '../../../src/care/dataplane/unavailable-reason.ts';
-import { isRecord, parseJson, recordsOf } from '../../../src/care/json.ts';
 import { Failure } from '../../../src/model/failure.ts';
+import { isRecord, parseJson, recordsOf } from '../../../src/model/json.ts';
 
 const logged: string[] = [];
 let plane: Dataplane | undefined;

@@ -5,7 +5,6 @@ import { copyFile, mkdir, open } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { build } from 'esbuild';
-import { isRecord } from '../../../src/care/json.ts';
 import { hostDirectories } from '../../../src/lab/lab-directories.ts';
 import { requireHost, requireLab } from '../../../src/lab/lab-file.ts';
 import { labSshCommand } from '../../../src/lab/lab-ssh.ts';
@@ -13,6 +12,7 @@ import { powerOff, powerOn } from '../../../src/lab/power.ts';
 import { enterLab } from '../../../src/lab/run-in-lab.ts';
 import { toolPath } from '../../../src/lab/run-tool.ts';
 import { packageRoot } from '../../../src/local/package-root.ts';
+import { isRecord } from '../../../src/model/json.ts';
 import { emit } from '../on-lab.ts';
 
 export interface Answer {

@@ -2,7 +2,7 @@
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import { Failure, messageOf } from '../../../model/failure.ts';
-import { parseJson } from '../../json.ts';
+import { parseJson } from '../../../model/json.ts';
 import { errorOutput, programEnvironment, runProgram } from '../run-program.ts';
 
 export interface NftAnswer {

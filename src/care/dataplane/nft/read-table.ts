@@ -1,6 +1,6 @@
 /** Converts nft's listing of a table to a form that can be compared with the expected one. */
 
-import { isRecord, recordsOf } from '../../json.ts';
+import { isRecord, recordsOf } from '../../../model/json.ts';
 import type { NftRules } from './render-rules.ts';
 
 export interface SeenTable {
