@@ -2,6 +2,7 @@
 
 import { explanations } from '../health/doctor/explanations.ts';
 import type { Problem } from '../model/check.ts';
+import { plural } from '../model/text.ts';
 
 export interface Diagnosis {
   readonly cluster: string;
@@ -52,9 +53,9 @@ export function doctorText({ cluster, problems, checks, hosts, seconds }: Diagno
   const warnings = grouped(problems.filter(({ severity }) => severity === 'warning'));
   const findings = [...errors, ...warnings];
   const fixable = findings.filter(([first]) => first?.fix !== undefined).length;
-  const extent = `${checks} checks on ${counted(hosts, 'host')} in ${seconds.toFixed(1)} s`;
+  const extent = `${checks} checks on ${plural(hosts, 'host')} in ${seconds.toFixed(1)} s`;
   if (problems.length === 0) return `${cluster} is healthy: ${extent}\n`;
-  const total = [counted(errors.length, 'error'), counted(warnings.length, 'warning')].join(', ');
+  const total = [plural(errors.length, 'error'), plural(warnings.length, 'warning')].join(', ');
   const hint =
     fixable === 0
       ? ''
@@ -99,8 +100,4 @@ ${explanation}  fix    ${first.remedy}${automatic}
 function explained({ check }: Pick<Problem, 'check'>): { readonly means: string; readonly see: string } {
   const { means = '', see = '' } = explanations[check] ?? {};
   return { means, see };
-}
-
-function counted(count: number, what: string): string {
-  return `${count} ${what}${count === 1 ? '' : 's'}`;
 }

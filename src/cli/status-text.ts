@@ -3,6 +3,7 @@
 import type { ClusterStatus, HostStatus } from '../health/cluster-status.ts';
 import type { Problem } from '../model/check.ts';
 import { serves } from '../model/serves.ts';
+import { alignColumns } from '../model/text.ts';
 
 /** `wide`: with the versions on each host. */
 export function statusText(status: ClusterStatus, { wide = false } = {}): string {
@@ -81,15 +82,7 @@ function table(status: ClusterStatus, shown: readonly Column[]): string {
     filled.map(({ head }) => head),
     ...status.machines.map((machine) => filled.map(({ cell, optional = '' }) => cell(machine, status) || optional)),
   ];
-  const widths = filled.map((_, column) => Math.max(...rows.map((row) => row[column]?.length ?? 0)));
-  return rows
-    .map((row) =>
-      row
-        .map((cell, column) => cell.padEnd(widths[column] ?? 0))
-        .join('  ')
-        .trimEnd(),
-    )
-    .join('\n');
+  return alignColumns(rows).join('\n');
 }
 
 function endpointLine({ endpoint, scheme, machines }: ClusterStatus): string {

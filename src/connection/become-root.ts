@@ -3,6 +3,7 @@
 import { Failure } from '../model/failure.ts';
 import type { Host } from '../model/host.ts';
 import type { Secret } from '../model/secret.ts';
+import { lastLine } from '../model/text.ts';
 import type { Outcome, RootAccess } from './remote-script.ts';
 
 /** Tries one kind of root access with a command that does nothing. */
@@ -39,8 +40,4 @@ function sudoFailure(host: Host, cause: string, remedy: string): Failure {
     host: host.name,
     remedy,
   });
-}
-
-function lastLine(stderr: string): string {
-  return stderr.trim().split('\n').at(-1)?.trim() ?? '';
 }

@@ -3,6 +3,7 @@
 import { Failure } from '../model/failure.ts';
 import type { FailureCode } from '../model/failure-codes.ts';
 import type { Host } from '../model/host.ts';
+import { lastLine } from '../model/text.ts';
 
 interface Known {
   readonly phrase: RegExp;
@@ -127,8 +128,4 @@ function hostKeyFailure(host: Host, place: string, stderr: string, cause: string
     host: host.name,
     remedy: `If the host was reinstalled, remove the old key: ${command ?? `ssh-keygen -R '${name}'`}. If not, the connection may be intercepted.`,
   });
-}
-
-function lastLine(text: string): string {
-  return text.trim().split('\n').at(-1)?.trim() ?? '';
 }

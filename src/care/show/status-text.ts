@@ -1,5 +1,6 @@
 /** Renders CareStatus for `trivet care status`. */
 
+import { alignColumns } from '../../model/text.ts';
 import type { BackendStatus, CareStatus, Change, DiscoveryStatus } from '../status.ts';
 
 /** `now`: wall-clock milliseconds. Ends with a line break. */
@@ -13,7 +14,10 @@ export function careStatusText(status: CareStatus, now: number): string {
     ...discoveryLines(status.discovery, now),
     `  daemon      trivet ${status.version}, process ${status.pid}, since ${ago(status.since, now)}${stallText(status.ownStallSeconds)}`,
     '',
-    ...columns([['BACKEND', 'STATE', 'SINCE', 'CONNECTIONS', 'ANSWER', 'WHY'], ...backends.map((backend) => backendRow(backend, now))]),
+    ...alignColumns([
+      ['BACKEND', 'STATE', 'SINCE', 'CONNECTIONS', 'ANSWER', 'WHY'],
+      ...backends.map((backend) => backendRow(backend, now)),
+    ]),
     '',
     ...changeLines(status.changes, now),
   ];
@@ -76,7 +80,7 @@ function changeLines(changes: readonly Change[], now: number): readonly string[]
     .slice(-shown)
     .toReversed()
     .map(({ at, subject, what, why }) => [`${ago(at, now)} ago`, oneLine(subject), oneLine(what), oneLine(why)]);
-  return [`last changes (${Math.min(shown, changes.length)} of ${changes.length})`, ...columns(rows).map((row) => `  ${row}`)];
+  return [`last changes (${Math.min(shown, changes.length)} of ${changes.length})`, ...alignColumns(rows).map((row) => `  ${row}`)];
 }
 
 /** Formats the time since `time`: 0.4 s, 12 s, 3 min, 5 h, 2 d. */
@@ -86,16 +90,6 @@ export function ago(time: string, now: number): string {
   if (seconds < 120) return `${Math.floor(seconds)} s`;
   if (seconds < 7200) return `${Math.floor(seconds / 60)} min`;
   return seconds < 172_800 ? `${Math.floor(seconds / 3600)} h` : `${Math.floor(seconds / 86_400)} d`;
-}
-
-function columns(rows: readonly (readonly string[])[]): readonly string[] {
-  const widths = rows.reduce<readonly number[]>((most, row) => row.map((cell, index) => Math.max(most[index] ?? 0, cell.length)), []);
-  return rows.map((row) =>
-    row
-      .map((cell, index) => cell.padEnd(widths[index] ?? 0))
-      .join('  ')
-      .trimEnd(),
-  );
 }
 
 /** Removes control characters, so that a server's answer cannot control the terminal. */

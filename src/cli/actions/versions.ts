@@ -1,5 +1,6 @@
 /** Implements trivet versions: the Kubernetes versions that `bundle create` can build, newest first. */
 
+import { alignColumns } from '../../model/text.ts';
 import { defaultKubernetesVersion, isOutOfSupport, knownVersions, previousMinor } from '../../versions/versions.ts';
 import { type OutputFormat, printResult } from '../print-result.ts';
 
@@ -31,12 +32,6 @@ export function versionsText(described: ReturnType<typeof describeVersions>): st
       `${supportedUntil}${supported ? '' : ' (ended)'}`,
     ]),
   ];
-  const widths = [0, 1, 2, 3, 4].map((column) => Math.max(...rows.map((row) => row[column]?.length ?? 0)));
-  const table = rows.map((row) =>
-    row
-      .map((cell, column) => cell.padEnd(widths[column] ?? 0))
-      .join('  ')
-      .trimEnd(),
-  );
+  const table = alignColumns(rows);
   return `${table.join('\n')}\n\nNew clusters are tested with the default only.\nBuild another one: trivet bundle create --kubernetes ${previousMinor}\nChoose it in the cluster file: spec.kubernetes.version\n`;
 }

@@ -1,6 +1,7 @@
 /** Describes backups in lines of text. */
 
 import { timeOf } from '../../components/backup/backup-paths.ts';
+import { alignColumns } from '../../model/text.ts';
 import type { KnownBackup } from './known-backups.ts';
 
 /** Newest first. */
@@ -12,16 +13,7 @@ export function backupTable(backups: readonly KnownBackup[], now: number): strin
     return [name, age(now - (timeOf(name) ?? now)), ...details, places.join(', ') || '-'];
   });
   const table = [['BACKUP', 'AGE', 'OBJECTS', 'SIZE', 'REASON', 'STORED ON'], ...rows];
-  const widths = table[0]?.map((_, column) => Math.max(...table.map((row) => row[column]?.length ?? 0))) ?? [];
-  return table
-    .map(
-      (row) =>
-        `${row
-          .map((cell, column) => cell.padEnd(widths[column] ?? 0))
-          .join('  ')
-          .trimEnd()}\n`,
-    )
-    .join('');
+  return `${alignColumns(table).join('\n')}\n`;
 }
 
 /** 45 s, 12 min, 7 h, 3 days. */

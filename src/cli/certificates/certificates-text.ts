@@ -2,6 +2,7 @@
 
 import type { Certificate, HostCertificates } from '../../components/certificates/host-certificates.ts';
 import { timeOf } from '../../components/certificates/judge-certificates.ts';
+import { alignColumns } from '../../model/text.ts';
 
 interface Row extends Certificate {
   readonly left: string;
@@ -43,7 +44,5 @@ export function timeLeft(milliseconds: number): string {
 }
 
 function table(rows: readonly (readonly string[])[]): string {
-  const widths = (rows[0] ?? []).map((_, column) => Math.max(...rows.map((row) => row[column]?.length ?? 0)));
-  const line = (row: readonly string[]) => row.map((cell, column) => cell.padEnd(widths[column] ?? 0)).join('  ');
-  return rows.map((row) => `${line(row).trimEnd()}\n`).join('');
+  return `${alignColumns(rows).join('\n')}\n`;
 }

@@ -2,6 +2,7 @@
 
 import type { DrillResult } from '../../drill/run/run-drill.ts';
 import type { Failure } from '../../model/failure.ts';
+import { alignColumns } from '../../model/text.ts';
 
 /** `skipped`: part of a suite, but not applicable to this cluster. */
 export type DrillOutcome =
@@ -65,13 +66,7 @@ function cells({ drill, victims, result, newConnectionsGapMs, writesAcknowledged
 export function summaryText(rows: readonly SummaryRow[]): string {
   const shown = rows.filter(({ result }) => result !== 'skipped');
   const table = [heads, ...shown.map(cells)];
-  const widths = heads.map((_, column) => Math.max(...table.map((row) => row[column]?.length ?? 0)));
-  const lines = table.map((row) =>
-    row
-      .map((cell, column) => cell.padEnd(widths[column] ?? 0))
-      .join('  ')
-      .trimEnd(),
-  );
+  const lines = alignColumns(table);
   return `${[...lines, ...why(rows)].join('\n')}\n`;
 }
 

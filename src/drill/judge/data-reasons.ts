@@ -1,9 +1,10 @@
 /** Checks data. Lost or stale data fails a drill, whatever its budgets are. */
 
+import { plural } from '../../model/text.ts';
 import type { Recording } from '../recording/recording.ts';
 import { acknowledgedBetween, type DataFinding, type WriteFigures } from './judge-data.ts';
 import type { FaultTimes } from './lanes.ts';
-import { numbers, plural, type Reason, reason } from './reason.ts';
+import { numbers, type Reason, reason } from './reason.ts';
 import type { StaleReads } from './stale-reads.ts';
 
 /** A write may be in progress when the quorum is lost. */

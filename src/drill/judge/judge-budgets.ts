@@ -1,13 +1,14 @@
 /** Compares measurements with budgets. Exceeding one fails the drill, unless a delay of the probing process may be the cause. */
 
 import { countsFailures, failuresSuffix } from '../../model/drill-budgets.ts';
+import { plural } from '../../model/text.ts';
 import { type Budget, budgetName } from './budgets.ts';
 import { failuresOf, type failuresWindow } from './judge-failures.ts';
 import { type GapFigures, lateWithin } from './judge-gaps.ts';
 import type { WatchFigures } from './judge-watches.ts';
 import { type FaultTimes, type Lane, ownDelay } from './lanes.ts';
 import type { OwnDelay } from './own-delays.ts';
-import { plural, type Reason, reason, seconds } from './reason.ts';
+import { type Reason, reason, seconds } from './reason.ts';
 
 export interface BudgetFigures extends Budget {
   /** The worst of all places and clients; for `…-failures` a number of attempts; undefined: not measured. */

@@ -33,7 +33,3 @@ export function numbers(values: readonly number[]): string {
   const shown = values.slice(0, named).map((value) => `#${value}`);
   return values.length <= named ? shown.join(', ') : `${shown.join(', ')} and ${values.length - named} more`;
 }
-
-export function plural(count: number, noun: string): string {
-  return `${count} ${noun}${count === 1 ? '' : 's'}`;
-}

@@ -1,11 +1,12 @@
 /** Checks the drill itself: probes ran, clients were served before the fault, the fault was injected and undone, the recording is complete. */
 
+import { plural } from '../../model/text.ts';
 import type { Recording } from '../recording/recording.ts';
 import { type Budget, budgetName } from './budgets.ts';
 import type { GapFigures } from './judge-gaps.ts';
 import type { WatchFigures } from './judge-watches.ts';
 import type { FaultTimes, Lane } from './lanes.ts';
-import { plural, type Reason, reason, seconds } from './reason.ts';
+import { type Reason, reason, seconds } from './reason.ts';
 
 export interface RunFigures {
   readonly lanes: readonly Lane[];

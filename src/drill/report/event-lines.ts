@@ -1,9 +1,9 @@
 /** Describes events other than probes: faults, holders, backends, nodes, health checks. */
 
 import type { RecordedEvent } from '../../model/event.ts';
+import { plural } from '../../model/text.ts';
 import { isExercise } from '../judge/judge-failures.ts';
 import { stateOf } from '../judge/judge-times.ts';
-import { plural } from '../judge/reason.ts';
 import type { Recording } from '../recording/recording.ts';
 import { timeOf } from '../recording/recording.ts';
 

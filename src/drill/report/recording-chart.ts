@@ -1,8 +1,9 @@
 /** Converts a recording to compact chart data: attempts as deltas, failures by number, states as changes only. */
 
+import { plural } from '../../model/text.ts';
 import { stateOf } from '../judge/judge-times.ts';
 import { type Attempt, type Lane, ownDelay } from '../judge/lanes.ts';
-import { plural, seconds } from '../judge/reason.ts';
+import { seconds } from '../judge/reason.ts';
 import type { Recording } from '../recording/recording.ts';
 import { timeOf } from '../recording/recording.ts';
 import type { Verdict } from '../verdict.ts';

@@ -1,8 +1,9 @@
 /** Text and tables of a verdict, shared by all report formats. */
 
 import { countsFailures } from '../../model/drill-budgets.ts';
+import { plural } from '../../model/text.ts';
 import { budgetName } from '../judge/budgets.ts';
-import { plural, seconds } from '../judge/reason.ts';
+import { seconds } from '../judge/reason.ts';
 import type { Result } from '../verdict.ts';
 import type { Judged } from './judged.ts';
 

@@ -1,5 +1,6 @@
 /** The report as text for a terminal: the verdict, the time line, the figures. */
 
+import { alignColumns } from '../../model/text.ts';
 import { eventLines, groupedLines } from './event-lines.ts';
 import type { Judged } from './judged.ts';
 import { strips } from './strips.ts';
@@ -41,11 +42,5 @@ function reportOf(one: Judged, columns: number, detail: Detail): string {
 }
 
 function table(rows: Table): readonly string[] {
-  const widths = (rows[0] ?? []).map((_, column) => Math.max(...rows.map((row) => (row[column]?.text ?? '').length)));
-  return rows.map((row) =>
-    row
-      .map(({ text }, column) => text.padEnd(widths[column] ?? 0))
-      .join('  ')
-      .trimEnd(),
-  );
+  return alignColumns(rows.map((row) => row.map(({ text }) => text)));
 }
