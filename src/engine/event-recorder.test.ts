@@ -6,14 +6,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { Event } from '../model/event.ts';
-import { eventLogFile, recorder } from './event-recorder.ts';
+import { recorder } from './event-recorder.ts';
 
 test('recorder writes each event with its time to a private file and passes it to the listeners', async () => {
   const directory = await mkdtemp(join(tmpdir(), 'trivet-log-'));
   try {
     const now = new Date('2026-02-03T04:05:06.789Z');
-    const file = eventLogFile({ cluster: 'demo', sequence: 'up', now, environment: { XDG_STATE_HOME: directory } });
-    expect(file).toBe(join(directory, 'trivet/logs/demo-up-20260203T040506Z.ndjson'));
+    const file = join(directory, 'trivet/logs/run.ndjson');
     const received: Event[] = [];
     const { emit, close } = recorder({ file, now: () => now, listeners: [(event) => received.push(event)] });
     emit({ kind: 'warning', message: 'one' });

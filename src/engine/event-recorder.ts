@@ -1,8 +1,7 @@
 /** Adds the time to events, writes them as NDJSON to a private file, and passes them to listeners. */
 
 import { closeSync, mkdirSync, openSync, writeSync } from 'node:fs';
-import { dirname, join } from 'node:path';
-import { stateDirectory } from '../local/directories.ts';
+import { dirname } from 'node:path';
 import type { Emit, Event } from '../model/event.ts';
 
 export interface RecorderInput {
@@ -33,15 +32,4 @@ export function recorder({ file, now = () => new Date(), listeners = [] }: Recor
       descriptor = undefined;
     },
   };
-}
-
-/** Returns the log file of a run: <state>/logs/<cluster>-<sequence>-<time>.ndjson. */
-export function eventLogFile(input: {
-  readonly cluster: string;
-  readonly sequence: string;
-  readonly now: Date;
-  readonly environment?: Readonly<Record<string, string | undefined>>;
-}): string {
-  const time = input.now.toISOString().replaceAll(/[-:]/g, '').replace(/\.\d+/, '');
-  return join(stateDirectory(input.environment), 'logs', `${input.cluster}-${input.sequence}-${time}.ndjson`);
 }

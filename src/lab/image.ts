@@ -1,8 +1,9 @@
 /** Builds the root file system for practice hosts, and caches it by recipe. */
 
-import { chmod, glob, mkdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
+import { chmod, glob, mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { basename, dirname, isAbsolute, join } from 'node:path';
 import { cacheDirectory } from '../local/directories.ts';
+import { exists } from '../local/exists.ts';
 import type { Emit } from '../model/event.ts';
 import { buildSandbox } from './build-sandbox.ts';
 import { type ImageRecipe, imageFiles, imageName, maskedUnits, minimalPackages, preparationUnit, removedPaths } from './image-recipe.ts';
@@ -100,11 +101,4 @@ async function finish(root: string): Promise<void> {
 
 function withSignal(signal: AbortSignal | undefined): { readonly signal?: AbortSignal } {
   return signal === undefined ? {} : { signal };
-}
-
-async function exists(path: string): Promise<boolean> {
-  return stat(path).then(
-    () => true,
-    () => false,
-  );
 }

@@ -1,7 +1,8 @@
 /** Creates a lab, or boots its hosts that are off. Does not change running hosts. */
 
-import { mkdir, readFile, stat, writeFile } from 'node:fs/promises';
+import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
+import { exists } from '../local/exists.ts';
 import type { Emit } from '../model/event.ts';
 import { Failure } from '../model/failure.ts';
 import { defaultKubernetesVersion } from '../versions/versions.ts';
@@ -178,11 +179,4 @@ function checkDiskSize(megabytes: number | undefined): void {
 async function ensureKey(key: string): Promise<void> {
   if ((await exists(key)) && (await exists(`${key}.pub`))) return;
   await runTool(['sh', '-c', 'rm -f "$1" "$1.pub" && exec ssh-keygen -q -t ed25519 -N "" -C trivet-lab -f "$1"', 'key', key]);
-}
-
-async function exists(path: string): Promise<boolean> {
-  return stat(path).then(
-    () => true,
-    () => false,
-  );
 }

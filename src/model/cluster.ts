@@ -265,6 +265,11 @@ export function etcdHosts(cluster: ClusterSpec): readonly Host[] {
   return cluster.hosts.filter((host) => host.roles.includes('etcd'));
 }
 
+/** Whether the host runs a member of an external etcd that trivet manages. */
+export function hasHostedMember(cluster: Cluster, host: Host): boolean {
+  return cluster.etcd.name === 'hosted' && etcdHosts(cluster).includes(host);
+}
+
 /** Returns all hosts that are Kubernetes nodes. */
 export function nodes(cluster: ClusterSpec): readonly Host[] {
   return cluster.hosts.filter((host) => host.roles.includes('master') || host.roles.includes('worker'));

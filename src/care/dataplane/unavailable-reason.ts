@@ -1,6 +1,7 @@
 /** Explains why a kind of data plane is not available on this host, by trying it without a lasting change. */
 
-import { readFile, stat } from 'node:fs/promises';
+import { readFile } from 'node:fs/promises';
+import { exists } from '../../local/exists.ts';
 import type { Address } from '../address.ts';
 import type { DataplaneKind } from '../settings.ts';
 import { renderRules } from './nft/render-rules.ts';
@@ -62,11 +63,4 @@ const capabilities = { net_bind_service: 10n, net_admin: 12n } as const;
 async function hasCapability(name: keyof typeof capabilities): Promise<boolean> {
   const effective = /^CapEff:\s*([0-9a-f]+)/m.exec(await readFile('/proc/self/status', 'utf8').catch(() => ''))?.[1];
   return effective !== undefined && ((BigInt(`0x${effective}`) >> capabilities[name]) & 1n) === 1n;
-}
-
-function exists(path: string): Promise<boolean> {
-  return stat(path).then(
-    () => true,
-    () => false,
-  );
 }

@@ -1,7 +1,7 @@
 /** Phase: install the Kubernetes programs and the kubelet's unit. */
 
 import type { BundleFile } from '../../model/bundle.ts';
-import { type Cluster, etcdHosts, nodes } from '../../model/cluster.ts';
+import { type Cluster, hasHostedMember, nodes } from '../../model/cluster.ts';
 import type { Host } from '../../model/host.ts';
 import type { Phase } from '../../model/phase.ts';
 import type { Step } from '../../model/step.ts';
@@ -101,7 +101,7 @@ export const binaries: Phase = {
 /** Compiled bundles do not list etcd, as their etcdctl is also etcd. Only etcd members get that name. */
 function linksOf(file: BundleFile, programs: readonly BundleFile[], cluster: Cluster, host: Host): readonly string[] {
   const names = file.names ?? [nameOf(file)];
-  if (!hasMember(cluster, host)) return names.filter((name) => name !== 'etcd');
+  if (!hasHostedMember(cluster, host)) return names.filter((name) => name !== 'etcd');
   const listed = programs.some((program) => program.names?.includes('etcd'));
   const all = !listed && names.includes('etcdctl') ? [...names, 'etcd'] : names;
   return hasOnlyMember(cluster, host) ? all.filter((name) => forMembers.includes(name)) : all;
@@ -113,9 +113,5 @@ function nameOf(file: BundleFile): string {
 
 /** A host with an etcd member that is not a node. */
 function hasOnlyMember(cluster: Cluster, host: Host): boolean {
-  return hasMember(cluster, host) && !nodes(cluster).includes(host);
-}
-
-function hasMember(cluster: Cluster, host: Host): boolean {
-  return cluster.etcd.name === 'hosted' && etcdHosts(cluster).includes(host);
+  return hasHostedMember(cluster, host) && !nodes(cluster).includes(host);
 }

@@ -1,6 +1,6 @@
 /** Phases: install the timers that renew certificates, and renew them now. */
 
-import { type Cluster, etcdHosts, masters } from '../../model/cluster.ts';
+import { type Cluster, hasHostedMember, masters } from '../../model/cluster.ts';
 import type { Host } from '../../model/host.ts';
 import type { Phase } from '../../model/phase.ts';
 import type { Step } from '../../model/step.ts';
@@ -34,7 +34,7 @@ export const renewalPrograms: Phase = {
 export function certificateSets(cluster: Cluster, host: Host): readonly CertificateSet[] {
   return [
     ...(masters(cluster).includes(host) ? (['control-plane'] as const) : []),
-    ...(cluster.etcd.name === 'hosted' && etcdHosts(cluster).includes(host) ? (['etcd'] as const) : []),
+    ...(hasHostedMember(cluster, host) ? (['etcd'] as const) : []),
   ];
 }
 

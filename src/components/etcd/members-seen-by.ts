@@ -1,6 +1,6 @@
 /** Lists etcd's members from the first host that can reach one. */
 
-import { type Cluster, etcdHosts } from '../../model/cluster.ts';
+import { type Cluster, etcdHosts, hasHostedMember } from '../../model/cluster.ts';
 import type { EtcdAccess } from '../../model/etcd-topology.ts';
 import type { ReadFact } from '../../model/fact.ts';
 import type { Host } from '../../model/host.ts';
@@ -11,7 +11,7 @@ import { clientAccess, memberAccess } from './etcd-paths.ts';
 
 /** `hosts`: control-plane nodes or hosts of etcd. Empty if none of them gets an answer. */
 export async function membersSeenBy(cluster: Cluster, hosts: readonly Host[], read: ReadFact): Promise<readonly EtcdMember[]> {
-  const asked = await Promise.all(hosts.map(async (host) => !isMember(cluster, host) || (await hasStarted(host, read))));
+  const asked = await Promise.all(hosts.map(async (host) => !hasHostedMember(cluster, host) || (await hasStarted(host, read))));
   const [first, ...others] = hosts.filter((_, index) => asked[index]);
   if (first === undefined) return [];
   const members = await membersSeenByOne(cluster, first, read);
@@ -22,12 +22,8 @@ export async function membersSeenBy(cluster: Cluster, hosts: readonly Host[], re
 
 function membersSeenByOne(cluster: Cluster, host: Host, read: ReadFact): Promise<readonly EtcdMember[]> {
   // In a new cluster, control-plane nodes have no certificates for a hosted etcd yet; its own hosts have theirs.
-  const access = isMember(cluster, host) ? memberAccess(etcdHosts(cluster).map(clientUrl)) : cluster.etcd.access(cluster, host);
+  const access = hasHostedMember(cluster, host) ? memberAccess(etcdHosts(cluster).map(clientUrl)) : cluster.etcd.access(cluster, host);
   return read(host, etcdMembers(access));
-}
-
-function isMember(cluster: Cluster, host: Host): boolean {
-  return cluster.etcd.name === 'hosted' && etcdHosts(cluster).includes(host);
 }
 
 /** While a new etcd is founded, no member answers those that have not started. */

@@ -4,6 +4,7 @@ import { mkdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { availableParallelism } from 'node:os';
 import { dirname, join } from 'node:path';
 import { cacheDirectory } from '../../local/directories.ts';
+import { exists } from '../../local/exists.ts';
 import { runLocal } from '../../local/run-local.ts';
 import type { Emit } from '../../model/event.ts';
 import { Failure } from '../../model/failure.ts';
@@ -104,11 +105,4 @@ async function howTheBoxReachesMirrors(): Promise<string> {
     .filter((line) => reach.test(line))
     .map((line) => `${line}\n`)
     .join('');
-}
-
-async function exists(path: string): Promise<boolean> {
-  return stat(path).then(
-    () => true,
-    () => false,
-  );
 }
