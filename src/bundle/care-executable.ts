@@ -29,7 +29,7 @@ export async function careExecutable({ emit = () => undefined, signal }: Options
   if (isSea()) return { path: process.execPath, ...(await hashFile(process.execPath, signal)), architecture: hostArchitecture() };
   if (process.platform !== 'linux') {
     throw new Failure('TOOL_MISSING', `the trivet executable for the hosts cannot be built on ${process.platform}`, {
-      remedy: 'run trivet on Linux, or choose another scheme than local-care',
+      remedy: 'run trivet on Linux, or choose a scheme other than local-care',
     });
   }
   const script = await buildScript();

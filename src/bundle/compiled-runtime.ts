@@ -37,7 +37,7 @@ export async function checkRuntimeTools({ signal }: BuildContext, compiler: stri
   });
 }
 
-/** Returns the files of the bundle, static programs for every distribution. */
+/** Returns the files of the bundle, static programs forevery distribution. */
 export async function compiledRuntime(context: BuildContext, compiler: string, architecture: Architecture): Promise<readonly SourceFile[]> {
   const parts = [await containerd(context, compiler), await runc(context, compiler, architecture)];
   return parts.flatMap((part) => Object.keys(part.files).map((name) => runtimeFile(part, name)));

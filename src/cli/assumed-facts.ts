@@ -35,7 +35,7 @@ export function assumeResult(cluster: ClusterSpec, host: Host, factName: string,
       return output('listened\n');
     case 'kubernetes-state':
       return output(joining && host === first ? '/var/lib/trivet/completed\n/etc/kubernetes/pki/ca.crt\n' : '');
-    // A hosted etcd is founded before the first control-plane node.
+    // A hosted etcd is created before the first control-plane node.
     case 'etcd-member-state':
       return output('\n==section data\nmember\n');
     case 'cluster-nodes':

@@ -23,7 +23,7 @@ export function lastingProblems(first: readonly Problem[], second: readonly Prob
     .map((problem) => (problem.settling === true ? { ...problem, severity: 'warning' } : problem));
 }
 
-/** Before the second look, and before a third one if hosts lack CPU time. */
+/** Before the second check, and before a third one if hosts lack CPU time. */
 const laterLooksMs = [2000, 8000];
 
 /** Repeats the checks after errors: one missed request is not a failure. */

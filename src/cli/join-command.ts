@@ -21,7 +21,7 @@ export interface PrintedJoin {
  */
 export async function printedJoin(cluster: Cluster, master: Host, role: 'worker' | 'master', read: ReadFact): Promise<PrintedJoin> {
   const { endpoint, scheme, kubernetes, network } = cluster;
-  // kubeadm goes on with the port that the cluster publishes.
+  // kubeadm continues with the port that the cluster publishes.
   if (scheme.nodeLocal && endpoint.port !== 6443) {
     throw new Failure('USAGE', `with the scheme ${scheme.name}, only hosts that trivet sets up reach the API at port ${endpoint.port}`, {
       remedy: role === 'worker' ? 'trivet join --node ADDRESS' : 'trivet join --master ADDRESS',

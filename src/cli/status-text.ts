@@ -115,7 +115,7 @@ function etcdLine({ topology, members, healthy, voters, quorum, spare }: Cluster
 function certificatesLine({ certificates }: ClusterStatus): string {
   if (certificates === undefined) return '';
   const { until, name, host } = certificates;
-  return `certs     valid until ${until.slice(0, 16).replace('T', ' ')} UTC (first to end: ${name} on ${host})\n`;
+  return `certs     valid until ${until.slice(0, 16).replace('T', ' ')} UTC (first to expire: ${name} on ${host})\n`;
 }
 
 function leadersLine({ leaders }: ClusterStatus): string {

@@ -20,7 +20,7 @@ export interface Receipt {
    * program has stopped. An earlier version of trivet may have started the unit without that undo.
    */
   readonly stopsFirst: (unit: string, step: string) => Promise<void>;
-  /** The receipt was deleted: later changes are recorded anew. */
+  /** The receipt was deleted: later changes are recorded again. */
   readonly forget: () => void;
   /** Appends entries for paths that are about to change. Copies a file that trivet did not write; its entry names the copy. */
   readonly recordPaths: (changes: readonly PathChange[]) => Promise<void>;

@@ -21,7 +21,7 @@ export interface HostResult {
 }
 
 /**
- * Stops at the first step that fails. Awaits `beforeChange` before each group of steps that it executes. `reader`: reads all facts anew, for
+ * Stops at the first step that fails. Awaits `beforeChange` before each group of steps that it executes. `reader`: reads all facts again, for
  * another attempt to plan while the API or etcd does not answer.
  */
 export async function runHost(

@@ -63,7 +63,7 @@ export const servingChecks: readonly Check[] = clusterChecks.filter(({ name }) =
 /** For the end of an operation: clients are served everywhere, and no load balancer holds an apiserver back. */
 export const settledChecks: readonly Check[] = clusterChecks.filter(({ name }) => name === 'endpoint' || serving.includes(name));
 
-/** Everything that can be said about a running cluster, also one that was set up by hand: for doctor. */
+/** All checks of a running cluster, including one that was set up by hand: for doctor. */
 export const doctorChecks: readonly Check[] = [
   ...clusterChecks,
   ...checksOf(

@@ -63,7 +63,7 @@ export interface ClusterStatus {
     readonly spare: number;
   };
   readonly leaders: readonly LeaderLease[];
-  /** The first certificate to end, as ISO 8601; undefined: none was read. */
+  /** The first certificate to expire, as ISO 8601; undefined: none was read. */
   readonly certificates?: { readonly until: string; readonly name: string; readonly host: string };
 }
 
@@ -129,7 +129,7 @@ function endpointStatus(cluster: Cluster, { hosts }: ClusterFacts): ClusterStatu
 }
 
 function certificatesStatus({ certificates = new Map() }: ClusterFacts): Pick<ClusterStatus, 'certificates'> {
-  // Nothing stops working when a kubelet's self-signed certificate ends.
+  // Nothing stops working when a kubelet's self-signed certificate expires.
   const all = [...certificates].flatMap(([host, seen]) =>
     seen.certificates.filter(({ renewedBy }) => renewedBy !== 'restart').map(({ name, until }) => ({ host, name, until })),
   );

@@ -3,7 +3,7 @@
 import type { Problem } from '../model/check.ts';
 import { isOlderMinor, isOutOfSupport, knownVersions, versionsOfMinor } from '../versions/versions.ts';
 
-/** Says nothing about minors that are newer than this version of trivet. */
+/** Reports nothing about minors that are newer than this version of trivet. */
 export function outOfSupport(version: string, nowMs: number): readonly Problem[] {
   const known = versionsOfMinor(version);
   const before = knownVersions.every(({ kubernetes }) => isOlderMinor(version, kubernetes));

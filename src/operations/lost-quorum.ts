@@ -44,7 +44,7 @@ export async function lostQuorum(cluster: Cluster, complete: readonly Host[], re
       severity: 'error',
       check: 'etcd-data',
       message: `${lost.length} of ${voters} etcd members have lost their data (${lost.join(', ')}), and the quorum is ${majority(voters)}: etcd cannot start again`,
-      remedy: `if ${directory} is a disk of its own, mount it. Otherwise, ${save}${left === '' ? '' : 'Then '}trivet restore rebuilds etcd (docs/backup.md)`,
+      remedy: `if ${directory} is a separate disk, mount it. Otherwise, ${save}${left === '' ? '' : 'Then '}trivet restore rebuilds etcd (docs/backup.md)`,
     },
   ];
 }

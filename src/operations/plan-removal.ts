@@ -146,7 +146,7 @@ async function stateOfLeaving(leaver: Leaver, read: ReadFact): Promise<LeavingHo
       remedy: `use the cluster file of ${traces.clusterName}`,
     });
   }
-  // Its line may lack the mark, or be gone: its receipt alone would not remove Kubernetes.
+  // Its line may lack the marker, or be gone: its receipt alone would not remove Kubernetes.
   const leaving: Host = traces.byHand ? { ...host, adopted: true } : host;
   return { host: leaving, state: traces.hasReceipt || state.begun ? 'serving' : 'reinstalled', drainSeconds };
 }

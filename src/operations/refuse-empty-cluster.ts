@@ -17,7 +17,7 @@ export async function refuseEmptyCluster(cluster: Cluster, read: ReadFact): Prom
     'PREFLIGHT',
     `no control-plane node has the data of ${cluster.name}, and ${joined.join(', ')} still ${one ? 'belongs' : 'belong'} to it; nothing was changed`,
     {
-      remedy: `restore it from a backup: trivet restore FILE. Without one, begin anew: trivet reset, then trivet up`,
+      remedy: `restore it from a backup: trivet restore FILE. Without one, start over: trivet reset, then trivet up`,
     },
   );
 }

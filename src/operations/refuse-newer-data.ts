@@ -1,4 +1,4 @@
-/** Refuses to clean a control-plane node that holds the real data, while another one has founded an empty cluster. */
+/** Refuses to clean a control-plane node that holds the real data, while another one has created an empty cluster. */
 
 import { etcdRevision } from '../components/backup/etcd-revision.ts';
 import { dataDirectory } from '../components/backup/restore-program.ts';
@@ -20,7 +20,7 @@ export async function refuseNewerData(cluster: Cluster, master: Host, removed: r
   if (newer.length === 0) return;
   throw new Failure(
     'PREFLIGHT',
-    `the etcd on ${master.name} has lost its data and begun anew; ${newer.join(', ')} still ${newer.length === 1 ? 'has' : 'have'} those of the cluster; nothing was changed`,
+    `the etcd on ${master.name} has lost its data and started empty; ${newer.join(', ')} still ${newer.length === 1 ? 'has' : 'have'} those of the cluster; nothing was changed`,
     {
       host: master.name,
       remedy: `save them: systemctl start kubelet on ${newer.join(', ')}, then trivet backup now. Then trivet restore rebuilds etcd (docs/backup.md)`,

@@ -27,7 +27,7 @@ export async function refuseRunningHosts({ cluster, members, leaving }: RunningH
   if (holder === undefined || witness === undefined) return;
   const networks = await Promise.all(others.map((host) => read(host, hostNetwork)));
   if (networks.some(({ addresses }) => addresses.includes(address))) return;
-  // A host whose disk hangs serves nothing, but its keepalived goes on.
+  // A host whose disk hangs serves nothing, but its keepalived keeps running.
   const answer = await read(witness, answersOnLink(address, [holder.internalAddress]));
   if (answer !== undefined) throw refusal(holder, `the virtual IP ${address} answers, although no other control-plane node holds it`);
 }

@@ -1,4 +1,4 @@
-/** trivet restore: rebuilds etcd on all control-plane nodes from one backup, or founds the cluster again on new hosts. */
+/** trivet restore: rebuilds etcd on all control-plane nodes from one backup, or creates the cluster again on new hosts. */
 
 import { forgetOldNodes, foundFromBackup } from '../components/backup/found-from-backup.ts';
 import { forgetOldData, restorePhases } from '../components/backup/restore-phases.ts';

@@ -1,4 +1,4 @@
-/** Finds hosts of the cluster file that the running cluster knows, but that cannot go on as they are: they must leave it and join again. */
+/** Finds hosts of the cluster file that the running cluster knows, but that cannot continue as they are: they must leave it and join again. */
 
 import { etcdMemberState } from '../components/etcd/etcd-member-state.ts';
 import { type EtcdMember, memberAt } from '../components/etcd/etcd-members.ts';
@@ -82,7 +82,7 @@ async function returningNode(
   const member = memberAt(living.members, host.internalAddress) ?? living.members.find(({ name }) => name === host.name);
   if (isReinstalled(cluster, state, known, member)) return wasReinstalled;
   if (!state.completed) return undefined;
-  // With a member, it must not leave without a look at the quorum.
+  // With a member, it must not leave without a quorum check.
   if (!host.roles.includes('master')) return known || member !== undefined ? undefined : isUnknown;
   // A running worker that the cluster file lists as a control-plane node: preflight refuses the new role.
   if (known && state.hasKubeletKubeconfig && !state.hasApiserverManifest) return undefined;
@@ -97,7 +97,7 @@ function isReinstalled(cluster: Cluster, state: KubernetesState, known: boolean,
   return cluster.etcd.name === 'stacked' && hasVoted(member) && !member.healthy && !state.completed && !state.hasEtcdData;
 }
 
-/** If it has started since, it has new data, but cannot go on with them. */
+/** If it has started since, it has new data, but cannot continue with them. */
 async function hasForgotten(member: EtcdMember | undefined, hasData: boolean, hasPanicked: () => Promise<boolean>): Promise<boolean> {
   return hasVoted(member) && !member.healthy && (!hasData || (await hasPanicked()));
 }
@@ -107,7 +107,7 @@ function hasVoted(member: EtcdMember | undefined): member is EtcdMember {
   return member !== undefined && member.clientUrl !== '' && !member.learner;
 }
 
-/** A kubelet that starts before the host is fenced registers its node again, so with an external etcd only the record tells. */
+/** A kubelet that starts before the host is fenced registers its node again, so with an external etcd only the record is reliable. */
 async function hasRecord(master: Host, host: Host, read: ReadFact): Promise<boolean> {
   const [records, machine] = await Promise.all([read(master, removalRecords), read(host, machineId)]);
   return recordsOf(host.name, machine).some((record) => records.includes(record));

@@ -37,7 +37,7 @@ export const settings: readonly Stage[] = [
 
 export const up: Operation = {
   name: 'up',
-  summary: 'create the cluster, or apply changes of the cluster file; removes nothing',
+  summary: 'create the cluster, or apply changes from the cluster file; removes nothing',
   needs: 'quorum',
   settled: settledChecks,
   stages: [

@@ -29,7 +29,7 @@ import type { Phase } from '../model/phase.ts';
 import { backupFirst } from './backup.ts';
 
 export interface UpgradeOptions {
-  /** undefined: an interrupted upgrade goes on, which has made one. */
+  /** undefined: an interrupted upgrade continues, which has made one. */
   readonly backup: BackupRequest | undefined;
   /** For this version and those after it, in order. */
   readonly bundles: readonly Bundle[];

@@ -46,7 +46,7 @@ test.each([
     'an apiserver without anonymous clients',
     vip,
     '{clusterConfiguration: {apiServer: {extraArgs: [{name: anonymous-auth, value: "false"}]}}}',
-    '5:91 clusterConfiguration.apiServer.extraArgs[0]: the kubelet checks the apiserver without credentials: it would get 401, and restart it again and again',
+    '5:91 clusterConfiguration.apiServer.extraArgs[0]: the kubelet checks the apiserver without credentials: it would get 401, and keep restarting it',
   ],
   [
     'a mirror beside a bundle',

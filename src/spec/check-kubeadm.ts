@@ -65,7 +65,7 @@ function anonymousFindings(kubeadm: Draft['kubeadm']): readonly Finding[] {
       {
         path: place([...path, index]),
         at: 'value',
-        message: 'the kubelet checks the apiserver without credentials: it would get 401, and restart it again and again',
+        message: 'the kubelet checks the apiserver without credentials: it would get 401, and keep restarting it',
         expected:
           'an AuthenticationConfiguration that admits anonymous clients to /livez, /readyz and /healthz only (argument authentication-config): see docs/settings.md',
       },

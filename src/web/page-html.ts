@@ -48,13 +48,13 @@ const buttons = [
   ['next', 'event ›', 'next event (n)'],
 ] as const;
 
-/** Buttons and legend of the time lines. `live`: changes are announced elsewhere, and the newest data can be followed. */
+/** Buttons and legend of the timelines. `live`: changes are announced elsewhere, and the newest data can be followed. */
 export function timeTools({ live = false } = {}): string {
   const all = live ? [...buttons, ['latest', 'live', 'follow the drill (l)'] as const] : buttons;
   return `<div class="tools" role="toolbar" aria-label="time line">
 ${all.map(([name, label, title]) => `<button type="button" data-do="${name}" title="${title}" aria-label="${title}">${label}</button>`).join('\n')}
 <span class="legend"><i class="good"></i>served</span><span class="legend"><i class="mixed"></i>partly served</span><span class="legend"><i class="bad"></i>not served</span>
-<div id="readout"${live ? '' : ' aria-live="polite"'}>Point at a time line for details. Drag to move. Click it to use the wheel and the keys + − ← → 0 f n p.</div>
+<div id="readout"${live ? '' : ' aria-live="polite"'}>Point at a timeline for details. Drag to move. Click it to use the wheel and the keys + − ← → 0 f n p.</div>
 </div>`;
 }
 

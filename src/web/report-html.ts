@@ -1,4 +1,4 @@
-/** The report of finished recordings: one file that needs no network. Everything but the time lines is readable without scripts. */
+/** The report of finished recordings: one file that needs no network. Everything but the timelines is readable without scripts. */
 
 import { eventLines } from '../drill/report/event-lines.ts';
 import type { Judged } from '../drill/report/judged.ts';
@@ -59,7 +59,7 @@ ${items.length === 0 ? '' : `<ul class="reasons">${items.join('')}</ul>`}
 
 function details(one: Judged): string {
   return `<div class="chart" tabindex="0" role="group" aria-label="time line of ${text(one.recording.name)}: arrows move, plus and minus zoom, n and p go to events"></div>
-<noscript><p>The time line needs JavaScript; everything else is below.</p></noscript>
+<noscript><p>The timeline needs JavaScript; everything else is below.</p></noscript>
 ${table(budgetTable(one))}
 ${table(clientTable(one))}
 ${events(one)}`;

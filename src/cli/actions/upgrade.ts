@@ -199,12 +199,12 @@ async function refusePendingChanges(session: Session, given: ClusterSpec, versio
 function explain(cluster: Cluster, { from, path, continues }: PlannedUpgrade, parts: readonly UpgradePart[]): string {
   const duration = `about ${minutes(cluster) * path.length} minutes`;
   const lines = [
-    `Kubernetes ${[from, ...path].join(' → ')}${continues ? ' was interrupted, and goes on' : ''}: ${duration}${path.length > 1 ? ', for each version' : ''}`,
+    `Kubernetes ${[from, ...path].join(' → ')}${continues ? ' was interrupted, and continues' : ''}: ${duration}${path.length > 1 ? ', for each version' : ''}`,
     ...parts.map(({ title }, index) => `  ${index + 1} ${title}`),
     ...(masters(cluster).length === 1
-      ? ['The only apiserver restarts twice: each time, the API is gone for about 20 s. Pods keep running.']
+      ? ['The only apiserver restarts twice: each time, the API is unavailable for about 20 s. Pods keep running.']
       : []),
-    'Interrupted? The same command goes on; trivet upgrade --rollback goes back to the former version.',
+    'Interrupted? Run the same command to continue; trivet upgrade --rollback goes back to the former version.',
   ];
   return lines.map((line) => `${line}\n`).join('');
 }

@@ -26,7 +26,7 @@ export function localBackupDirectory(cluster: string): string {
   return join(stateDirectory(), 'backups', cluster);
 }
 
-/** Oldest state first: by revision, which never decreases, also if a clock was wrong or a restore went back in time. */
+/** Oldest state first: by revision, which never decreases, even if a clock was wrong or a restore went back in time. */
 export async function knownBackups(
   onHosts: ReadonlyMap<Host, readonly StoredBackup[]>,
   directory: string,

@@ -81,7 +81,7 @@ async function guard(kind: 'guard' | 'run-once' | 'clean', settings: CareSetting
   }
 }
 
-/** The path of this program, unless it is Node itself or lies where a unit should not start it. */
+/** The path of this program, unless it is Node itself or is located where a unit should not start it. */
 function programPath(): string {
   return isSea() && !/^\/(root|home|tmp|run)\//.test(process.execPath) ? process.execPath : '/usr/local/bin/trivet';
 }

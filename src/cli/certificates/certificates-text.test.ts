@@ -17,7 +17,7 @@ function seen(...certificates: readonly (readonly [name: string, days: number, r
   return { now, joined: true, certificates: list, withoutKey: [], missing: [], timers: [] };
 }
 
-test('certificatesText: one line for each certificate, the first to end first; hosts that differ have lines of their own', () => {
+test('certificatesText: one line for each certificate, the first to expire first; hosts that differ have lines of their own', () => {
   const hosts = new Map([
     ['m1', seen(['apiserver', 364.01], ['ca', 3650, 'nobody'])],
     ['m2', seen(['apiserver', 364.02], ['ca', 3650, 'nobody'])],

@@ -17,7 +17,7 @@ const renewers: Readonly<Record<Certificate['renewedBy'], string>> = {
   nobody: '-',
 };
 
-/** The first to end comes first. Hosts share a line if their certificates end at about the same time; the earliest end is shown. */
+/** The first to expire comes first. Hosts share a line if their certificates expire at about the same time; the earliest expiry is shown. */
 export function certificatesText(hosts: ReadonlyMap<string, HostCertificates>): string {
   const all = [...hosts].flatMap(([host, { certificates, now }]) =>
     certificates.map((certificate) => ({ host, certificate, left: timeLeft(certificate.until - now) })),

@@ -4,7 +4,7 @@ import type { HostCertificates } from '../../components/certificates/host-certif
 
 type Hosts = ReadonlyMap<string, Pick<HostCertificates, 'certificates'>>;
 
-/** `HOST:PATH` of each file with another certificate than before. A host that was not read before has none. */
+/** `HOST:PATH` of each file with a different certificate than before. A host that was not read before has none. */
 export function renewedCertificates(before: Hosts, after: Hosts): readonly string[] {
   return [...after].flatMap(([host, { certificates }]) => {
     const former = before.get(host)?.certificates;

@@ -84,7 +84,7 @@ function details(command: Command): string {
 /** What addHelpText() has added, in paragraphs. */
 function textBelow(command: Command): readonly string[] {
   let text = '';
-  // Commander's types do not tell that commands emit events.
+  // Commander's types do not declare that commands emit events.
   if (command instanceof EventEmitter) command.emit('afterHelp', { error: false, command, write: (more: string) => (text += more) });
   return text
     .split(/\n{2,}/)

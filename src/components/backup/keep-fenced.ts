@@ -57,7 +57,7 @@ function parseRemovals(stdout: string): Removals {
 }
 
 export interface FencedAgain {
-  /** Before the restore; undefined: nobody knows. */
+  /** Before the restore; undefined: unknown. */
   readonly removals: Removals | undefined;
   /** Names of hosts that will never start again with their present disks. */
   readonly lost: readonly string[];

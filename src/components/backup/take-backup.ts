@@ -51,7 +51,7 @@ export function takeBackup({ at, reason, except = [] }: BackupRequest): Phase {
   };
 }
 
-/** A member that lost its data may have founded an empty cluster of its own, so the revision decides. */
+/** A member that lost its data may have created an empty cluster of its own, so the revision decides. */
 async function withNewestState(cluster: Cluster, hosts: readonly Host[], read: ReadFact): Promise<Host | undefined> {
   const states = await Promise.all(
     hosts.map(async (host) => ({ host, etcd: await read(host, etcdRevision(cluster.etcd.access(cluster, host), undefined)) })),

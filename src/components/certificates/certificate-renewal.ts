@@ -16,7 +16,7 @@ export const renewalUnit = (set: CertificateSet) => `trivet-renew-${set}-certifi
 
 export const certificateRenewal: Phase = {
   name: 'certificate-renewal',
-  summary: 'renew certificates before they end, on one host after another',
+  summary: 'renew certificates before they expire, one host at a time',
   usualSeconds: 1,
   hosts: renewingHosts,
   plan: async ({ cluster, host }) => certificateSets(cluster, host).flatMap((set) => renewalSteps(cluster, host, set, { timer: true })),

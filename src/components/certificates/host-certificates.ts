@@ -186,7 +186,7 @@ function fromKubeconfig(line: string): readonly [path: string, pem: string] {
   return [path, Buffer.from(data, 'base64').toString()];
 }
 
-/** A damaged certificate is one that ended long ago. */
+/** A damaged certificate is treated as long expired. */
 function read(path: string, about: Known, text: string): readonly Certificate[] {
   const pem = /-----BEGIN CERTIFICATE-----[^-]*-----END CERTIFICATE-----/.exec(text)?.[0];
   if (pem === undefined) return [];

@@ -4,7 +4,7 @@ import { Failure } from '../../model/failure.ts';
 import type { HostCertificates } from './host-certificates.ts';
 import { timeOf } from './judge-certificates.ts';
 
-/** More than all hosts need to answer, also if one of them asks for a password. */
+/** More than all hosts need to answer, even if one of them asks for a password. */
 const sameTimeMs = 600_000;
 
 /** Throws PREFLIGHT or CERTIFICATE_AUTHORITY with every file and the way out; before anything is changed. `hosts`: by name. */
@@ -39,7 +39,7 @@ export function refuseRenewal(hosts: ReadonlyMap<string, HostCertificates>): voi
 
 /**
  * A host whose clock is wrong takes valid certificates for expired ones, and its kubelet would lose its own without getting another. New
- * certificates could end before the other hosts see them.
+ * certificates could expire before the other hosts see them.
  */
 function refuseWrongClocks(hosts: ReadonlyMap<string, HostCertificates>): void {
   const clocks = [...hosts].map(([host, { now }]) => ({ host, now })).toSorted((one, other) => one.now - other.now);

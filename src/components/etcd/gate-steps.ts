@@ -24,7 +24,7 @@ export function gateSteps(host: Host, masters: readonly Host[]): readonly Step[]
       unit: apiGateUnit(),
       undo: undoTable(table),
     }),
-    // The table exists whether the gate is open or shut. The program creates it when it starts, and then decides anew within 2 s.
+    // The table exists whether the gate is open or shut. The program creates it when it starts, and then decides again within 2 s.
     keepStep(host, 'etcd-access/keep-gate', {
       name: 'api-gate',
       tables: [table],

@@ -1,4 +1,4 @@
-/** The members that the etcd on a host knows, also while it has no quorum. */
+/** The members that the etcd on a host knows, even while it has no quorum. */
 
 import type { EtcdAccess } from '../../model/etcd-topology.ts';
 import type { Fact } from '../../model/fact.ts';

@@ -26,7 +26,7 @@ function membersSeenByOne(cluster: Cluster, host: Host, read: ReadFact): Promise
   return read(host, etcdMembers(access));
 }
 
-/** While a new etcd is founded, no member answers those that have not started. */
+/** While a new etcd is created, no member answers those that have not started. */
 async function hasStarted(host: Host, read: ReadFact): Promise<boolean> {
   return (await read(host, etcdMemberState)).data.includes('member');
 }

@@ -24,7 +24,7 @@ export interface HostSettings {
   readonly unusable: readonly { readonly path: string; readonly reason: 'read-only' | 'noexec' | 'missing' }[];
 }
 
-/** Shell command: prints the active programs that manage the firewall. The unit of ufw is active also where ufw is off. */
+/** Shell command: prints the active programs that manage the firewall. The unit of ufw is active even where ufw is off. */
 export const activeFirewalls =
   "for unit in docker firewalld nftables; do systemctl -q is-active $unit && echo $unit; done; grep -qs '^ENABLED=yes' /etc/ufw/ufw.conf && echo ufw";
 

@@ -1,4 +1,4 @@
-/** Steps that keep trivet's lines in /etc/hosts, also where another program writes the file anew. */
+/** Steps that keep trivet's lines in /etc/hosts, even where another program rewrites the file. */
 
 import type { Fact, ReadFact } from '../../model/fact.ts';
 import type { Host } from '../../model/host.ts';
@@ -45,7 +45,7 @@ export async function hostsSteps({ host, read, phase, title, content }: HostsInp
   ];
 }
 
-/** Configuration management and container runtimes may write /etc/hosts anew at any time. */
+/** Configuration management and container runtimes may rewrite /etc/hosts at any time. */
 function keptCopy(host: Host, phase: string, content: string): readonly Step[] {
   const [, endpoint = ''] = content.split(/\s/);
   const lines = `# BEGIN trivet ${name}\n${content.replace(/\n+$/, '')}\n# END trivet ${name}\n`;

@@ -235,7 +235,7 @@ function ownDisk({ etcd, kubernetes: { kubeadm } }: Cluster, host: Host): readon
   return isMember && !JSON.stringify(kubeadm.cluster).includes('"dataDir"') ? ['DirAvailable--var-lib-etcd'] : [];
 }
 
-/** Ignores kubeadm's port check where the scheme's balancer listens on that port, also if the user has a list of their own. */
+/** Ignores kubeadm's port check where the scheme's balancer listens on that port, even if the user has a list of their own. */
 function allowBalancer(configuration: JsonObject, cluster: Cluster, host: Host): JsonObject {
   if (!cluster.scheme.ports(cluster, host).some(({ port }) => port === 6443)) return configuration;
   const { nodeRegistration } = configuration;

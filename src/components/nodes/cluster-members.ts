@@ -65,7 +65,7 @@ function lacksEtcd({ etcd, hosts }: Cluster, name: string): boolean {
   return etcd.name === 'hosted' && hosts.some((host) => host.name === name && !host.roles.includes('etcd'));
 }
 
-/** False with another address than in the cluster file: its etcd member would stay behind, and count for the quorum. */
+/** False with a different address than in the cluster file: its etcd member would stay behind, and count for the quorum. */
 function leaves({ leaving = [] }: Cluster, { name, address }: Member): boolean {
   return leaving.some(({ host }) => host.name === name && (address === undefined || host.internalAddress === address));
 }

@@ -41,7 +41,7 @@ const fixed: readonly Fixed[] = [
   })),
 ];
 
-/** Says nothing about a cluster whose API does not answer: `up` may be about to repair it, and applies no settings before it has read them. */
+/** Reports nothing about a cluster whose API does not answer: `up` may be about to repair it, and applies no settings before it has read them. */
 export const fixedSettings: Check = {
   name: 'fixed-settings',
   run: async ({ cluster, hosts, read }) => {

@@ -28,7 +28,7 @@ export const recordUpgrade: Phase = {
 };
 
 /**
- * On the way back, the record stays as it is: the upgrade may go on. Some hosts may have removed theirs already, so any of them decides.
+ * On the way back, the record stays as it is: the upgrade may continue. Some hosts may have removed theirs already, so any of them decides.
  *
  * The versions were chosen before the operator was asked, and before the cluster was locked. If another operator has completed that upgrade
  * meanwhile, or gone further, this run would take a complete cluster back: throws PREFLIGHT.

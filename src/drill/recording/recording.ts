@@ -41,7 +41,7 @@ export interface RecordingHeader {
   readonly expects?: 'service' | 'no-writes';
   /** Milliseconds by name. They override those of the scheme. */
   readonly budgets: Readonly<Record<string, number>>;
-  /** Clock errors of places with another clock than the recorder's. */
+  /** Clock errors of places with a different clock than the recorder's. */
   readonly clocks?: readonly { readonly from: string; readonly errorMs: number }[];
 }
 

@@ -3,7 +3,7 @@
 /** `T`: a client's attempts, as text for a page (track.ts) or decoded. */
 export interface Chart<T = string> {
   readonly title: string;
-  /** Zero of the time line: the fault, or the start. */
+  /** Zero of the timeline: the fault, or the start. */
   readonly zeroMs: number;
   readonly endMs: number;
   readonly lanes: readonly ChartLane<T>[];

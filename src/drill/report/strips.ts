@@ -1,4 +1,4 @@
-/** Renders the time line as text: one character per time cell, one line for each probe and place, and for each state. */
+/** Renders the timeline as text: one character per time cell, one line for each probe and place, and for each state. */
 
 import { type Lane, ownDelay } from '../judge/lanes.ts';
 import { type ChartState, compareLanes } from './chart.ts';

@@ -1,4 +1,4 @@
-/** The report as text for a terminal: the verdict, the time line, the figures. */
+/** The report as text for a terminal: the verdict, the timeline, the figures. */
 
 import { alignColumns } from '../../model/text.ts';
 import { eventLines, groupedLines } from './event-lines.ts';
@@ -6,7 +6,7 @@ import type { Judged } from './judged.ts';
 import { strips } from './strips.ts';
 import { budgetTable, clientTable, comparison, facts, headline, linesText, sinceFault, subject, type Table } from './summary.ts';
 
-/** `verdict`: with its figures and budgets. `usual`: also the time line, each client, and events; frequent changes are one line. `all`: every event. */
+/** `verdict`: with its figures and budgets. `usual`: also the timeline, each client, and events; frequent changes are one line. `all`: every event. */
 export type Detail = 'verdict' | 'usual' | 'all';
 
 /** Ends with a newline. `columns`: width of the terminal. */

@@ -25,7 +25,7 @@ export const addons: Subject = {
 };
 
 export const joinTokens: Subject = {
-  means: 'Clients with such a token can add a node to the cluster, for ever.',
+  means: 'Clients with such a token can add nodes to the cluster indefinitely.',
   see: 'kubeadm token list',
   judge: ({ objects: { eternalTokens } }) =>
     eternalTokens === 0

@@ -34,13 +34,13 @@ const ofStatus: Readonly<Record<string, Explanation>> = {
     see: 'ip -br address; journalctl -u keepalived',
   },
   endpoint: { means: 'The kubelet there loses the API: after 40 s its node is NotReady.', see: 'trivet endpoint check' },
-  balancers: { means: 'The host uses fewer apiservers than there are, or none.', see: 'journalctl -u trivet-balancer -u trivet-care' },
+  balancers: { means: 'The host uses only some of the apiservers, or none.', see: 'journalctl -u trivet-balancer -u trivet-care' },
   etcd: {
     means: 'etcd tolerates fewer failures than it should. Without a majority, the cluster refuses every change.',
     see: `${memberCommand} member list -w table; ${memberCommand} endpoint status --cluster -w table`,
   },
   certificates: {
-    means: 'When a certificate expires, the component that uses it stops working; with those of the control plane the whole API.',
+    means: 'When a certificate expires, the component that uses it stops working. On the control plane, this stops the API.',
     see: 'trivet certs status',
   },
   'missing-files': {

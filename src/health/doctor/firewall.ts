@@ -52,7 +52,7 @@ function acceptsPods(rules: string, podSubnet: string): boolean {
 }
 
 export const vrrpFilter: Subject = {
-  means: 'A host that does not hear the holder of the virtual IP takes the address too.',
+  means: 'A host that receives no adverts from the VIP holder claims the address too.',
   see: 'nft list ruleset | grep -iE "vrrp|112"; tcpdump -ni any ip proto 112',
   judge: ({ hosts, cluster, facts }) => {
     const takesPart = (name: string, file: string) =>

@@ -162,7 +162,7 @@ function checkTraps({ on, file, instance }: Member, members: readonly Member[]):
 
 const goodCheck = 'script "/usr/bin/curl -sfk --max-time 2 -o /dev/null https://127.0.0.1:6443/readyz"';
 
-/** Where the scheme knows no virtual IP, the check virtual-ip has nothing to say. */
+/** Where the scheme knows no virtual IP, the check virtual-ip reports nothing. */
 function holderProblems(address: string, members: readonly Member[], { survey }: Examined): readonly Problem[] {
   const holders = survey.hosts.filter(({ network }) => network?.addresses.includes(address)).map(({ host }) => host.name);
   if (holders.length === 1) return [];

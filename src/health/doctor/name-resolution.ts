@@ -44,7 +44,7 @@ export const endpointName: Subject = {
           ? [
               name.warning(
                 host.name,
-                `cloud-init writes /etc/hosts anew at every boot, without ${domain}`,
+                `cloud-init rewrites /etc/hosts at every boot, without ${domain}`,
                 "echo 'manage_etc_hosts: false' > /etc/cloud/cloud.cfg.d/99-hosts.cfg",
               ),
             ]

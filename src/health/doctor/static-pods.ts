@@ -21,7 +21,7 @@ const components = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler
 const ofTheHost = /^--(advertise-address|bind-address|etcd-servers|secure-port|node-ip)=/;
 
 export const staticPods: Subject = {
-  means: 'A control-plane node works differently from the others, or not at all: this shows when another one fails.',
+  means: 'A control-plane node works differently from the others, or not at all: you may only notice when another one fails.',
   see: "ls -la /etc/kubernetes/manifests; grep -E '^ +- --| image: ' /etc/kubernetes/manifests/*",
   reads: { manifests: `cd /etc/kubernetes/manifests && grep -HE '^  name: |^ +(- )?image: |^ +- --' *` },
   judge: (examined) => {

@@ -35,7 +35,7 @@ function fromPreflight(judge: Judge<Survey>, means: string, see: string): Subjec
 /** By the name of the check; problems are reported in this order. */
 export const subjects: Readonly<Record<string, Subject>> = {
   'cpu-time': {
-    means: 'Requests time out on these hosts, also where the components are healthy.',
+    means: 'Requests time out on these hosts, even if the components are healthy.',
     see: 'cat /proc/loadavg /proc/pressure/cpu',
     judge: ({ facts }) => cpuTimeProblems(facts.hosts),
   },

@@ -157,7 +157,7 @@ async function surveyed(
   };
 }
 
-/** An adopted host has no record of its cluster. One that is replaced has lost the mark, but not its files. */
+/** An adopted host has no record of its cluster. One that is replaced has lost the marker, but not its files. */
 function isMember({ leaving = [] }: Cluster, { adopted, address }: Host): boolean {
   return adopted === true || leaving.some(({ host }) => host.adopted === true && host.address === address);
 }

@@ -22,7 +22,7 @@ const ofMembers = [
 ];
 const ofNodes = [{ port: 10250, of: 'the kubelet' }];
 
-/** Two programs may share a port: local-proxy and local-care/proxy put a load balancer on 6443 at another address than the apiserver's. */
+/** Two programs may share a port: local-proxy and local-care/proxy put a load balancer on 6443 at a different address than the apiserver's. */
 export function listeningPorts(cluster: Cluster, host: Host): readonly ListeningPort[] {
   const hasMember = cluster.etcd.name === 'stacked' ? isMaster(host) : host.roles.includes('etcd');
   const kubernetes = [...(isMaster(host) ? ofMasters : []), ...(hasMember ? ofMembers : []), ...(isNode(host) ? ofNodes : [])];

@@ -35,7 +35,7 @@ export interface HostFacts {
   readonly hasMemberConfig: boolean;
   /** Of the apiserver: v1.34.4. undefined: this host has none. */
   readonly kubernetesVersion: string | undefined;
-  /** Where the backup is unpacked and, if the host has a member, where its data are. Empty if `df` does not tell. */
+  /** Where the backup is unpacked and, if the host has a member, where its data are. Empty if `df` does not report it. */
   readonly disks: readonly Disk[];
 }
 
@@ -53,7 +53,7 @@ export interface RestoreSurvey {
 export async function surveyRestore(cluster: Cluster, read: ReadFact): Promise<RestoreSurvey> {
   const entries = await Promise.all(cluster.hosts.map(async (host) => [host, await factsOf(cluster, host, read)] as const));
   const hosts = new Map(entries);
-  // A member that lost its data may have founded an empty cluster of its own: the one with the newest state knows the real members.
+  // A member that lost its data may have created an empty cluster of its own: the one with the newest state knows the real members.
   const revision = (host: Host) => hosts.get(host)?.etcd.revision ?? 0;
   const answering = cluster.hosts
     .filter((host) => hosts.get(host)?.etcd.answers === true)

@@ -16,7 +16,7 @@ export interface PlannedUpgrade {
   readonly from: string;
   /** The versions to pass through, the wanted one last; empty: the cluster has it. */
   readonly path: readonly string[];
-  /** An interrupted upgrade to the first one goes on. */
+  /** An interrupted upgrade to the first one continues. */
   readonly continues: boolean;
 }
 
@@ -86,7 +86,7 @@ function refuseMixed(running: readonly string[]): void {
   const versions = [...new Set(running)];
   if (versions.length < 2) return;
   throw new Failure('USAGE', `the apiservers have different versions: ${versions.join(' and ')}, and trivet has not begun this upgrade`, {
-    remedy: 'complete it in the way in which it was begun, for example with kubeadm upgrade node',
+    remedy: 'finish it with the tool that started it, for example with kubeadm upgrade node',
   });
 }
 

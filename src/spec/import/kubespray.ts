@@ -125,7 +125,7 @@ const readNames: ReadonlySet<string> = new Set([
   ...['supplementary_addresses_in_ssl_keys', 'kube_network_plugin', 'container_manager'],
 ]);
 
-/** Whether other hosts reach this one at another address than the one that its services use. */
+/** Whether other hosts reach this one at a different address than the one that its services use. */
 function differs(variables: Variables): boolean {
   const [ip, access] = [variable(variables, 'ip'), variable(variables, 'access_ip')];
   return ip !== undefined && access !== undefined && ip !== access;

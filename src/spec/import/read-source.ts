@@ -62,7 +62,7 @@ function rank(name: string): number {
   return index === -1 ? mainNames.length : index;
 }
 
-/** Keys, certificates and archives lie in such folders too: only names that can be a definition count. */
+/** Keys, certificates and archives are in such folders too: only names that can be a definition count. */
 async function filesIn(folder: string): Promise<readonly string[]> {
   const entries = await readdir(folder);
   return entries

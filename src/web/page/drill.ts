@@ -1,4 +1,4 @@
-/** A running drill: who is affected, time lines, events, and at the end the verdict. */
+/** A running drill: who is affected, timelines, events, and at the end the verdict. */
 
 import type { DrillView, EventView } from '../view.ts';
 import { element, find, list, setText } from './elements.ts';

@@ -53,7 +53,7 @@ const configText: Fact<string> = {
 };
 
 /**
- * The running members that this one joins; undefined if it has been one of them, or founds etcd with the others. Throws QUORUM_LOST if there
+ * The running members that this one joins; undefined if it has been one of them, or creates etcd with the others. Throws QUORUM_LOST if there
  * is an etcd to join, but it does not answer: a new member would found another one.
  */
 async function membersToJoin({ cluster, host, read }: EtcdInput): Promise<readonly EtcdMember[] | undefined> {

@@ -54,9 +54,9 @@ function spaceFor(host: Host, paths: readonly string[]): { readonly least: numbe
     return {
       least: 0.2 * GB,
       enough: 2.5 * GB,
-      remedy: 'free at least 0.2 GB, better 2.5 GB: when the disk of etcd is full, the cluster refuses writes',
+      remedy: 'free at least 0.2 GB, preferably 2.5 GB: when the disk of etcd is full, the cluster refuses writes',
     };
-  return { least: 2 * GB, enough: 10 * GB, remedy: 'free at least 2 GB, better 10 GB, for images, etcd and the bundle' };
+  return { least: 2 * GB, enough: 10 * GB, remedy: 'free at least 2 GB, preferably 10 GB, for images, etcd and the bundle' };
 }
 
 function memory({ host, capacity }: SurveyedHost, cluster: Cluster): readonly Problem[] {

@@ -48,7 +48,7 @@ function operatorClockProblem(clock: ClockReading | undefined): Problem {
     severity: 'warning',
     check: 'clocks',
     message: `all hosts agree, but the clock of this computer is ${seconds(Math.abs(offset))} ${offset < 0 ? 'ahead' : 'behind'}`,
-    remedy: 'set the clock of this computer: to it the certificates may not be valid yet, or no longer',
+    remedy: 'set the clock of this computer: certificates may appear expired or not yet valid',
   };
 }
 

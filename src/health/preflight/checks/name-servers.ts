@@ -20,7 +20,7 @@ export const nameServers: Judge<Survey> = ({ cluster, hosts }) => {
         severity: 'error',
         host,
         check: 'name-servers',
-        message: `the name server ${servers.filter(isOwnServer).join(', ')} is the host itself: pods cannot ask it, and DNS in the cluster would end in a loop`,
+        message: `the name server ${servers.filter(isOwnServer).join(', ')} is the host itself: pods cannot query it, and cluster DNS would loop`,
         remedy:
           'on every node, name the server that it asks in a file of its own: echo nameserver ADDRESS > /etc/kubernetes-resolv.conf; and that file in the cluster file: spec.kubernetes.kubeadm.kubeletConfiguration: {resolvConf: /etc/kubernetes-resolv.conf}. With NetworkManager there is /run/NetworkManager/no-stub-resolv.conf',
       }),

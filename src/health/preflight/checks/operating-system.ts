@@ -23,7 +23,7 @@ function system({ host, identity: { os } }: SurveyedHost): readonly Problem[] {
       host: host.name,
       check: 'operating-system',
       message: `${name} is not tested with trivet`,
-      remedy: 'use Debian 12 or 13, or Ubuntu 22.04 or 24.04; or go on at your own risk',
+      remedy: 'use Debian 12 or 13, or Ubuntu 22.04 or 24.04; or continue at your own risk',
     },
   ];
 }
@@ -65,7 +65,7 @@ function ownArchitecture({ host, identity }: SurveyedHost, cluster: Cluster): re
       host: host.name,
       check: 'architecture',
       message: `the architecture is ${identity.architecture}, and this computer, whose trivet is installed on the nodes, has ${own}`,
-      remedy: `run trivet on a computer with ${identity.architecture}, or choose another scheme than local-care`,
+      remedy: `run trivet on a computer with ${identity.architecture}, or choose a scheme other than local-care`,
     },
   ];
 }
