@@ -42,7 +42,7 @@ const connection = 'Connection:';
 
 const options: readonly (readonly [group: string, flags: string, description: string])[] = [
   [instead, '--master <ip>', 'control-plane node; repeatable, also IP,IP or IP-IP or NAME=IP'],
-  [instead, '--node <ip>', 'worker; same format'],
+  [instead, '--node <ip>', 'worker; same format (alias: --worker)'],
   [instead, '--lb <ip>', 'load balancer host of the scheme external-pair; also IP,IP or NAME=IP'],
   [instead, '--scheme <name>', 'high-availability scheme; see trivet schemes'],
   [instead, '--vip <ip>', 'virtual IP of the API: an unused address on the network of the control-plane nodes'],
@@ -81,7 +81,6 @@ export type ClusterUse =
   | 'replace-file';
 
 const paragraphs: Partial<Readonly<Record<ClusterUse, string>>> = {
-  'creates-file': 'Add workers with --worker IP, an alias of --node.',
   finds:
     'Without a cluster file: --master IP, the address of any control-plane node. --user, --port, --pk and --passwd-file say how to connect.',
   'replace-file': 'Instead of a cluster file, the cluster flags of trivet up work here too.',

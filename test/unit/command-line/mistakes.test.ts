@@ -97,7 +97,7 @@ describe.concurrent('a mistake on the command line', () => {
   });
 
   test('the help of init explains --worker, which its example uses', async () => {
-    expect((await trivet.run(['init', '--help'])).stdout).toContain('--worker IP, an alias of --node');
+    expect((await trivet.run(['init', '--help'])).stdout).toMatch(/--node <ip> .*alias:\s+--worker/);
   });
 
   test.each(['--from', '--only'])('up %s with an unknown phase lists the phases, although no host answers', async (flag) => {
