@@ -129,7 +129,7 @@ const faults: readonly (readonly [check: string, fault: string, seen: Seen, says
       { 'endpoint-addresses': '192.0.2.100' },
       { w1: { 'endpoint-addresses': '192.0.2.100', 'managed-hosts-file': '/etc/cloud/cloud.cfg:manage_etc_hosts: true\n0' } },
     ),
-    /^w1: cloud-init writes \/etc\/hosts anew/,
+    /^w1: cloud-init rewrites \/etc\/hosts/,
   ],
   [
     'balancer-files',

@@ -79,7 +79,7 @@ export const doctorFaults: readonly DoctorFault[] = [
       "mkdir -p /etc/cloud/templates; ln -s /bin/true /usr/bin/cloud-init; echo 'manage_etc_hosts: true' > /etc/cloud/cloud.cfg; echo '127.0.0.1 localhost' > /etc/cloud/templates/hosts.debian.tmpl",
     undo: 'rm -rf /etc/cloud /usr/bin/cloud-init',
     check: 'endpoint-name',
-    says: /cloud-init writes/,
+    says: /cloud-init rewrites/,
   },
   {
     group: 'files',
