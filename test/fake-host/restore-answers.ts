@@ -31,7 +31,8 @@ export function restoreAnswers({ id, order, hosts, restored }: RestoreAnswers): 
       return {};
     }
     if (program === 'cat' && flags === '/etc/machine-id') return { stdout: files.get('/etc/machine-id')?.content ?? '' };
-    if (program === 'curl') return { code: files.get(`${directory}/restored`)?.content.trim() === id ? 0 : 7 };
+    if (program === 'curl' || script.endsWith(':6443/readyz'))
+      return { code: files.get(`${directory}/restored`)?.content.trim() === id ? 0 : 7 };
     if (program === 'test') return { code: files.has(argv[2] ?? '') ? 0 : 1 };
     if (flags === '-c' && script.startsWith('test "$(cat ')) {
       const holds = [...script.matchAll(/cat (\S+)\)" = (\S+)/g)].some(([, path = '', value]) => files.get(path)?.content.trim() === value);

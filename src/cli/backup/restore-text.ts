@@ -36,7 +36,7 @@ export function restoreText({ cluster, manifest, decision, unfinished, now, obje
     onto === 'new'
       ? ['new', `${names(hosts)} starts with the ${keepsData ? 'keys' : 'data and keys'} of the backup; the other hosts join it`]
       : ['rebuilt', `etcd on ${names(members)}; apiservers and controllers restart, and the API is down for about 20 s`],
-    ['kept', onto === 'new' ? '' : `the present data, in ${keptData(cluster, members)}; to delete them: trivet restore --delete-old-data`],
+    ['kept', onto === 'new' ? '' : `the present data, in ${keptData(cluster, decision)}; to delete them: trivet restore --delete-old-data`],
     ['left out', unreachable.length === 0 ? '' : `${names(unreachable)}: cannot be reached`],
     ['next', onto === 'new' || joining.length === 0 ? '' : `${joining.join(', ')} ${joining.length === 1 ? 'joins' : 'join'} (trivet up)`],
   ];
@@ -60,9 +60,9 @@ function some(what: string, objects: readonly string[]): string {
   return shown.length === 0 ? '' : `${what}${shown.join(', ')}${others === 0 ? '' : ` and ${others} more`}`;
 }
 
-export function keptData(cluster: Cluster, members: readonly Host[]): string {
-  const [first] = members;
-  return `${first === undefined ? '' : dataDirectory(cluster, first)}/before-* on ${names(members)}`;
+export function keptData(cluster: Cluster, { members, staticMembers }: RestoreDecision): string {
+  const byDirectory = Map.groupBy(members, (host) => dataDirectory(cluster, host, staticMembers));
+  return [...byDirectory].map(([directory, hosts]) => `${directory}/before-* on ${names(hosts)}`).join(' and ');
 }
 
 function names(hosts: readonly Host[]): string {

@@ -8,7 +8,6 @@ import { type LocalBackup, readBackup } from '../../components/backup/read-backu
 import type { Restore } from '../../components/backup/restore-steps.ts';
 import { factReader } from '../../engine/fact-reader.ts';
 import { type Cluster, masters } from '../../model/cluster.ts';
-import { Failure } from '../../model/failure.ts';
 import type { Host } from '../../model/host.ts';
 import { judgeRestore, type RestoreDecision, restoreId, stateOfSurvey, unfinishedRestore } from '../../operations/restore/judge-restore.ts';
 import { lossSince } from '../../operations/restore/loss-since.ts';
@@ -58,7 +57,6 @@ interface Choice {
 async function choose(name: string | undefined, options: RestoreOptions, session: Session): Promise<Choice> {
   const { connect, emit, signal } = session;
   refuseUserEtcd(session.cluster.etcd.name);
-  refuseAdopted(session.cluster);
   const file = name !== undefined && existsSync(name) ? await readBackup(name) : undefined;
   const wanted = file?.manifest.name ?? name;
   emit({ kind: 'progress', task: 'survey', message: 'reading the state of all hosts', usualSeconds: 2 });
@@ -85,19 +83,6 @@ async function choose(name: string | undefined, options: RestoreOptions, session
     agreedState: stateOfSurvey(survey),
     objects: loss.objects,
   };
-}
-
-/** A restore replaces the control plane's software and data, which are the user's there. */
-function refuseAdopted(cluster: Cluster): void {
-  const adopted = masters(cluster).filter((host) => host.adopted);
-  if (adopted.length === 0) return;
-  throw new Failure(
-    'RESTORE_REFUSED',
-    `trivet did not set up ${adopted.map(({ name }) => name).join(', ')}, and does not restore etcd there`,
-    {
-      remedy: 'docs/adopt.md shows how to restore a backup by hand',
-    },
-  );
 }
 
 async function prepare(
@@ -150,7 +135,7 @@ function report(cluster: Cluster, choice: Choice | undefined, seconds: number, l
   const { decision, restoring, objects } = choice;
   const { manifest } = restoring.backup;
   const lost = lossText(manifest, decision);
-  const kept = decision.onto === 'new' ? '' : `  kept the replaced data in ${keptData(cluster, decision.members)}\n`;
+  const kept = decision.onto === 'new' ? '' : `  kept the replaced data in ${keptData(cluster, decision)}\n`;
   return {
     text: `${cluster.name}: restored from ${manifest.name} in ${seconds.toFixed(1)} s\n  lost ${lost}\n${kept}`,
     json: { cluster: cluster.name, backup: manifest.name, at: manifest.at, lost, ...objects, joining: decision.joining, seconds, log },

@@ -1,10 +1,12 @@
 /** The phases of a restore onto existing control-plane nodes. Each finishes on all hosts before the next one starts. */
 
-import { masters } from '../../model/cluster.ts';
+import { type Cluster, isAdopted, masters } from '../../model/cluster.ts';
+import type { Host } from '../../model/host.ts';
 import type { Phase, PlanInput } from '../../model/phase.ts';
 import type { Step } from '../../model/step.ts';
+import { apiCurl } from '../kubeadm/api-curl.ts';
 import { restoreDirectory, restoredMarker } from './backup-paths.ts';
-import { dataDirectory } from './restore-program.ts';
+import { dataDirectory, readEtcdManifest } from './restore-program.ts';
 import {
   bringBackup,
   clean,
@@ -19,7 +21,7 @@ import {
 } from './restore-steps.ts';
 
 export function restorePhases(restore: Restore): { readonly [Name in 'prepare' | 'stop' | 'start' | 'finish']: Phase } {
-  const about = { hosts: () => restore.hosts };
+  const about = { hosts: () => restore.hosts, adopted: true } as const;
   return {
     prepare: {
       ...about,
@@ -80,8 +82,12 @@ export const forgetOldData: Phase = {
   summary: 'delete the data from before earlier restores',
   usualSeconds: 1,
   hosts: (cluster) => cluster.hosts.filter((host) => dataDirectory(cluster, host) !== undefined),
-  plan: async ({ cluster, host }) => {
-    const kept = `${dataDirectory(cluster, host)}/before-*`;
+  adopted: true,
+  plan: async ({ cluster, host, read }) => {
+    const manifest = await readEtcdManifest(cluster, host, read);
+    const data = manifest?.kind === 'member' ? manifest.member.data : dataDirectory(cluster, host);
+    // Only with the id of a restore: the user may keep a before-upgrade there.
+    const kept = `${data}/before-????????T??????Z`;
     return [
       stepOf(host, 'forget-old-data')('delete', `delete ${kept}`, {
         kind: 'command',
@@ -100,17 +106,7 @@ async function finishSteps(input: PlanInput, restore: Restore): Promise<readonly
   const first = restore.hosts.find((one) => masters(cluster).includes(one)) === host;
   const serving = step('serving', 'wait until the apiserver on this host serves', {
     kind: 'wait',
-    argv: [
-      'curl',
-      '-sf',
-      '-o',
-      '/dev/null',
-      '--max-time',
-      '3',
-      '--cacert',
-      '/etc/kubernetes/pki/ca.crt',
-      `https://${host.internalAddress}:6443/readyz`,
-    ],
+    argv: readyArgv(cluster, host),
     everySeconds: 0.3,
     deadlineSeconds: 600,
     hint: 'inspect the host: journalctl -u kubelet -n 50; tail /var/log/pods/kube-system_*/*/*.log',
@@ -136,6 +132,13 @@ async function finishSteps(input: PlanInput, restore: Restore): Promise<readonly
           await keepRemovedHosts(input, step, restore),
         ]
       : []),
-    ...clean(cluster, host, step),
+    ...clean(cluster, host, step, restore.staticMembers),
   ];
+}
+
+function readyArgv(cluster: Cluster, host: Host): readonly string[] {
+  const url = `https://${host.internalAddress}:6443/readyz`;
+  // The user's apiservers may refuse anonymous clients.
+  if (isAdopted(cluster)) return ['sh', '-c', `${apiCurl} -f -o /dev/null ${url}`];
+  return ['curl', '-sf', '-o', '/dev/null', '--max-time', '3', '--cacert', '/etc/kubernetes/pki/ca.crt', url];
 }

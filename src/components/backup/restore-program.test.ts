@@ -6,7 +6,7 @@ import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { runSync } from '../../../test/fake-host/lasting-shell.ts';
 import { smallCluster } from '../../../test/fake-host/small-operation.ts';
-import { restoreArgv } from './restore-program.ts';
+import { restoreArgv, type StaticMembers } from './restore-program.ts';
 
 const id = '20261218T170000Z';
 const revision = 1000;
@@ -43,12 +43,15 @@ beforeEach(() => {
   *'containers ls -q '*container.name*==etcd,*pod.name*==etcd-m1) echo aaa ;;
   *'containers ls -q '*) ;;
   *'tasks kill -s SIGKILL aaa') echo killed >> ${at('log')}; rm ${at('tasks')} ;;
+  *'images mount etcd:3 '*) cp -a ${at('image')}/. "$6" ;;
+  *'images unmount --rm '*) rm -rf "$6/usr" ;;
   *) exit 64 ;;
 esac`,
     etcdutl: `echo "$*" | sed 's,${root},,g' >> ${at('log')}
 while [ "$1" != --data-dir ]; do shift; done
 mkdir -p "$2/member/snap"; echo restored > "$2/member/snap/db"`,
     chown: 'exit 0',
+    flock: 'exit 0',
     nft: `[ "$1" = -f ] && echo refuse >> ${at('log')}; [ "$1" = delete ] && echo accept >> ${at('log')}; true`,
     curl: `[ -e ${at('asked')} ] || { touch ${at('asked')}; exit 28; }; echo answers >> ${at('log')}`,
   };
@@ -56,11 +59,13 @@ mkdir -p "$2/member/snap"; echo restored > "$2/member/snap/db"`,
 });
 afterEach(() => rmSync(root, { recursive: true, force: true }));
 
-function run(...args: readonly string[]) {
+const run = (...args: readonly string[]) => runWith(new Map(), ...args);
+
+function runWith(staticMembers: StaticMembers, ...args: readonly string[]) {
   const cluster = smallCluster();
   const [host] = cluster.hosts;
   if (host === undefined) throw new Error('no host');
-  const [, , program = ''] = restoreArgv(cluster, host, { id, members: cluster.hosts, backup });
+  const [, , program = ''] = restoreArgv(cluster, host, { id, members: cluster.hosts, backup, staticMembers });
   const env = { PATH: `${at('bin')}:/usr/bin:/bin` };
   return runSync('sh', ['-c', program.replaceAll(/(?<![\w.}])\/var\/lib/g, at('var/lib')), 'restore', ...args], {
     env,
@@ -150,4 +155,34 @@ test('a damaged backup changes nothing', () => {
   const { status, stderr } = run('prepare', at('backup.tar.gz'));
   expect([status, stderr]).toEqual([1, expect.stringContaining('is damaged')]);
   expect(existsSync(at('var/lib/etcd/trivet-restore'))).toBe(false);
+});
+
+const adopted = new Map([['m1', { name: 'one', peerUrl: 'https://10.0.0.1:2390', data: '/var/lib/own', owner: '0:0', image: 'etcd:3' }]]);
+
+test('an adopted member is restored as its manifest says, with the etcdutl of its image', () => {
+  put('image/usr/local/bin/etcdutl', read('bin/etcdutl'), 0o755);
+  rmSync(at('bin/etcdutl'));
+  expect(runWith(adopted, 'prepare', at('backup.tar.gz'))).toMatchObject({ status: 0, stderr: '' });
+  expect(read('log')).toContain(
+    '--name one --initial-advertise-peer-urls https://10.0.0.1:2390 --initial-cluster one=https://10.0.0.1:2390 ',
+  );
+  expect(readdirSync(at('var/lib/trivet-backup/restore/image'))).toEqual([]);
+  put('tasks', 'aaa 7 RUNNING\n');
+  expect(runWith(adopted, 'switch').status).toBe(0);
+  expect(read('log')).toContain('killed');
+  expect([read('var/lib/own/member/snap/db'), read('var/lib/etcd/member/snap/db')]).toEqual(['restored\n', 'old data']);
+});
+
+test('prepare uses the host’s etcdutl if the image has none, and fails without both', () => {
+  expect(runWith(adopted, 'prepare', at('backup.tar.gz')).status).toBe(0);
+  rmSync(at('bin/etcdutl'));
+  const stderr = expect.stringContaining('etcdutl was not found on m1, nor in the image etcd:3');
+  expect(runWith(adopted, 'prepare', at('backup.tar.gz'))).toMatchObject({ status: 1, stderr });
+});
+
+test('switch leaves the data alone while an etcd has locked them', () => {
+  run('prepare', at('backup.tar.gz'));
+  put('bin/flock', '#!/bin/sh\nexit 1\n', 0o755);
+  expect(run('switch')).toMatchObject({ status: 1, stderr: expect.stringContaining('an etcd that trivet cannot stop') });
+  expect(read('var/lib/etcd/member/snap/db')).toBe('old data');
 });

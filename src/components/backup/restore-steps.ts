@@ -12,7 +12,7 @@ import { backupSuffix, restoreDirectory, restoredMarker, snapshotDirectory, time
 import { keepFenced, type Removals } from './keep-fenced.ts';
 import type { LostObjects } from './lost-objects.ts';
 import type { LocalBackup } from './read-backup.ts';
-import { dataDirectory, restoreArgv } from './restore-program.ts';
+import { dataDirectory, restoreArgv, type StaticMembers } from './restore-program.ts';
 import { type RestoreRecord, restoreRecordPath } from './restore-record.ts';
 
 export interface Restore {
@@ -23,6 +23,7 @@ export interface Restore {
   readonly stored: readonly Host[];
   /** The hosts of the rebuilt etcd. */
   readonly members: readonly Host[];
+  readonly staticMembers?: StaticMembers;
   /** All hosts that are changed: the members and the control-plane nodes. */
   readonly hosts: readonly Host[];
   /** Names of hosts that are new or lost. Their old Node objects are deleted: kubeadm would refuse to join a node that is there. */
@@ -152,8 +153,8 @@ export function kubectl(host: Host): string {
   return `kubectl --kubeconfig /etc/kubernetes/admin.conf --server=https://${host.internalAddress}:6443`;
 }
 
-export function clean(cluster: Cluster, host: Host, step: MakeStep): readonly Step[] {
-  const data = dataDirectory(cluster, host);
+export function clean(cluster: Cluster, host: Host, step: MakeStep, staticMembers?: StaticMembers): readonly Step[] {
+  const data = dataDirectory(cluster, host, staticMembers);
   const leftover =
     data === undefined
       ? []

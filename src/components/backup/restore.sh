@@ -5,6 +5,7 @@ set -eu
 : "${id:?of this restore}" "${directory:?of the backups}" "${name:?of this host}"
 : "${data?directory of etcd, or empty}" "${owner?}" "${peer_url?}" "${pki?of etcd}" "${members?name=URL,…}" "${bump:?added to the revision}"
 : "${control_plane?yes, or empty}" "${unit?of an external etcd, or empty}"
+: "${member:?name in etcd}" "${image?of etcd, to take etcdutl from; or empty}"
 export LC_ALL=C
 umask 077
 state=$directory/restore
@@ -16,6 +17,22 @@ fail() {
   exit 1
 }
 
+# Sets $etcdutl. Few adopted hosts have that program, and etcd's container may not run. The one in its image has the member's version.
+find_etcdutl() {
+  if [ -n "$image" ]; then
+    # A run that was killed has left it mounted.
+    unmount_image
+    trap unmount_image EXIT
+    mkdir -p "$state/image"
+    etcdutl=$state/image/usr/local/bin/etcdutl
+    if ctr -n k8s.io images mount "$image" "$state/image" > /dev/null && [ -x "$etcdutl" ]; then return; fi
+  fi
+  etcdutl=$(command -v etcdutl) ||
+    fail "etcdutl was not found on $name${image:+, nor in the image $image}: install it in /usr/local/bin, from the release of your etcd"
+}
+
+unmount_image() { ctr -n k8s.io images unmount --rm "$state/image" > /dev/null 2>&1 || true; }
+
 # Restores the snapshot beside the present data, while the old member may still run. Bumping the revision and marking it compacted makes
 # every client notice that its cache is outdated.
 prepare() {
@@ -23,12 +40,13 @@ prepare() {
   mkdir -p "$state/content"
   tar -xzf "$1" -C "$state/content" || fail "$1 is damaged, or $state has no space left: df -h $state"
   if [ -n "$data" ]; then
+    find_etcdutl
     rm -rf -- "$new"
     mkdir -p "$new"
     free=$(df --output=avail -B1 -- "$data" | tail -n 1)
     need=$(($(stat -c %s "$state/content/etcd.db") + 268435456))
     [ "$free" -ge "$need" ] || fail "no space left on device: $data has $((free / 1048576)) MB free, and $((need / 1048576)) MB are needed"
-    etcdutl snapshot restore "$state/content/etcd.db" --data-dir "$new" --name "$name" --initial-advertise-peer-urls "$peer_url" \
+    "$etcdutl" snapshot restore "$state/content/etcd.db" --data-dir "$new" --name "$member" --initial-advertise-peer-urls "$peer_url" \
       --initial-cluster "$members" --initial-cluster-token "$id" --bump-revision "$bump" --mark-compacted
     chown -R -- "$owner" "$new"
   fi
@@ -60,6 +78,10 @@ stop() {
     done
   fi
   [ -z "$unit" ] || systemctl stop "$unit"
+  # etcd locks its database, however it was started.
+  if [ -n "$data" ] && [ -e "$data/member/snap/db" ]; then
+    flock -s -w 60 "$data/member/snap/db" true || fail "an etcd that trivet cannot stop still uses $data on $name: stop it"
+  fi
 }
 
 # Keeps the present data in $old. Can be repeated after a crash at any point.

@@ -318,3 +318,29 @@ describe('stateOfSurvey', () => {
     expect(state({ ...installed(1500), backups: [{ name: '20261218T171003Z-m1', fileBytes: 1, manifest: undefined }] })).not.toBe(before);
   });
 });
+
+describe('judgeRestore with an adopted control-plane node', () => {
+  const member = (name: string, address: string): HostFacts => ({
+    ...installed(undefined),
+    manifest: { kind: 'member', member: { name, peerUrl: `https://${address}:2380`, data: '/srv/etcd', owner: '0:0', image: 'etcd' } },
+  });
+  const withFirst = (m1: HostFacts) => {
+    const own = survey({ m1, m2: member('m2', '10.0.0.2'), m3: member('m3', '10.0.0.3') });
+    const hosts = new Map([...own.hosts].map(([host, facts]) => [host.name === 'm1' ? { ...host, adopted: true as const } : host, facts]));
+    return judge({}, { survey: { ...own, hosts, cluster: { ...cluster, hosts: [...hosts.keys()] } } });
+  };
+
+  test('takes the members from their manifests', () => {
+    const { members, staticMembers } = withFirst(member('one', '10.0.0.1'));
+    expect([members, staticMembers?.get('m1')?.name, staticMembers?.get('m2')?.data]).toEqual(['m1,m2,m3', 'one', '/srv/etcd']);
+  });
+
+  test.each<[string, HostFacts]>([
+    ['runtime of m1 is at /run/crio/crio.sock', { ...dead.m1, otherRuntime: '/run/crio/crio.sock' }],
+    ['m1: /etc/kubernetes/manifests/etcd.yaml is missing', { ...dead.m1, manifest: { kind: 'missing' } }],
+    ['etcd.yaml sets --wal-dir', { ...dead.m1, manifest: { kind: 'unsupported', reason: 'sets --wal-dir' } }],
+    ["has the endpoint's address", member('m1', cluster.endpoint.address)],
+    ['as on m2', member('m2', '10.0.0.1')],
+    ['m1 was adopted, and is no node any more', bare],
+  ])('refuses: %s', (message, facts) => refuses(() => withFirst(facts), message, 'adopt'));
+});

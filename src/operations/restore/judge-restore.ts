@@ -2,10 +2,12 @@
 
 import type { BackupManifest } from '../../components/backup/backup-manifest.ts';
 import { timeOf, timeStamp } from '../../components/backup/backup-paths.ts';
+import type { StaticMembers } from '../../components/backup/restore-program.ts';
 import type { RestoreRecord } from '../../components/backup/restore-record.ts';
 import { type Cluster, masters, nodes } from '../../model/cluster.ts';
 import type { Host } from '../../model/host.ts';
 import { majority } from '../../model/quorum.ts';
+import { refuseAdopted } from './refuse-adopted.ts';
 import { refuseFullDisks, refuseNewerVersion, refuseOtherCluster, refuseUnfitBackup } from './refuse-backup.ts';
 import {
   refuseHalfInstalled,
@@ -24,6 +26,7 @@ export interface RestoreDecision {
   /** existing: onto installed control-plane nodes. new: no control-plane node is installed. */
   readonly onto: 'existing' | 'new';
   readonly members: readonly Host[];
+  readonly staticMembers?: StaticMembers;
   readonly hosts: readonly Host[];
   readonly unreachable: readonly Host[];
   /** All control-plane nodes of an external etcd are new: it keeps its data, and they need only the keys of the backup. */
@@ -45,6 +48,7 @@ export function judgeRestore(request: RestoreRequest): RestoreDecision {
   refuseOtherCluster(request);
   refuseUnknownLosses(request);
   refuseUnlisted(request);
+  refuseAdopted(request);
   const installed = masters(cluster).filter((host) => hosts.get(host)?.kubernetes.completed === true);
   const unreachable = cluster.hosts.filter((host) => hosts.get(host) === undefined);
   refuseOldQuorum(request, unreachable);
@@ -73,6 +77,7 @@ export function judgeRestore(request: RestoreRequest): RestoreDecision {
   return {
     onto,
     members,
+    staticMembers: staticMembersOf(survey),
     hosts: cluster.hosts.filter((host) => changed.includes(host) && !unreachable.includes(host)),
     unreachable,
     keepsData,
@@ -146,6 +151,10 @@ function membersOf(request: RestoreRequest, installed: readonly Host[]): readonl
   if (installed.length === 0) return cluster.etcd.name === 'hosted' ? [] : firstMaster(request);
   if (cluster.etcd.name === 'hosted') return cluster.hosts.filter((host) => hosts.get(host)?.hasMemberConfig === true);
   return installed;
+}
+
+function staticMembersOf({ hosts }: RestoreSurvey): StaticMembers {
+  return new Map([...hosts].flatMap(([{ name }, facts]) => (facts?.manifest?.kind === 'member' ? [[name, facts.manifest.member]] : [])));
 }
 
 /** As `up` chooses it: an interrupted installation continues. */

@@ -1,8 +1,10 @@
 /** Reads what a restore must know about every host: what is installed, which state of etcd it knows, and which backups it has. */
 
 import { backupDirectory } from '../../components/backup/backup-paths.ts';
+import type { EtcdManifest } from '../../components/backup/etcd-manifest.ts';
 import { type EtcdRevision, etcdRevision } from '../../components/backup/etcd-revision.ts';
-import { dataDirectory } from '../../components/backup/restore-program.ts';
+import { otherRuntime } from '../../components/backup/other-runtime.ts';
+import { dataDirectory, readEtcdManifest } from '../../components/backup/restore-program.ts';
 import { type RestoreState, restoreState } from '../../components/backup/restore-record.ts';
 import { type StoredBackup, storedBackups } from '../../components/backup/stored-backups.ts';
 import { etcdConfigPath } from '../../components/etcd/etcd-paths.ts';
@@ -37,6 +39,10 @@ export interface HostFacts {
   readonly kubernetesVersion: string | undefined;
   /** Where the backup is unpacked and, if the host has a member, where its data are. Empty if `df` does not tell. */
   readonly disks: readonly Disk[];
+  /** Only for a stacked member in an adopted cluster. */
+  readonly manifest?: EtcdManifest | undefined;
+  /** On an adopted control-plane node: the socket of a container runtime that a restore cannot use. */
+  readonly otherRuntime?: string | undefined;
 }
 
 export interface RestoreSurvey {
@@ -73,9 +79,10 @@ async function unlistedMasters(cluster: Cluster, hosts: RestoreSurvey['hosts'], 
 /** Returns undefined for an unreachable host. */
 async function factsOf(cluster: Cluster, host: Host, read: ReadFact): Promise<HostFacts | undefined> {
   const isMaster = masters(cluster).includes(host);
-  const data = dataDirectory(cluster, host);
   try {
-    const [kubernetes, traces, restore, backups, etcd, hasMemberConfig, kubernetesVersion, disks] = await Promise.all([
+    const manifest = await readEtcdManifest(cluster, host, read);
+    const data = manifest?.kind === 'member' ? manifest.member.data : dataDirectory(cluster, host);
+    const [kubernetes, traces, restore, backups, etcd, hasMemberConfig, kubernetesVersion, disks, runtime] = await Promise.all([
       read(host, kubernetesState),
       read(host, clusterTraces),
       read(host, restoreState(data)),
@@ -84,8 +91,9 @@ async function factsOf(cluster: Cluster, host: Host, read: ReadFact): Promise<Ho
       cluster.etcd.name === 'hosted' && data !== undefined ? read(host, memberConfig) : false,
       isMaster ? read(host, apiserverVersion) : undefined,
       isMaster || data !== undefined ? read(host, freeSpace([backupDirectory, ...(data === undefined ? [] : [data])])) : [],
+      isMaster && host.adopted ? read(host, otherRuntime) : undefined,
     ]);
-    return { kubernetes, traces, restore, backups, etcd, hasMemberConfig, kubernetesVersion, disks };
+    return { kubernetes, traces, restore, backups, etcd, hasMemberConfig, kubernetesVersion, disks, manifest, otherRuntime: runtime };
   } catch (error) {
     if (isUnreachable(error)) return undefined;
     throw error;

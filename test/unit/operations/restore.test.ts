@@ -82,6 +82,19 @@ describe('restoreMembers', () => {
     expect(machines[1]?.changes).toContain(`upload ${directory}/restore/backup.tar.gz`);
   });
 
+  test('restores adopted and joined control-plane nodes together, and installs nothing on the adopted one', async () => {
+    const order: string[] = [];
+    const machines = machinesOf(order);
+    const mixed = hosts.map((host) => (host.name === 'm1' ? { ...host, adopted: true as const } : host));
+    const network = { ...cluster.network, podNetwork: { kind: 'existing' } } as const;
+    const usersFiles = () => [...(machines[0]?.files.keys() ?? [])].filter((path) => !/^\/(var\/(lib|log)|run)\/trivet/.test(path));
+    const before = usersFiles();
+    const { error } = await rehearse(restoreMembers(await restoring(mixed)), { ...cluster, network, hosts: mixed }, machines);
+    expect(error).toBeUndefined();
+    expect(order.filter((line) => line.endsWith(' switch')).toSorted()).toEqual(['m1 switch', 'm2 switch', 'm3 switch']);
+    expect(usersFiles()).toEqual(before);
+  });
+
   test('continues after a crash at any call, and never replaces the data of a host twice', async () => {
     for (let call = 1; call < 40; call += 1) {
       const order: string[] = [];
