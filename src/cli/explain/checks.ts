@@ -37,6 +37,10 @@ export const changeChecks: Readonly<Record<string, string>> = {
   'joining-control-plane': 'A control-plane node cannot join while others that must learn of it cannot be reached.',
   'kernel-modules': 'The kernel lacks modules that Kubernetes or the load balancer needs.',
   'kube-proxy-server': 'kube-proxy uses another endpoint than the cluster file names.',
+  'kubeadm-config':
+    'A move of the endpoint edits the configuration that kubeadm keeps in the cluster, which must be in the format v1beta4.',
+  'kubelet-credentials':
+    'A move of the endpoint probes each address with the rotating client certificate of the kubelet, so the kubelet must use it.',
   'kubelet-server': 'A kubelet uses another endpoint than the cluster file names.',
   'kubernetes-version': 'The cluster runs another version of Kubernetes than the cluster file names. trivet upgrade changes it.',
   'leftover-pod-network': 'A network plug-in of a former cluster left its configuration on the host.',

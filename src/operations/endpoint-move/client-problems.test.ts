@@ -28,7 +28,12 @@ const map = (name: string, key: string, server: string) =>
     items: [{ metadata: { name }, data: { [key]: `clusters:\n- cluster:\n    server: https://${server}\n` } }],
   });
 
+const pem = '/var/lib/kubelet/pki/kubelet-client-current.pem';
+const user = (key: string, certificate = '', present = pem) =>
+  `\n==section keys\nusers:\n    ${key}:\n==section certificate\n${certificate}\n==section present\n${present}\n`;
+
 async function problems({
+  credentials = user('client-certificate', pem),
   hosts = '',
   server = '192.0.2.11:6443',
   slices = [slice('web', 'w1', 'm1')],
@@ -37,6 +42,7 @@ async function problems({
 } = {}) {
   const answers: Readonly<Record<string, string>> = {
     'kubernetes-state': completedMarker,
+    'kubelet-credentials': credentials,
     'hosts-file': hosts,
     'cluster-traces': `\n==section server\n    server: https://${server}\n`,
     'recorded-servers': `${map('kube-proxy', 'kubeconfig.conf', kubeProxy)}\n${map('cluster-info', 'kubeconfig', clusterInfo)}\n`,
@@ -74,4 +80,17 @@ test('clientProblems names a kube-proxy that uses another endpoint, as after a m
     expect.stringMatching(/^error undefined: kube-proxy uses https:\/\/192\.0\.2\.12:6443, not the endpoint https:\/\/192\.0\.2\.11:6443/),
     expect.stringMatching(/^warning undefined: hosts that join by kubeadm are sent to https:\/\/192\.0\.2\.12:6443/),
   ]);
+});
+
+test.each([
+  ['a token', user('token')],
+  ['a token', user('tokenFile')],
+  ['a credential plugin', user('exec')],
+  ['a certificate that is embedded', user('client-certificate-data')],
+  ['the certificate /etc/ssl/node.crt', user('client-certificate', '"/etc/ssl/node.crt"')],
+  ['a certificate whose file is missing', user('client-certificate', pem, '')],
+])('clientProblems names kubelets that authenticate with %s', async (how, credentials) => {
+  expect(await problems({ credentials })).toEqual(
+    ['m1', 'w1'].map((host) => expect.stringContaining(`error ${host}: its kubelet authenticates with ${how}`)),
+  );
 });

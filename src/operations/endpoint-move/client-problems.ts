@@ -3,10 +3,11 @@
 import type { EndpointMove } from '../../components/endpoint-move/endpoint-move.ts';
 import { clusterTraces } from '../../components/host/cluster-traces.ts';
 import { hostsFile } from '../../components/host/hosts-file.ts';
+import { lines, readSections, sections } from '../../components/host/sections.ts';
 import { apiFunction, jsonLines } from '../../components/kubeadm/api-curl.ts';
 import { completedMaster } from '../../components/kubeadm/joining.ts';
 import type { Problem } from '../../model/check.ts';
-import { type Cluster, masters } from '../../model/cluster.ts';
+import { type Cluster, masters, nodes } from '../../model/cluster.ts';
 import type { Fact, ReadFact } from '../../model/fact.ts';
 import type { Host } from '../../model/host.ts';
 
@@ -15,6 +16,7 @@ export async function clientProblems(cluster: Cluster, move: EndpointMove, read:
   const workers = members.filter((host) => host.roles.includes('worker') && !masters(cluster).includes(host));
   const found = await Promise.all([
     ...members.filter(({ adopted }) => adopted).map((host) => nameProblems(cluster, host, read)),
+    ...members.filter((host) => host.adopted && nodes(cluster).includes(host)).map((host) => credentialProblems(host, read)),
     ...workers.map((host) => kubeletProblems(move, host, read)),
     recordProblems(cluster, move, read),
     move.servers.from === move.servers.to ? [] : restartWarnings(cluster, workers, read),
@@ -51,6 +53,44 @@ async function kubeletProblems({ servers }: EndpointMove, host: Host, read: Read
     },
   ];
 }
+
+const kubeletConf = '/etc/kubernetes/kubelet.conf';
+const kubeletPem = '/var/lib/kubelet/pki/kubelet-client-current.pem';
+
+/** The move probes each endpoint with the kubelet's rotating certificate. That proves nothing for a kubelet with other credentials. */
+async function credentialProblems(host: Host, read: ReadFact): Promise<readonly Problem[]> {
+  const other = await read(host, otherCredentials);
+  if (other === undefined) return [];
+  return [
+    {
+      severity: 'error',
+      check: 'kubelet-credentials',
+      host: host.name,
+      message: `its kubelet authenticates with ${other}, and the move needs kubeadm's rotating certificate`,
+      remedy: `if ${kubeletPem} exists, name it as client-certificate and client-key in ${kubeletConf}, delete the other credentials there, and restart the kubelet; otherwise join the host again: trivet replace HOST`,
+    },
+  ];
+}
+
+/** Describes them; undefined: the kubelet uses kubeadm's certificate. Reads no secret values. */
+const otherCredentials: Fact<string | undefined> = {
+  name: 'kubelet-credentials',
+  argv: sections({
+    keys: `grep -oE '^ *[a-zA-Z-]+:' ${kubeletConf}`,
+    certificate: `sed -n 's/^ *client-certificate: *//p' ${kubeletConf}`,
+    present: `ls -L ${kubeletPem}`,
+  }),
+  parse: ({ stdout }) => {
+    const section = readSections(stdout);
+    const has = (key: string) => lines(section('keys')).includes(`${key}:`);
+    const certificate = lines(section('certificate'))[0]?.replaceAll(/["']/g, '');
+    if (has('exec') || has('auth-provider')) return 'a credential plugin';
+    if (has('client-certificate-data')) return `a certificate that is embedded in ${kubeletConf}`;
+    if (certificate === undefined) return has('token') || has('tokenFile') ? 'a token' : 'unknown credentials';
+    if (certificate !== kubeletPem) return `the certificate ${certificate}`;
+    return section('present') === '' ? 'a certificate whose file is missing' : undefined;
+  },
+};
 
 /** In a cluster whose endpoint was changed by hand, kube-proxy often uses the former one: it would restart without an API. */
 async function recordProblems(cluster: Cluster, { servers }: EndpointMove, read: ReadFact): Promise<readonly Problem[]> {

@@ -37,6 +37,7 @@ async function found(onFirst: Readonly<Record<string, unknown>>, target: Cluster
     const answers: Readonly<Record<string, unknown>> = {
       'endpoint-as-built': { certificate: { names } },
       'authority-without-key': false,
+      'found-cluster': { configuration: { apiVersion: 'kubeadm.k8s.io/v1beta4' } },
       'host-listeners': [],
       'keepalived-found': nothing,
       'host-network': healthy(host).network,
@@ -96,4 +97,15 @@ test('moveProblems: the user’s own keepalived keeps the endpoint, and can only
   expect((await found(own, cluster, from)).map(({ remedy }) => remedy)).toEqual([
     'in steps: trivet endpoint move --to local-care; then systemctl disable --now keepalived on every control-plane node; then trivet endpoint move --to vip-on-masters/none --vip 192.0.2.100',
   ]);
+});
+
+test('moveProblems names an old configuration of kubeadm, but not one that cannot be read', async () => {
+  expect(await problems({ 'found-cluster': { configuration: { apiVersion: 'kubeadm.k8s.io/v1beta3' } } })).toEqual([
+    ' kubeadm-config: kubeadm stored its configuration as kubeadm.k8s.io/v1beta3, and trivet reads kubeadm.k8s.io/v1beta4',
+  ]);
+  expect(await problems({ 'found-cluster': { configuration: {} } })).toEqual([]);
+});
+
+test('moveProblems accepts an external CA that has issued a certificate with the new names', async () => {
+  expect(await problems({ 'authority-without-key': true })).toEqual([]);
 });

@@ -1,5 +1,6 @@
-/** Checks before a move begins what would stop it halfway: the new address, its port, and the key for the certificates. */
+/** Checks before a move begins what would stop it halfway: the new address, its port, the key of the CA, kubeadm's configuration. */
 
+import { foundCluster } from '../../components/cluster-file/found-cluster.ts';
 import type { EndpointMove } from '../../components/endpoint-move/endpoint-move.ts';
 import { ownAddressFirst } from '../../components/endpoint-move/move-obstacle.ts';
 import { answersOnLink } from '../../components/host/answers-on-link.ts';
@@ -18,11 +19,27 @@ export async function moveProblems(cluster: Cluster, move: EndpointMove, read: R
   const control = members.filter((host) => masters(cluster).includes(host));
   const found = await Promise.all([
     ...control.flatMap((host) => [certificateProblems(cluster, host, read), addressOfApiserver(cluster, move, host, read)]),
+    ...control.slice(0, 1).map((host) => configurationProblems(host, read)),
     ...members.map((host) => portProblems(cluster, host, read)),
     ...cluster.scheme.vipHosts(cluster).map((host) => keepalivedProblems(move, host, read)),
     move.from.endpoint.address === move.to.endpoint.address ? [] : addressProblems(cluster, read),
   ]);
   return found.flat();
+}
+
+/** The move edits kubeadm's configuration, and issues certificates from it. An API that does not answer is a finding of healthProblems(). */
+async function configurationProblems(host: Host, read: ReadFact): Promise<readonly Problem[]> {
+  const { apiVersion } = (await read(host, foundCluster)).configuration;
+  if (apiVersion === undefined || apiVersion === 'kubeadm.k8s.io/v1beta4') return [];
+  return [
+    {
+      severity: 'error',
+      check: 'kubeadm-config',
+      message: `kubeadm stored its configuration as ${String(apiVersion)}, and trivet reads kubeadm.k8s.io/v1beta4`,
+      remedy:
+        'with kubeadm 1.31 or newer, save ClusterConfiguration of the ConfigMap kube-system/kubeadm-config as old.yaml, then: kubeadm config migrate --old-config old.yaml --new-config new.yaml; kubeadm init phase upload-config kubeadm --config new.yaml',
+    },
+  ];
 }
 
 /** An adopted cluster may have a load balancer of the user on port 6443 of 127.0.0.1, beside the apiserver. */
