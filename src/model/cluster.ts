@@ -245,6 +245,11 @@ export function certifiedNames(cluster: Pick<ClusterSpec, 'hosts' | 'endpoint' |
   return isAdopted(cluster) ? [domain] : [domain, address];
 }
 
+/** The server name for TLS, which must not be an address, as the endpoint of an adopted cluster may be. kubeadm certifies `kubernetes` too. */
+export function tlsServerName({ endpoint: { domain } }: Pick<ClusterSpec, 'endpoint'>): string {
+  return /^[\d.]+$/.test(domain) ? 'kubernetes' : domain;
+}
+
 /** Returns the hosts that this run does not skip. */
 export function reachableHosts(cluster: Cluster, hosts: readonly Host[]): readonly Host[] {
   return hosts.filter((host) => cluster.skipped?.includes(host) !== true);

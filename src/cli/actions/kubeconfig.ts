@@ -2,7 +2,7 @@
 
 import { stringify } from 'yaml';
 import { readKubeconfig } from '../../kubernetes/kubeconfig.ts';
-import { type Cluster, isNodeLocal, masters } from '../../model/cluster.ts';
+import { type Cluster, isNodeLocal, masters, tlsServerName } from '../../model/cluster.ts';
 import { Failure } from '../../model/failure.ts';
 import type { ClusterOptions } from '../cluster-options.ts';
 import { findApiserver } from '../find-apiserver.ts';
@@ -72,9 +72,7 @@ function endpoint({ endpoint: { address, port } }: Cluster): Access {
 
 /** With a node-local endpoint, clients outside use the control-plane nodes. The first that answers becomes the current context. */
 async function directAccess(cluster: Cluster, adminConf: string, signal: AbortSignal): Promise<Access> {
-  const { domain } = cluster.endpoint;
-  // An adopted cluster may have an address instead of a name; kubeadm puts this one into every certificate.
-  const serverName = /^[\d.]+$/.test(domain) ? 'kubernetes' : domain;
+  const serverName = tlsServerName(cluster);
   const access = { ...readKubeconfig(adminConf), serverName };
   const found = await Promise.all(
     masters(cluster).map(async (master) => ({ node: master.name, ...(await findApiserver(master, access, signal)) })),

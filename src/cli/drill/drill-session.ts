@@ -8,7 +8,7 @@ import { kubernetesClient } from '../../kubernetes/client.ts';
 import { type KubernetesAccess, readKubeconfig } from '../../kubernetes/kubeconfig.ts';
 import { labPower } from '../../lab/drill-power.ts';
 import { stateDirectory } from '../../local/directories.ts';
-import { type Cluster, masters } from '../../model/cluster.ts';
+import { type Cluster, masters, tlsServerName } from '../../model/cluster.ts';
 import { Failure } from '../../model/failure.ts';
 import { findApiserver } from '../find-apiserver.ts';
 import { findControlPlaneNode } from '../find-control-plane-node.ts';
@@ -60,7 +60,7 @@ async function adminAccess({ cluster, connect, signal }: Session): Promise<Kuber
       remedy: 'trivet up',
     });
   }
-  const access = { ...readKubeconfig(text), serverName: cluster.endpoint.domain };
+  const access = { ...readKubeconfig(text), serverName: tlsServerName(cluster) };
   const found = await Promise.all(masters(cluster).map((host) => findApiserver(host, access, signal)));
   if (!found.some(({ answers }) => answers)) {
     throw new Failure('DRILL_REFUSED', 'no API server can be reached from this computer, so clients cannot be measured', {

@@ -86,6 +86,6 @@ function refuseWithoutImages(places: readonly Place[]): void {
   throw new Failure('DRILL_EXERCISE', 'the image of the application is missing on some nodes', {
     findings,
     remedy:
-      'every bundle of trivet contains it: set bundle: in the cluster file and run trivet up, or on each node: ctr -n k8s.io images import BUNDLE/images/hello.tar',
+      'every bundle of trivet contains it: set bundle: in the cluster file and run trivet up, which skips adopted nodes; or on each node: ctr -n k8s.io images import BUNDLE/images/hello.tar',
   });
 }

@@ -1,7 +1,7 @@
 /** Determines where the clients of a drill run, which probes they use, and what each host observes. */
 
 import type { KubernetesAccess } from '../../kubernetes/kubeconfig.ts';
-import { type Cluster, isNodeLocal, masters, workers } from '../../model/cluster.ts';
+import { type Cluster, isNodeLocal, masters, tlsServerName, workers } from '../../model/cluster.ts';
 import type { Host } from '../../model/host.ts';
 import type { Secret } from '../../model/secret.ts';
 import type { AgentSamples } from '../agent/agent-plan.ts';
@@ -90,7 +90,7 @@ export function placesOf(input: PlacesInput): Places {
   };
   const api = (endpoints: readonly ApiEndpoint[], token: Secret): ProbePlan['api'] => ({
     endpoints: [...endpoints],
-    serverName: cluster.endpoint.domain,
+    serverName: tlsServerName(cluster),
     ca: access.ca,
     token: token.reveal(),
     resume: true,

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { factReader } from '../../../src/engine/fact-reader.ts';
 import type { Bundle } from '../../../src/model/bundle.ts';
-import type { JsonObject } from '../../../src/model/cluster.ts';
+import { type JsonObject, tlsServerName } from '../../../src/model/cluster.ts';
 import { planRemoval } from '../../../src/operations/plan-removal.ts';
 import { remove, replace } from '../../../src/operations/remove.ts';
 import { renumberedHosts } from '../../../src/operations/renumbered-hosts.ts';
@@ -55,6 +55,11 @@ test('adopt: hosts with control groups of version 1 may join where the kubelets 
     adopted(kubeadmRecords({ kubernetesVersion }, kubelet)).spec.kubernetes.ignorePreflightErrors;
   expect(ignored('v1.37.0', { failCgroupV1: false })).toEqual(['SystemVerification']);
   expect([ignored('v1.37.0', {}), ignored('v1.34.4', { failCgroupV1: false })]).toEqual([[], []]);
+});
+
+test('tlsServerName is a name, also if the endpoint of an adopted cluster is an address', () => {
+  const nameFor = (controlPlaneEndpoint: string) => tlsServerName(adopted(kubeadmRecords({ controlPlaneEndpoint })).spec);
+  expect(['192.0.2.11:6443', 'api.example.com:6443'].map(nameFor)).toEqual(['kubernetes', 'api.example.com']);
 });
 
 describe('up on an adopted cluster', () => {
