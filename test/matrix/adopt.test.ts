@@ -11,7 +11,7 @@ import { labDirectories } from '../../src/lab/lab-directories.ts';
 import { labDown } from '../../src/lab/lab-down.ts';
 import type { Lab } from '../../src/lab/lab-file.ts';
 import { labUp } from '../../src/lab/lab-up.ts';
-import { emit, onHost, outputOf, testBundle, trivet, trivetOk } from '../lab/on-lab.ts';
+import { emit, healthyStatus, onHost, outputOf, testBundle, trivet, trivetOk, until } from '../lab/on-lab.ts';
 import { adoptWithTrivet, createWithKubeadm, forgetHostKeys, podNetworkDaemon, readyNodes } from '../lab/parts/cluster-without-trivet.ts';
 
 const name = 'adopttest';
@@ -29,14 +29,27 @@ const sums = () =>
       outputOf(
         name,
         host,
-        // The kubelet writes new certificates, and trivet its records.
+        // The kubelet writes new certificates, and trivet its records. Each container is a transient unit.
         `find /etc /usr/bin /usr/local /var/lib/kubelet/config.yaml -xdev -type f ! -path '/etc/trivet/*' | sort | xargs -d '\\n' sha256sum
-systemctl list-unit-files --no-legend | sort`,
+systemctl list-unit-files --no-legend | grep -vw transient | sort`,
       ),
     ),
   );
 
 const plannedSteps = async () => JSON.parse(await trivetOk('plan', '-f', file, '-o', 'json'));
+
+const kubectl = 'kubectl --kubeconfig /etc/kubernetes/admin.conf';
+
+/** Returns the errors of a move that must be refused. Soft assertions: one run on the lab shows every refusal that is missing. */
+async function refusedMove(vip = '192.0.2.100', path = file): Promise<string> {
+  const text = await readFile(path, 'utf8');
+  const { code, stderr } = await trivet(['endpoint', 'move', '--to', 'vip-on-masters/none', '--vip', vip, '-f', path, '-y']);
+  const errors = stderr.replaceAll(/\s+/g, ' ');
+  expect.soft(code).not.toBe(0);
+  expect.soft(errors).toContain('nothing was changed');
+  expect.soft(await readFile(path, 'utf8')).toBe(text);
+  return errors;
+}
 
 beforeAll(async () => {
   const bundle = await testBundle();
@@ -79,10 +92,82 @@ test('status, doctor, certs, kubeconfig, endpoint check and backup work', async 
   expect(await sums()).toEqual(before);
 });
 
+test('endpoint move names bad input before anything changes', async () => {
+  const records = () =>
+    outputOf(
+      name,
+      'm1',
+      `${kubectl} -n kube-system get configmap kubeadm-config kube-proxy -o 'jsonpath={.items[*].data}' && find /etc /var/lib/trivet* -path '*/trivet*' -type f | sort`,
+    );
+  const former = await records();
+  const storeAs = (version: string) =>
+    `${kubectl} -n kube-system get configmap kubeadm-config -o json | sed 's|kubeadm.k8s.io/v1beta.|kubeadm.k8s.io/${version}|' | ${kubectl} replace -f -`;
+  // A kubelet reads this file only when it starts, so its node stays Ready.
+  const editKubelet = (script: string) => ({
+    plant: `cp -a /etc/kubernetes/kubelet.conf /root/ && sed -i '${script}' /etc/kubernetes/kubelet.conf`,
+    undo: 'mv /root/kubelet.conf /etc/kubernetes/',
+  });
+  const inputs = [
+    {
+      host: 'm1',
+      plant: 'mv /etc/kubernetes/pki/ca.key /root/',
+      undo: 'mv /root/ca.key /etc/kubernetes/pki/',
+      named: 'authority-key: m1: ',
+    },
+    { host: 'm1', plant: storeAs('v1beta3'), undo: storeAs('v1beta4'), named: 'stored its configuration as kubeadm.k8s.io/v1beta3' },
+    {
+      host: 'w1',
+      ...editKubelet('s|client-certificate: .*|token: planted|; /client-key:/d'),
+      named: 'w1: its kubelet authenticates with a token',
+    },
+    { host: 'w2', ...editKubelet('s|server: .*|server: https://127.0.0.1:6443|'), named: 'w2: its kubelet uses https://127.0.0.1:6443' },
+  ];
+  try {
+    for (const { host, plant } of inputs) await outputOf(name, host, plant);
+    const errors = await refusedMove();
+    for (const { named } of inputs) expect.soft(errors).toContain(named);
+  } finally {
+    for (const { host, undo } of inputs) await outputOf(name, host, undo);
+  }
+
+  // Preflight refuses these two before the checks above run. w3 has this address, and has not joined yet.
+  expect.soft(await refusedMove('192.0.2.23')).toContain('the virtual IP 192.0.2.23 is in use');
+  const unreachable = join(directory, 'unreachable.yaml');
+  await writeFile(unreachable, (await readFile(file, 'utf8')).replace('address: 192.0.2.22', 'address: 192.0.2.29'));
+  expect.soft(await refusedMove('192.0.2.100', unreachable)).toContain('reachable: w2: ');
+
+  expect(await sums()).toEqual(before);
+  expect(await records()).toBe(former);
+  expect(await plannedSteps()).toMatchObject({ steps: [] });
+});
+
 test('a worker joins by trivet, and the others stay as they are', async () => {
   await podNetworkDaemon(name, 'w3');
   await trivetOk('join', '--node', 'w3=192.0.2.23', '-f', file, '-y');
   expect(await readyNodes(name)).toEqual([...adopted, 'w3']);
+  expect(await sums()).toEqual(before);
+  expect(await plannedSteps()).toMatchObject({ steps: [] });
+});
+
+test('restore brings back the deleted data of an etcd that is down, and changes nothing of the user', async () => {
+  await outputOf(name, 'm1', `${kubectl} create configmap precious --from-literal=answer=42`);
+  await trivetOk('backup', 'now', '-f', file, '--to', directory);
+  // The kubelet would start an empty etcd, whose container has etcdutl.
+  await outputOf(name, 'm1', '! command -v etcdutl && systemctl stop kubelet');
+  await until(
+    'etcd and the apiserver have ended',
+    10,
+    async () => (await onHost(name, 'm1', "pkill -KILL -x 'etcd|kube-apiserver'")).code === 1,
+  );
+  await outputOf(name, 'm1', 'rm -r /var/lib/etcd/member');
+  expect.soft(await refusedMove()).toContain(' etcd: ');
+
+  expect(await trivetOk('restore', '-f', file, '-y')).toContain('restored from');
+  expect(await outputOf(name, 'm1', `${kubectl} get configmap precious -o 'jsonpath={.data.answer}'`)).toBe('42');
+  await healthyStatus(file);
+  await trivetOk('restore', '--delete-old-data', '-f', file, '-y');
+  const traces = '{ cat /proc/mounts; ctr -n k8s.io snapshots ls; ctr -n k8s.io leases ls; } | grep trivet-backup; ls -d /var/lib/etcd/*/';
+  expect.soft(await outputOf(name, 'm1', traces)).toBe('/var/lib/etcd/member/');
   expect(await sums()).toEqual(before);
   expect(await plannedSteps()).toMatchObject({ steps: [] });
 });
