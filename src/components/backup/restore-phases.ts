@@ -4,7 +4,7 @@ import { type Cluster, isAdopted, masters } from '../../model/cluster.ts';
 import type { Host } from '../../model/host.ts';
 import type { Phase, PlanInput } from '../../model/phase.ts';
 import type { Step } from '../../model/step.ts';
-import { apiCurl } from '../kubeadm/api-curl.ts';
+import { ownApiCurl, ownApiserver } from '../kubeadm/api-curl.ts';
 import { restoreDirectory, restoredMarker } from './backup-paths.ts';
 import { dataDirectory, readEtcdManifest } from './restore-program.ts';
 import {
@@ -139,6 +139,6 @@ async function finishSteps(input: PlanInput, restore: Restore): Promise<readonly
 function readyArgv(cluster: Cluster, host: Host): readonly string[] {
   const url = `https://${host.internalAddress}:6443/readyz`;
   // The user's apiservers may refuse anonymous clients.
-  if (isAdopted(cluster)) return ['sh', '-c', `${apiCurl} -f -o /dev/null ${url}`];
+  if (isAdopted(cluster)) return ['sh', '-c', `${ownApiCurl} -f -o /dev/null ${ownApiserver}/readyz`, 'ready', host.internalAddress];
   return ['curl', '-sf', '-o', '/dev/null', '--max-time', '3', '--cacert', '/etc/kubernetes/pki/ca.crt', url];
 }

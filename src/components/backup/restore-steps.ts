@@ -148,9 +148,9 @@ export function areReadmitted(host: Host, records: readonly string[]): string {
   return `left=$(${kubectl(host)} -n kube-system get configmap --ignore-not-found -o name ${quote(records)}) && test -z "$left"`;
 }
 
-/** The apiserver on this host, because the endpoint may still be down. */
+/** The apiserver on this host, because the endpoint may still be down. A certificate that was issued by hand may lack its address. */
 export function kubectl(host: Host): string {
-  return `kubectl --kubeconfig /etc/kubernetes/admin.conf --server=https://${host.internalAddress}:6443`;
+  return `kubectl --kubeconfig /etc/kubernetes/admin.conf --server=https://${host.internalAddress}:6443 --tls-server-name=kubernetes`;
 }
 
 export function clean(cluster: Cluster, host: Host, step: MakeStep, staticMembers?: StaticMembers): readonly Step[] {
