@@ -13,6 +13,7 @@ import type { Lab } from '../../src/lab/lab-file.ts';
 import { labUp } from '../../src/lab/lab-up.ts';
 import { emit, healthyStatus, onHost, outputOf, testBundle, trivet, trivetOk, until } from '../lab/on-lab.ts';
 import { adoptWithTrivet, createWithKubeadm, forgetHostKeys, podNetworkDaemon, readyNodes } from '../lab/parts/cluster-without-trivet.ts';
+import { endLabAfterAll } from '../lab/parts/end-lab.ts';
 
 const name = 'adopttest';
 const { directory } = labDirectories(name);
@@ -61,9 +62,10 @@ beforeAll(async () => {
   before = await sums();
 });
 
+endLabAfterAll(name, file);
+
 afterAll(async () => {
   await forgetHostKeys(lab);
-  await labDown(name, { emit });
 });
 
 test('adopt writes a cluster file, and changes nothing on the hosts', async () => {

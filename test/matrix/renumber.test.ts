@@ -15,6 +15,7 @@ import { type Lab, requireHost } from '../../src/lab/lab-file.ts';
 import { labHostId, namespacePath } from '../../src/lab/lab-names.ts';
 import { labUp } from '../../src/lab/lab-up.ts';
 import { emit, outputOf, testBundle, trivet, trivetOk, until } from '../lab/on-lab.ts';
+import { endLabAfterAll } from '../lab/parts/end-lab.ts';
 import { hostDiagnostics } from '../lab/parts/host-state.ts';
 import { runKilledAfter } from '../lab/parts/kill-often.ts';
 import { lostWrites, overBudget, type SteadyClients, startSteadyClients } from '../lab/parts/steady-clients.ts';
@@ -44,10 +45,11 @@ beforeAll(async () => {
   steady = await startSteadyClients(lab, variant);
 });
 
+endLabAfterAll(name, file);
+
 afterAll(async () => {
   await steady?.stop().catch((error: unknown) => console.log(error));
   console.table(steady?.noticed.map(({ gapMs, ...row }) => ({ ...row, ...gapMs })));
-  await labDown(name, { emit });
 });
 
 /** After a failed step the others are skipped. */

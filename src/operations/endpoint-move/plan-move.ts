@@ -104,9 +104,14 @@ async function joinedHosts(cluster: Cluster, read: ReadFact): Promise<readonly H
 
 function sourceOf(to: EndpointLayout, former: FormerCluster | undefined): EndpointLayout {
   if (former === undefined) {
-    throw new Failure('PREFLIGHT', 'the cluster does not know its former endpoint', {
-      remedy: 'restore scheme and controlPlaneEndpoint in the cluster file, then: trivet endpoint move --to SCHEME',
-    });
+    throw new Failure(
+      'PREFLIGHT',
+      'the present endpoint cannot be read from the cluster: its API may be down, or etcd may have no quorum',
+      {
+        remedy:
+          'restore scheme and controlPlaneEndpoint in the cluster file; trivet status then shows what is wrong. Afterwards: trivet endpoint move --to SCHEME',
+      },
+    );
   }
   const { endpoint, scheme } = former;
   if (!sameLayout(former, to) && endpoint.address === to.endpoint.address && replaceable(scheme.variant, to.scheme.variant)) {

@@ -75,7 +75,7 @@ function difference(cluster: Cluster, host: Host, built: EndpointAsBuilt): strin
   const missing = certifiedNames(cluster).filter((name) => !built.certificate?.names.includes(name));
   const lacks = missing.length === 0 ? undefined : `the certificate of its apiserver lacks ${missing.join(' and ')}`;
   // Where the user's apiserver listens is up to the user.
-  if (scheme === 'external' && host.adopted) return lacks;
+  if (cluster.scheme.balancer === 'user' && host.adopted) return lacks;
   const bound = cluster.scheme.apiserverBindAddress(host);
   if (bound !== undefined && built.bindAddress !== bound) {
     return `its apiserver does not listen on ${bound} only, as ${wanted} requires`;
