@@ -22,6 +22,8 @@ import { addressOn, adminOn, failuresDuring, kubeletOn } from '../lab/parts/name
 import { seededRandom } from '../parts/seeded-random.ts';
 
 const name = 'interruptedmove';
+/** kubeadm's default. */
+const cluster = 'kubernetes';
 const { directory, key } = labDirectories(name);
 const file = join(directory, 'adopted.yaml');
 const seed = Number(process.env.TRIVET_SEED ?? Date.now() % 1_000_000);
@@ -78,7 +80,7 @@ async function expectAsBefore(): Promise<void> {
 // The new names stay in the certificate, so only the first move has something to do in endpoint-names.
 test.each(['endpoint-names', ...phases])('killed in %s, and rolled back', async (phase) => {
   await unnoticed(`rollback from ${phase}`, async () => {
-    await killInPhase(name, move, phase, random);
+    await killInPhase(cluster, move, phase, random);
     await trivetOk(...rollback, '-y');
   });
   await expectAsBefore();
@@ -102,7 +104,7 @@ test('killed at every stage and continued, in the end by another operator who ha
   const recovered = join(directory, 'recovered.yaml');
   await rm(recovered, { force: true });
   await unnoticed('continued', async () => {
-    for (const phase of phases) await killInPhase(name, move, phase, random);
+    for (const phase of phases) await killInPhase(cluster, move, phase, random);
     expect((await onAnotherComputer('adopt', 'root@192.0.2.11', '--pk', key, '-f', recovered)).stdout).toContain('is being moved');
     let result: RunResult | undefined;
     await until('the lock of the lost computer ends', 30, async () => {

@@ -32,6 +32,11 @@ describe('keepalivedConfig', () => {
     expect(/virtual_ipaddress \{([^}]*)\}/.exec(text)?.[1]?.trim()).toBe('192.0.2.100/32 dev eth0');
   });
 
+  test('a second host changes only the list of peers, which keepalived reloads without dropping the VIP', () => {
+    const [alone, pair] = [[], ['192.0.2.12']].map((peers) => keepalivedConfig({ ...input, peers }));
+    expect(alone).toBe(pair?.replace('192.0.2.12', input.address));
+  });
+
   test('braces are balanced', () => {
     const code = keepalivedConfig(input).replaceAll(/#.*/g, '');
     expect(code.split('{').length).toBe(code.split('}').length);

@@ -43,7 +43,7 @@ ${input.preempt ? '' : '    nopreempt\n'}    interface ${input.interface}
     virtual_router_id ${input.virtualRouterId}
     priority ${input.priority}
     advert_int ${input.advertSeconds}
-${input.multicast || input.peers.length === 0 ? '' : unicast(input)}${input.trackFile === undefined ? '' : '    track_file {\n        serves\n    }\n'}    # /32: the host answers at the VIP, but never uses it as the source of its own connections.
+${input.multicast ? '' : unicast(input)}${input.trackFile === undefined ? '' : '    track_file {\n        serves\n    }\n'}    # /32: the host answers at the VIP, but never uses it as the source of its own connections.
     virtual_ipaddress {
         ${input.vip}/32 dev ${input.interface}
     }
@@ -62,9 +62,13 @@ track_file serves {
 `;
 }
 
+/**
+ * A single host is its own peer; the VRRP filter drops these adverts. Without any peer, keepalived uses multicast. The reload that brings the
+ * first one would then start a new instance, which drops the VIP for 0.6 s.
+ */
 function unicast({ address, peers }: KeepalivedInput): string {
   return `    unicast_src_ip ${address}
     unicast_peer {
-${peers.map((peer) => `        ${peer}\n`).join('')}    }
+${(peers.length === 0 ? [address] : peers).map((peer) => `        ${peer}\n`).join('')}    }
 `;
 }
