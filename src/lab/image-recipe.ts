@@ -55,12 +55,21 @@ ExecStart=/bin/sh /usr/local/lib/trivet-lab-prepare
 WantedBy=sysinit.target
 `;
 
+/**
+ * On a real host, all logins together get about as much CPU time as all pods. With cgroup v1, the systemd of a practice host does not manage
+ * the cpu controller, so each process of a login would get that much: a batch of trivet's checks silenced the apiservers for seconds.
+ */
+const loginsInOneGroup = `[Service]
+ExecStartPost=-/bin/sh -c 'cd /sys/fs/cgroup/cpu && mkdir -p user.slice && echo $MAINPID > user.slice/cgroup.procs'
+`;
+
 const preparationScript = hostScript('lab/prepare-container.sh');
 
 /** Files of every image, by path. Changing them rebuilds all cached images. */
 export const imageFiles: Readonly<Record<string, string>> = {
   [`etc/systemd/system/${preparationUnit}`]: preparation,
   'usr/local/lib/trivet-lab-prepare': preparationScript,
+  'etc/systemd/system/ssh.service.d/10-lab.conf': loginsInOneGroup,
   'etc/ssh/sshd_config.d/10-lab.conf': 'HostKey /etc/ssh/ssh_host_ed25519_key\nUseDNS no\n',
   // CoreDNS does not start without a name server; this one refuses connections immediately.
   'etc/resolv.conf': 'nameserver 192.0.2.1\n',
