@@ -43,6 +43,8 @@ export interface MoveOptions {
   readonly backupAfter?: BackupRequest | undefined;
   /** when-unused: waits until no client is left. now: closes their connections. later: both endpoints stay, until `endpoint retire`. */
   readonly retire: 'when-unused' | 'now' | 'later';
+  /** An earlier run has kept the former endpoint. If this one fails to retire it, `up` must not. */
+  readonly wasKept?: boolean;
   /** How long no client must have used the former endpoint. Default: 90. */
   readonly unusedSeconds?: number | undefined;
   readonly skipPodCheck?: boolean | undefined;
@@ -65,7 +67,7 @@ export function endpointMove(move: EndpointMove, options: MoveOptions): Operatio
 /** The table of contents: each part is verified before the next begins. */
 export function moveParts(
   move: EndpointMove,
-  { backup, backupAfter, retire, unusedSeconds, skipPodCheck }: MoveOptions,
+  { backup, backupAfter, retire, wasKept = false, unusedSeconds, skipPodCheck }: MoveOptions,
 ): readonly MovePart[] {
   const { from, to, former } = move;
   const index = up.stages.findIndex(({ phases }) => phases.includes(endpoint));
@@ -77,12 +79,15 @@ export function moveParts(
   const urls = rolling([kubeconfigServers(move)], served);
   const kubeProxy = [parallel(kubeProxyEndpoint(move)), parallel(kubeProxyConnected(move))];
   const kubelets = [...(urlFirst(move) ? [] : [urls]), rolling([kubeletConnections(move)], [])];
-  const binds = rolling([bindApiservers], amongMembers(move, from, endpointServed));
+  const binds = rolling([bindApiservers], amongMembers(move, from, move.back ? apiserversServe : endpointServed));
   const leftBalancers = undoEverything(() => former);
   return [
     {
       title: 'back up etcd and the keys; record both endpoints',
-      stages: [...(backup === undefined ? [] : [backupFirst(backup)]), parallel(recordMove(move, { keepsFormer: retire === 'later' }))],
+      stages: [
+        ...(backup === undefined ? [] : [backupFirst(backup)]),
+        parallel(recordMove(move, { keepsFormer: retire === 'later' || wasKept })),
+      ],
     },
     {
       title: "add the new names to the apiservers' certificates, beside the old ones",

@@ -79,6 +79,8 @@ export interface NewHost extends HostAddress {
   readonly internalAddress?: string;
   /** Of its SSH server, if it is not that of the other hosts. */
   readonly port?: number;
+  /** The same for the SSH user; only together with the port. */
+  readonly user?: string;
 }
 
 /** Adds hosts after the last one, in short form. */
@@ -88,9 +90,9 @@ export function withNewHosts(text: string, hosts: readonly NewHost[]): string | 
   if (lines === undefined) return undefined;
   const before = text.slice(0, lines.end);
   const added = hosts
-    .map(({ name, address, internalAddress = address, role, port }) => {
+    .map(({ name, address, internalAddress = address, role, port, user }) => {
       const internal = internalAddress === address ? '' : `, internalAddress: ${internalAddress}`;
-      const ssh = port === undefined ? '' : `, ssh: { port: ${port} }`;
+      const ssh = port === undefined ? '' : `, ssh: { ${user === undefined ? '' : `user: ${user}, `}port: ${port} }`;
       return `${lines.indent}- { name: ${name}, address: ${address}${internal}, roles: [${role}]${ssh} }\n`;
     })
     .join('');

@@ -34,7 +34,7 @@ export async function up(options: UpOptions): Promise<void> {
   const left = await upOnce(options).catch(async (error: unknown) => {
     if (error !== otherEndpoint) throw error;
     const { runMove } = await import('../endpoint/run-move.ts');
-    await runMove(options, { retire: 'when-unused' });
+    await runMove(options, {});
     return 0;
   });
   if (left > 0 && !options.dryRun) await renumberOthers(options, left);

@@ -63,7 +63,7 @@ function movingNotes(record: MoveRecord): readonly string[] {
   const { origin, goal } = endsOf(record);
   const [from, to] = [layoutOf(origin), layoutOf(goal)];
   return [
-    `its endpoint is being moved from ${describe(from)} to ${describe(to)}`,
+    `its endpoint is being moved from ${describe(from)} to ${describe(to)}${record.back ? ', and a rollback has begun' : ''}`,
     `  to go on: ${moveCommand(to)}`,
     '  to go back: trivet endpoint rollback',
   ];

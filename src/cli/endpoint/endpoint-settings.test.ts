@@ -75,3 +75,8 @@ test('load balancers are added together with their scheme, and only once', async
   ]);
   expect(await withPair(text)).toBe(text);
 });
+
+test('a file that has the scheme already keeps its port', async () => {
+  const edited = file.replace('192.0.2.100 }', '192.0.2.100, port: 9443 }\n  scheme: vip-on-masters/haproxy');
+  expect((await changed(edited, 'vip-on-masters/haproxy', '192.0.2.100')).text).toBe(edited);
+});

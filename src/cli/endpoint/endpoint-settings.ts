@@ -1,5 +1,6 @@
 /** The new scheme and endpoint of `trivet endpoint move --to`, as a change of the cluster file. */
 
+import { readFile } from 'node:fs/promises';
 import type { ClusterSpec } from '../../model/cluster.ts';
 import { Failure } from '../../model/failure.ts';
 import type { Scheme } from '../../model/scheme.ts';
@@ -27,6 +28,11 @@ export async function planEndpointChange(file: string, spec: ClusterSpec, { to, 
   const current = schemeOf(spec.schemeOptions);
   if (vip !== undefined && address.kind === 'every-node' && address.fixed) {
     throw new Failure('USAGE', `${to} always uses ${address.default}`, { remedy: 'leave out --vip' });
+  }
+  // The file of an interrupted move may have options, a port or an address that the flags cannot repeat.
+  if (scheme.variant === current.variant && (vip ?? spec.endpoint.address) === spec.endpoint.address && lb === undefined) {
+    const text = await readFile(file, 'utf8');
+    return { path: file, before: text, after: text };
   }
   const chosen = vip ?? (roleOf(scheme) !== undefined && roleOf(scheme) === roleOf(current) ? spec.endpoint.address : undefined);
   if (chosen === undefined && address.kind !== 'every-node') {

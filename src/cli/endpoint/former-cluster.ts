@@ -22,7 +22,7 @@ async function keptCluster(cluster: Cluster, read: ReadFact): Promise<FormerClus
   if (result.kind === 'problems') return undefined;
   // The kept file has no credentials.
   const ssh = cluster.hosts[0]?.ssh;
-  const hosts = result.spec.hosts.map((host) => ({ ...host, ssh: ssh ?? host.ssh }));
+  const hosts = result.spec.hosts.map((host) => ({ ...host, ssh: { ...host.ssh, ...ssh, user: host.ssh.user, port: host.ssh.port } }));
   return { ...result.spec, hosts, scheme: schemeOf(result.spec.schemeOptions) };
 }
 

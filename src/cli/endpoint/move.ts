@@ -15,7 +15,7 @@ import { type Session, withCluster } from '../with-cluster.ts';
 import { balancerNames, firstValid, planEndpointChange, roleOf } from './endpoint-settings.ts';
 import { formerCluster } from './former-cluster.ts';
 import { freeEndpointName } from './free-endpoint-name.ts';
-import { type MoveFlags, runMove } from './run-move.ts';
+import { type MoveFlags, type MoveRun, runMove } from './run-move.ts';
 
 export interface EndpointMoveOptions extends MoveFlags {
   /** The new scheme; undefined: as in the cluster file. */
@@ -25,7 +25,7 @@ export interface EndpointMoveOptions extends MoveFlags {
 
 export async function endpointMove({ to, vip, lb, keepOld = false, ...options }: EndpointMoveOptions): Promise<void> {
   const { file, spec } = await readFile(options);
-  const how = { retire: keepOld ? 'later' : 'when-unused' } as const;
+  const how: MoveRun = { back: false, ...(keepOld && { retire: 'later' }) };
   if (to === undefined) {
     if (vip !== undefined) throw new Failure('USAGE', '--vip needs --to', { remedy: 'name the scheme too: --to vip-on-masters' });
     if (lb !== undefined) throw new Failure('USAGE', '--lb needs --to', { remedy: 'name the scheme too: --to external-pair' });
@@ -51,6 +51,10 @@ export async function endpointRollback(options: MoveFlags): Promise<void> {
   const go = (starts?: () => void) => runMove({ ...options, ...(starts && { starts }) }, { retire: 'when-unused', back: true, former });
   if (sameLayout(target, former)) return go();
   const definition = schemes.find(({ name }) => name === target.scheme.name);
+  const usual = spec.hosts[0]?.ssh;
+  const unlisted = balancers
+    .filter(({ name }) => !spec.hosts.some((host) => host.name === name))
+    .map(({ ssh, ...host }) => ({ ...host, ...(ssh?.user === usual?.user && ssh?.port === usual?.port ? {} : ssh) }));
   const change = await firstValid(file, 'with the former endpoint', [
     {
       scheme: definition?.variants === undefined ? target.scheme.name : target.schemeOptions,
@@ -60,9 +64,13 @@ export async function endpointRollback(options: MoveFlags): Promise<void> {
       port: target.endpoint.port,
       serviceSubnet: serviceSubnetOf(target.scheme) === spec.network.serviceSubnet ? undefined : spec.network.serviceSubnet,
       without: roleOf(target.scheme) === 'lb' ? [] : balancerNames(spec),
-      balancers: roleOf(target.scheme) === 'lb' ? balancers.filter(({ name }) => !spec.hosts.some((host) => host.name === name)) : [],
+      balancers: roleOf(target.scheme) === 'lb' ? unlisted : [],
     },
-  ]);
+  ]).catch((error: unknown) => {
+    if (!(error instanceof Failure) || error.code !== 'CLUSTER_FILE') throw error;
+    const remedy = `delete the lines of hosts that have not joined from ${file}, and run the command again. If they have joined, complete the move: trivet up`;
+    throw new Failure(error.code, error.message, { findings: error.findings, remedy });
+  });
   await withFileChange(change, options.dryRun, go);
 }
 

@@ -8,6 +8,7 @@ import { formatFindings } from '../../health/preflight/format-findings.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import type { ReadFact } from '../../model/fact.ts';
 import { Failure } from '../../model/failure.ts';
+import type { Host } from '../../model/host.ts';
 import type { Operation } from '../../model/operation.ts';
 import { clientProblems } from '../../operations/endpoint-move/client-problems.ts';
 import { clientsToday } from '../../operations/endpoint-move/former-clients.ts';
@@ -32,7 +33,10 @@ export interface MoveFlags extends RunOptions {
   readonly skipPodCheck?: boolean;
 }
 
-export interface MoveRun extends Pick<MoveOptions, 'retire'> {
+export interface MoveRun {
+  /** Default: when-unused, unless the move under way keeps the old endpoint. */
+  readonly retire?: MoveOptions['retire'];
+  /** Default: the direction of the move under way. */
   readonly back?: boolean;
   /** The cluster file before this command changed it. */
   readonly former?: FormerCluster;
@@ -41,7 +45,7 @@ export interface MoveRun extends Pick<MoveOptions, 'retire'> {
 const nothing: Operation = { name: 'endpoint move', summary: '', needs: 'every-host', stages: [] };
 
 export async function runMove(options: MoveFlags, run: MoveRun): Promise<void> {
-  const { retire, back = false } = run;
+  let keeps = false;
   let move: EndpointMove | undefined;
   await changeCluster(options, {
     command: 'endpoint',
@@ -49,7 +53,7 @@ export async function runMove(options: MoveFlags, run: MoveRun): Promise<void> {
     everyHost: true,
     prepare: async (session) => {
       const prepared = await prepareLeg(session, options, run);
-      move = prepared.move;
+      ({ move, keeps = false } = prepared);
       return prepared;
     },
     report: async ({ cluster }, { changed, seconds }, session) => {
@@ -60,8 +64,8 @@ export async function runMove(options: MoveFlags, run: MoveRun): Promise<void> {
         ...how,
         'clients outside the cluster: run trivet kubeconfig again where it was used',
         ...(move === undefined ? [] : ownBalancerNotes(cluster, move.from)),
-        ...(retire === 'later' ? ['the old endpoint still serves; trivet endpoint retire removes it, and up waits for that'] : []),
-        ...(next === undefined ? [] : [`${retire === 'later' ? 'then' : 'now'} the move continues to ${describe(next)}`]),
+        ...(keeps ? ['the old endpoint still serves; trivet endpoint retire removes it, and up waits for that'] : []),
+        ...(next === undefined ? [] : [`${keeps ? 'then' : 'now'} the move continues to ${describe(next)}`]),
       ];
       return {
         text: `${cluster.name}: ${changed === 0 ? 'nothing to change' : 'moved the endpoint'} in ${seconds.toFixed(1)} s; ${where}\n${notes.map((note) => `  ${note}\n`).join('')}`,
@@ -71,29 +75,36 @@ export async function runMove(options: MoveFlags, run: MoveRun): Promise<void> {
           seconds,
           scheme: cluster.scheme.variant,
           endpoint: `https://${cluster.endpoint.address}:${cluster.endpoint.port}`,
-          formerKept: retire === 'later',
+          formerKept: keeps,
+          continuesTo: next?.scheme.variant,
           log: session.logFile,
         },
       };
     },
   });
-  if (options.dryRun || retire === 'later' || endpointsAhead(move).length === 0) return;
+  if (options.dryRun || keeps || endpointsAhead(move).length === 0) return;
   // The operator has agreed to the whole route.
-  await runMove({ ...options, yes: true }, { retire: 'when-unused', back });
+  await runMove({ ...options, yes: true }, {});
 }
 
 async function prepareLeg(
   session: Session,
   { budget, unusedFor, skipPodCheck }: MoveFlags,
-  { retire, back = false, former }: MoveRun,
-): Promise<Prepared & { readonly move?: EndpointMove }> {
+  run: MoveRun,
+): Promise<Prepared & { readonly move?: EndpointMove; readonly keeps?: boolean }> {
   const read = batchingFactReader(session);
   const goal: Cluster = { ...session.cluster, movesEndpoint: true };
   const preflight = (cluster: Cluster) => runPreflight({ ...session, cluster }, nothing, read);
   const atGoal = await preflight(goal);
-  const known = (await formerCluster(goal, read)) ?? former;
+  const record = await recordedMove(goal, read);
+  const wasKept = record?.keepsFormer === true;
+  const { former, back = record?.back === true, retire = wasKept ? 'later' : 'when-unused' } = run;
+  const running = await formerCluster(goal, read);
+  // Only the operator's file has the credentials of load balancers that it no longer lists.
+  const withLogin = (host: Host) => former?.hosts.find(({ name }) => name === host.name) ?? host;
+  const known = running === undefined ? former : { ...running, hosts: running.hosts.map(withLogin) };
   // A run that was killed may have completed the move, or only changed the cluster file.
-  if (former !== undefined && known !== undefined && (await recordedMove(goal, read)) === undefined && sameLayout(known, goal)) {
+  if (former !== undefined && known !== undefined && record === undefined && sameLayout(known, goal)) {
     return { ...atGoal, operation: nothing, question: '' };
   }
   const { move, continues } = await planMove({ cluster: goal, former: known, back, read });
@@ -108,12 +119,13 @@ async function prepareLeg(
   // A second later, as its name is its time.
   const after = { at: new Date(Date.now() + 1000), reason: 'after moving the endpoint' };
   const backupAfter = move.servers.from === move.servers.to ? undefined : after;
-  const how = { backup, backupAfter, retire, unusedSeconds: unusedFor, skipPodCheck };
+  const how = { backup, backupAfter, retire, wasKept, unusedSeconds: unusedFor, skipPodCheck };
   const clients = continues && retire !== 'later' ? await clientsToday(cluster, move, read) : [];
   const hosts = cluster.hosts.filter(({ name }) => move.members.includes(name));
   return {
     ...checked,
     move,
+    keeps: retire === 'later',
     operation: endpointMove(move, how),
     // A rollback may begin with clients that are not served, and must not stop for them.
     ...(back ? {} : { guard: ({ connect, signal }) => watchClients({ hosts, budgetSeconds: budget, connect, signal }) }),

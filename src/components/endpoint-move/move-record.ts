@@ -2,9 +2,9 @@
 
 import { type Cluster, masters } from '../../model/cluster.ts';
 import type { Fact, ReadFact } from '../../model/fact.ts';
-import type { Host } from '../../model/host.ts';
+import type { Host, Ssh } from '../../model/host.ts';
 import type { Phase } from '../../model/phase.ts';
-import { moveRecordPath } from '../host/endpoint-as-built.ts';
+import { leftEndpointPath, moveRecordPath } from '../host/endpoint-as-built.ts';
 import { type EndpointLayout, type EndpointMove, type RecordedLayout, type Route, reversed } from './endpoint-move.ts';
 
 export interface MoveRecord {
@@ -14,10 +14,14 @@ export interface MoveRecord {
   readonly route?: Route;
   /** The operator wants both endpoints until `trivet endpoint retire`. */
   readonly keepsFormer?: true;
+  /** The latest command was a rollback. */
+  readonly back?: true;
+  /** The previous leg is complete, and this one has changed nothing yet. */
+  readonly pending?: true;
   /** The cluster file of the latest command, without credentials: `trivet adopt` gives it to an operator who has lost theirs. Absent: not known. */
   readonly file?: string;
   /** Load balancer hosts of either scheme. */
-  readonly balancers: readonly { readonly name: string; readonly address: string; readonly internalAddress: string }[];
+  readonly balancers: readonly (Pick<Host, 'name' | 'address' | 'internalAddress'> & { readonly ssh?: Pick<Ssh, 'user' | 'port'> })[];
 }
 
 /** undefined: no move is under way. */
@@ -25,6 +29,13 @@ export const moveRecord: Fact<MoveRecord | undefined> = {
   name: 'endpoint-move-record',
   argv: ['cat', moveRecordPath],
   parse: ({ code, stdout }) => (code === 0 && stdout.trim() !== '' ? JSON.parse(stdout) : undefined),
+};
+
+/** The endpoint that the last move or rollback has left. undefined: there has been none. */
+export const leftEndpoint: Fact<RecordedLayout | undefined> = {
+  name: 'left-endpoint',
+  argv: ['cat', leftEndpointPath],
+  parse: ({ code, stdout }) => (code === 0 ? JSON.parse(stdout) : undefined),
 };
 
 /** The record of the first control-plane node that has one. All must answer. */
@@ -41,12 +52,13 @@ export function recorded({ schemeOptions, endpoint }: EndpointLayout, server: st
   return { schemeOptions, endpoint, server };
 }
 
-/** They are reached like `first`, a control-plane node: the record has no credentials. trivet set them up, also in an adopted cluster. */
+/** With the credentials of `first`, a control-plane node: the record has none. trivet set them up, also in an adopted cluster. */
 export function recordedBalancers(record: MoveRecord | undefined, first: Host): readonly Host[] {
   const { adopted: _, ...reached } = first;
   return (record?.balancers ?? []).map((balancer) => ({
     ...reached,
     ...balancer,
+    ssh: { ...first.ssh, ...balancer.ssh },
     roles: ['lb'],
     labels: {},
     taints: [],
@@ -64,15 +76,15 @@ export function recordMove(move: EndpointMove, { keepsFormer }: { readonly keeps
 export function completeLeg(move: EndpointMove): Phase {
   const { from, to, servers, route } = move;
   const [next, ...ahead] = route?.ahead ?? [];
-  if (route === undefined || next === undefined) return forgetMove;
+  if (route === undefined || next === undefined) return forgetMove(route?.behind.at(-1) ?? recorded(from, servers.from));
   const leg = { former: recorded(to, servers.to), next, route: { behind: [recorded(from, servers.from), ...route.behind], ahead } };
-  return writeRecord({ ...move, former: [] }, leg, 'record-next-move', 'record the next endpoint');
+  return writeRecord({ ...move, former: [] }, { ...leg, pending: true }, 'record-next-move', 'record the next endpoint');
 }
 
 /** `leg`: in the direction of the move, which the record of a rollback does not follow. */
 function writeRecord(move: EndpointMove, leg: Omit<MoveRecord, 'file' | 'balancers'>, name: string, summary: string): Phase {
   const { back, members, former, silent = [] } = move;
-  const sides = back ? { former: leg.next, next: leg.former, ...(leg.route && { route: reversed(leg.route) }) } : leg;
+  const sides = back ? { former: leg.next, next: leg.former, back, ...(leg.route && { route: reversed(leg.route) }) } : leg;
   return {
     name,
     summary,
@@ -95,22 +107,35 @@ function writeRecord(move: EndpointMove, leg: Omit<MoveRecord, 'file' | 'balance
   };
 }
 
-const addressesOf = ({ name, address, internalAddress }: Host) => ({ name, address, internalAddress });
+const addressesOf = ({ name, address, internalAddress, ssh: { user, port } }: Host) => ({
+  name,
+  address,
+  internalAddress,
+  ssh: { user, port },
+});
 const byName = (one: { readonly name: string }, other: { readonly name: string }) => one.name.localeCompare(other.name);
 
 /** From then on `up` and the other commands that change the cluster work again. */
-const forgetMove: Phase = {
-  name: 'forget-move',
-  summary: 'the move is complete',
-  usualSeconds: 1,
-  hosts: masters,
-  adopted: true,
-  plan: async ({ host }) => [
-    {
-      id: 'forget-move/file',
-      host: host.name,
-      title: `remove ${moveRecordPath}`,
-      action: { kind: 'remove', path: moveRecordPath },
-    },
-  ],
-};
+function forgetMove(left: RecordedLayout): Phase {
+  return {
+    name: 'forget-move',
+    summary: 'the move is complete',
+    usualSeconds: 1,
+    hosts: masters,
+    adopted: true,
+    plan: async ({ host }) => [
+      {
+        id: 'forget-move/left',
+        host: host.name,
+        title: `write ${leftEndpointPath}`,
+        action: { kind: 'file', path: leftEndpointPath, content: `${JSON.stringify(left)}\n`, mode: 0o600, owner: 'root:root' },
+      },
+      {
+        id: 'forget-move/file',
+        host: host.name,
+        title: `remove ${moveRecordPath}`,
+        action: { kind: 'remove', path: moveRecordPath },
+      },
+    ],
+  };
+}

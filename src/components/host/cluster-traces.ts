@@ -2,6 +2,7 @@
 
 import type { Fact } from '../../model/fact.ts';
 import { clusterNamePath, completedMarker, receiptDirectory, receiptPath } from '../../model/receipt.ts';
+import { leftEndpointPath, moveRecordPath } from './endpoint-as-built.ts';
 import { lines, readSections, sections } from './sections.ts';
 
 /** The configuration of trivet's own pod network. */
@@ -23,6 +24,8 @@ export interface ClusterTraces {
   readonly version?: string;
   /** It is a node, and trivet never ran kubeadm here. */
   readonly byHand?: true;
+  /** Changes when a move of the endpoint begins or ends. Absent: there has been none. */
+  readonly endpoint?: string;
 }
 
 export const clusterTraces: Fact<ClusterTraces> = {
@@ -35,6 +38,7 @@ export const clusterTraces: Fact<ClusterTraces> = {
     cni: 'ls -d /etc/cni/net.d/*.conf /etc/cni/net.d/*.conflist /etc/cni/net.d/*.json',
     ca: 'sha256sum /etc/kubernetes/pki/ca.crt',
     version: `cat ${receiptDirectory}/upgrade.json; grep -m 1 'image:' /etc/kubernetes/manifests/kube-apiserver.yaml`,
+    endpoint: `cksum ${moveRecordPath} ${leftEndpointPath}`,
     server: "grep -m 1 'server:' /etc/kubernetes/kubelet.conf",
     hand: `test -e /etc/kubernetes/kubelet.conf && test ! -e ${completedMarker} && ! grep -qE '"step":"(first-master|join-masters|join-workers)/' ${receiptPath} && echo yes`,
   }),
@@ -47,6 +51,7 @@ export const clusterTraces: Fact<ClusterTraces> = {
       cni: lines(section('cni')),
       caSha256: /^[0-9a-f]{64}/.exec(section('ca'))?.[0],
       kubeletServer: /server:\s*(\S+)/.exec(section('server'))?.[1],
+      ...(section('endpoint') === '' ? {} : { endpoint: section('endpoint') }),
       ...(section('version') === '' ? {} : { version: section('version') }),
       ...(section('hand') === '' ? {} : { byHand: true }),
     };

@@ -12,6 +12,9 @@ export const schemeRecordPath = `${receiptDirectory}/scheme`;
 /** On control-plane nodes while the endpoint moves: both endpoints. */
 export const moveRecordPath = `${receiptDirectory}/endpoint-move.json`;
 
+/** On control-plane nodes after a move: the endpoint that it has left. */
+export const leftEndpointPath = `${receiptDirectory}/left-endpoint.json`;
+
 export interface EndpointAsBuilt {
   /** As trivet recorded it; undefined: nothing is recorded. */
   readonly scheme: string | undefined;

@@ -38,7 +38,7 @@ export interface PlanMoveInput {
 export interface PlannedMove {
   /** The next leg. */
   readonly move: EndpointMove;
-  /** A move is under way. */
+  /** This leg is under way. */
   readonly continues: boolean;
 }
 
@@ -55,7 +55,7 @@ export async function planMove({ cluster, former, back, read }: PlanMoveInput): 
   const record = await recordedMove({ ...cluster, hosts: control }, read);
   const goal: EndpointLayout = { scheme: cluster.scheme, schemeOptions: cluster.schemeOptions, endpoint: cluster.endpoint };
   const leg = record === undefined ? await newLeg(sourceOf(goal, former), goal, first, read) : recordedLeg(record, goal, back);
-  const balancers = [...(former?.hosts ?? []).filter(({ roles }) => roles.includes('lb')), ...recordedBalancers(record, first)];
+  const balancers = [...recordedBalancers(record, first), ...(former?.hosts ?? []).filter(({ roles }) => roles.includes('lb'))];
   const known = new Set(cluster.hosts.map(({ name }) => name));
   const left = [...new Map(balancers.filter(({ name }) => !known.has(name)).map((host) => [host.name, host])).values()];
   const states = await Promise.all(left.map((host) => stateOf(host, read)));
@@ -67,7 +67,7 @@ export async function planMove({ cluster, former, back, read }: PlanMoveInput): 
     silent: left.filter((_, index) => states[index] === 'unreachable'),
   };
   const obstacle = moveObstacle(cluster, move);
-  if (obstacle === undefined) return { move, continues: record !== undefined };
+  if (obstacle === undefined) return { move, continues: record !== undefined && (back || record.pending !== true) };
   const route = (obstacle.remedy === undefined ? findRoute(cluster, move) : undefined) ?? [];
   const [firstLeg, ...later] = legsOf(move, route);
   // Between two addresses on the network, clients outside the cluster would have neither for some minutes: the operator must plan that.
@@ -114,7 +114,13 @@ function sourceOf(to: EndpointLayout, former: FormerCluster | undefined): Endpoi
     );
   }
   const { endpoint, scheme } = former;
-  if (!sameLayout(former, to) && endpoint.address === to.endpoint.address && replaceable(scheme.variant, to.scheme.variant)) {
+  const inPlace = endpoint.address === to.endpoint.address && endpoint.port === to.endpoint.port;
+  if (inPlace && endpoint.domain !== to.endpoint.domain && replaceable(scheme.variant, to.scheme.variant)) {
+    throw new Failure('USAGE', `the endpoint's name can change from ${endpoint.domain} only together with its address`, {
+      remedy: `restore spec.controlPlaneEndpoint.domain. For clients that need the new name, add it to spec.controlPlaneEndpoint.extraSANs, then: trivet up`,
+    });
+  }
+  if (inPlace && scheme.variant !== to.scheme.variant && replaceable(scheme.variant, to.scheme.variant)) {
     throw new Failure('USAGE', `${scheme.variant} becomes ${to.scheme.variant} without a move`, {
       remedy: `set scheme: ${to.scheme.variant} in the cluster file, then: trivet up`,
     });
@@ -132,7 +138,7 @@ function recordedLeg(record: MoveRecord, wanted: EndpointLayout, back: boolean):
   if (!sameLayout(back ? origin : goal, wanted)) {
     throw new Failure(
       'PREFLIGHT',
-      `the endpoint is moving from ${describe(origin)} to ${describe(goal)}, and the cluster file has ${describe(wanted)}`,
+      `the endpoint ${record.back ? 'is returning from its move' : 'is moving'} from ${describe(origin)} to ${describe(goal)}, and the cluster file has ${describe(wanted)}`,
       { remedy: `to go on: ${moveCommand(goal)}. To go back: trivet endpoint rollback` },
     );
   }

@@ -76,8 +76,9 @@ export async function failuresDuring(
     await work();
     const taken = Object.entries(await named.take());
     const counts = taken.map(([client, { requests, failed }]) => `${client} ${failed.length} of ${requests}`);
-    console.log(`${what}: failed requests: ${counts.join(', ')}`);
-    return taken.flatMap(([client, { failed }]) => failed.map((line) => `${client}: ${line}`));
+    const failures = taken.flatMap(([client, { failed }]) => failed.map((line) => `${client}: ${line}`));
+    console.log([`${what}: failed requests: ${counts.join(', ')}`, ...failures.slice(0, 10)].join('\n  '));
+    return failures;
   } finally {
     await named.stop();
   }

@@ -4,7 +4,8 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { moveRecordPath } from '../../../src/components/host/endpoint-as-built.ts';
+import { recordedMove } from '../../../src/components/endpoint-move/move-record.ts';
+import { leftEndpointPath, moveRecordPath } from '../../../src/components/host/endpoint-as-built.ts';
 import type { Bundle } from '../../../src/model/bundle.ts';
 import type { Cluster } from '../../../src/model/cluster.ts';
 import type { Connection } from '../../../src/model/connection.ts';
@@ -151,6 +152,26 @@ describe('endpoint move', () => {
     expect(await move(to)).toMatchObject({ error: undefined, legs: 2 });
     expect([runningOn(m1), m1?.files.has(moveRecordPath), unserved]).toEqual([['trivet-care'], false, []]);
     expect((await run(up, bind(specOf(to), bundle))).steps('changed')).toEqual([]);
+  });
+
+  test('another name alone is refused with a way out', async () => {
+    const { move } = await living(fileOf('vip-on-masters/none'));
+    const renamed = fileOf('vip-on-masters/none').replace('192.0.2.100 }', '192.0.2.100, domain: api.example.org }');
+    await expect(move(renamed)).rejects.toMatchObject({ remedy: expect.stringContaining('extraSANs') });
+  });
+
+  test('the record has the direction, the logins of load balancers, and in the end the endpoint that was left', async () => {
+    const from = fileOf('external-pair/haproxy').replace('roles: [lb]', 'roles: [lb], ssh: { port: 2222 }');
+    const { fake, move, read, cluster } = await living(from);
+    await move(fileOf('local-care/nft'), { retire: 'later' });
+    expect(await recordedMove(cluster, read())).toMatchObject({
+      keepsFormer: true,
+      balancers: [{ ssh: { port: 2222 } }, { ssh: { port: 22 } }],
+    });
+    await move(from, { back: true, retire: 'later' });
+    expect(await recordedMove(cluster, read())).toMatchObject({ back: true });
+    await move(from, { back: true });
+    expect(fake.machines.get('m2')?.files.get(leftEndpointPath)?.content).toContain('local-care');
   });
 
   test('goes back from an endpoint that never answered', async () => {
