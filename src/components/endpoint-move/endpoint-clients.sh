@@ -49,7 +49,8 @@ lost() {
   case $1 in *"$address]":* | "$address":*) ! ip -o address show to "$address" | grep -q . ;; *) return 1 ;; esac
 }
 clients=$(
-  connections -Htnp | while read -r _ _ local peer process; do
+  # Six retransmissions take more than 10 s: the peer is gone, or the endpoint has failed. The kernel tries for a quarter of an hour.
+  connections -Htnpo | sed -E '/timer:\(on,[^,]*,([6-9]|[0-9]{2})\)/d; s/ *timer:.*//' | while read -r _ _ local peer process; do
     lost "$local" || echo "$local $peer ${process#users:}"
   done
   # Connections of pods, and through the kernel's balancer. Entries that were silent for two minutes are of clients that are gone.

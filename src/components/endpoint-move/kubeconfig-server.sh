@@ -22,12 +22,18 @@ fi
 
 pem=/var/lib/kubelet/pki/kubelet-client-current.pem
 ready_pods() {
-  curl -s -A trivet --noproxy '*' --max-time 5 --cacert /etc/kubernetes/pki/ca.crt --cert $pem --key $pem \
-    "https://$to/api/v1/pods?fieldSelector=spec.nodeName=$node" | grep -o '"type":"Ready"[^}]*"status":"True"' | wc -l
+  pods=$(curl -s -A trivet --noproxy '*' --max-time 5 --retry 3 --retry-delay 1 --retry-connrefused --cacert /etc/kubernetes/pki/ca.crt --cert $pem --key $pem \
+    "https://$to/api/v1/pods?fieldSelector=spec.nodeName=$node") || return
+  printf '%s\n' "$pods" | grep -o '"type":"Ready"[^}]*"status":"True"' | wc -l
+}
+# Soon, because a rollback has to wait for this program.
+unanswered() {
+  echo "$to does not answer this node"
+  exit 1
 }
 
 if [ -n "$kubelet" ]; then
-  before=$(ready_pods)
+  before=$(ready_pods) || unanswered
   mkdir -p "$run" && : > "$marker" || exit 1
 fi
 for file in $files; do
@@ -52,7 +58,7 @@ until curl -sf --noproxy '*' -o /dev/null --max-time 2 http://127.0.0.1:10248/he
 done
 rm -f "$marker"
 # A kubelet that has just started reports its pods as not ready. The next node waits until they are.
-until [ "$(ready_pods)" -ge "$before" ]; do
+while now=$(ready_pods) || unanswered; [ "$now" -lt "$before" ]; do
   if [ $seconds -ge 120 ]; then
     echo "fewer than $before pods are ready on this node since its kubelet has restarted"
     exit 1

@@ -47,6 +47,14 @@ describe('kubeconfig-server.sh', () => {
     expect(run('kubeconfig-server.sh', parameters, programs, '--check').status).toBe(0);
   });
 
+  test('leaves the kubelet alone if the new server does not answer', () => {
+    writeFileSync(at('kubelet.conf'), kubeconfig(servers.from));
+    const parameters = { ...servers, files: at('kubelet.conf'), kubelet: 'yes', node: 'w1' };
+    const result = run('kubeconfig-server.sh', parameters, { curl: 'exit 28', systemctl: 'echo restarted' });
+    expect(result).toMatchObject({ status: 1, stdout: 'api.example:6443 does not answer this node\n' });
+    expect(readFileSync(at('kubelet.conf'), 'utf8')).toBe(kubeconfig(servers.from));
+  });
+
   test('changes the target of a symbolic link, and leaves files alone that name another server', () => {
     writeFileSync(at('admin.conf'), kubeconfig('api.example:8443'), { mode: 0o600 });
     symlinkSync(at('admin.conf'), at('config'));
@@ -226,4 +234,14 @@ test.each([
   const parameters = { former: '192.0.2.11:6443', next: '192.0.2.100:6443', proc: at('proc') };
   const nsenter = `[ "$1" = "--net=$HERE/proc/7/ns/net" ] && case $* in ${reached}) ;; *) exit 7 ;; esac`;
   expect(run('pods-reach.sh', parameters, { nsenter }).status).toBe(status);
+});
+
+test.each([
+  ['keepalive,2min,0', 1],
+  ['on,200ms,1', 1],
+  ['on,1min12sec,11', 0],
+])('endpoint-clients.sh: a connection with the timer %s', (timer, status) => {
+  const ss = `echo '0 24 192.0.2.100:6443 192.0.2.21:40078 users:(("kube-apiserver",pid=4285,fd=88)) timer:(${timer})'`;
+  const parameters = { address: '192.0.2.100', ports: '6443', table: 'clients', quiet: 90 };
+  expect(run('endpoint-clients.sh', parameters, { ss, ip: 'echo eth0', conntrack: '', nft: '' }).status).toBe(status);
 });
