@@ -11,10 +11,12 @@ export function endpointLines(cluster: Cluster): readonly string[] {
   const client = access();
   const own = 'after adding or removing a control-plane node, update your load balancer: trivet never changes it';
   const outside = `from outside it is at each control-plane node: ${directEndpoints(cluster).join(', ')}`;
+  const owner = masters(cluster).find(({ internalAddress }) => internalAddress === address);
   switch (cluster.scheme.address.kind) {
     case 'one-host':
       return [`the API is at ${url}`, client];
     case 'user':
+      if (owner !== undefined) return [`the API is at ${url}, the address of ${owner.name}`, client];
       return isNodeLocal(cluster)
         ? [`on each node the API is at ${url}, your own load balancer`, outside, client, own]
         : [`the API is at ${url}, your own load balancer`, client, own];
