@@ -22,6 +22,7 @@ for host in m1 $workers; do on "$host" "echo '$vip cluster-endpoint' >> /etc/hos
 
 echo 'm1: replace the address in all files, and create admin.conf and the certificate again'
 on m1 "set -e; cd /etc/kubernetes
+former=\$(grep -lsxE 'etcd|kube-apiserver' /proc/[0-9]*/comm || true)
 sed -i 's/$own/$vip/g' \$(grep -rl '$own' ./)
 mv admin.conf admin.conf_bak
 kubeadm init phase kubeconfig admin --apiserver-advertise-address $vip --kubernetes-version $version > /dev/null 2>&1
@@ -30,6 +31,8 @@ cd pki
 mv apiserver.key apiserver.key.bak
 mv apiserver.crt apiserver.crt.bak
 kubeadm init phase certs apiserver --apiserver-advertise-address $vip --apiserver-cert-extra-sans '$vip,cluster-endpoint' --kubernetes-version $version > /dev/null 2>&1
+# Nobody types this fast. A restart of containerd while these pods stop leaves the cluster without an API for over three minutes.
+for process in \$former; do while [ -e \$process ]; do sleep 0.2; done; done
 systemctl restart containerd kubelet" < /dev/null
 on m1 "until $kubectl --request-timeout=2s get nodes > /dev/null 2>&1; do sleep 0.5; done" < /dev/null
 

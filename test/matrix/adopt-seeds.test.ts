@@ -5,7 +5,7 @@
 
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { seedBalancer } from '../../bench/parts/seed-files.ts';
 import { runSeedProcedure } from '../../bench/parts/seed-procedure.ts';
 import { labDirectories } from '../../src/lab/lab-directories.ts';
@@ -22,7 +22,7 @@ import {
   podNetworkDaemon,
   readyNodes,
 } from '../lab/parts/cluster-without-trivet.ts';
-import { endLabAfterAll } from '../lab/parts/end-lab.ts';
+import { endLabAfterAll, keptLab } from '../lab/parts/end-lab.ts';
 import { adminOn, failuresDuring, kubeletOn } from '../lab/parts/named-clients.ts';
 
 const name = 'seedstest';
@@ -30,6 +30,10 @@ const file = join(labDirectories(name).directory, 'adopted.yaml');
 const nodes = ['m1', 'w1', 'w2'];
 const chosen = process.env.TRIVET_SEED_CLUSTER;
 let lab: Lab;
+
+beforeAll(async () => {
+  lab = (await keptLab(name)) ?? lab;
+});
 
 afterAll(() => forgetHostKeys(lab));
 endLabAfterAll(name, file);
@@ -55,10 +59,14 @@ async function unnoticed(work: () => Promise<unknown>): Promise<void> {
 describe.skipIf(chosen !== undefined && chosen !== '000')(
   'seed 000: a virtual IP instead of the address of the first node, in all files',
   () => {
-    test('adopt names the traps', { timeout: 30 * 60_000 }, async () => {
+    test('the cluster is made as the seed describes it', { timeout: 30 * 60_000 }, async () => {
       const { bundle, clusterFile } = await newLab(3);
       await createWithKubeadm({ lab: name, bundle, workers: ['w1', 'w2'], controlPlaneEndpoint: '192.0.2.11:6443' });
       await runSeedProcedure({ lab: name, clusterFile, bundle, signal: new AbortController().signal });
+    });
+
+    test('adopt names the traps', async () => {
+      await rm(file, { force: true });
       const { code, stdout, stderr } = await adoptWithTrivet(name, file);
       process.stderr.write(`${stdout}${stderr}`);
       expect(code).toBe(0);
