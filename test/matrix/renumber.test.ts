@@ -76,7 +76,7 @@ async function ip(machine: string, ...args: readonly string[]): Promise<void> {
   await promisify(execFile)('nsenter', [`--net=${namespacePath(labHostId(name, machine))}`, '--', 'ip', ...args]);
 }
 
-const addNew = (machine: string) => ip(machine, 'address', 'add', `${newOf(machine)}/24`, 'dev', 'eth0');
+const addNew = (machine: string) => ip(machine, 'address', 'replace', `${newOf(machine)}/24`, 'dev', 'eth0');
 
 /** Without the sysctl, the kernel would remove the new address together with the former one, as it was added later. */
 async function removeFormer(machine: string): Promise<void> {
@@ -175,8 +175,7 @@ test('no acknowledged write is lost, and the gaps are within the budget', async 
 
 test('up renumbers several hosts, one after another, by the cluster file alone', async () => {
   const machines = ['m1', 'm3', 'w1'];
-  // m1 has it still.
-  for (const machine of ['m3', 'w1']) await addNew(machine);
+  for (const machine of machines) await addNew(machine);
   const text = await readFile(file, 'utf8');
   const edited = machines.reduce((all, machine) => all.replace(new RegExp(`${formerOf(machine)}\\b`), newOf(machine)), text);
   await writeFile(file, edited);

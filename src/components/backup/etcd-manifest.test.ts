@@ -30,7 +30,7 @@ test.each([
 
 test.each([
   ['--wal-dir', '--snapshot-count=10000', '--wal-dir=/wal'],
-  ['--wal-dir', '    image:', '    env: [{ name: ETCD_WAL_DIR, value: /wal }]\n    image:'],
+  ['--wal-dir', '    image:', '    env: [{ name: ETCD_WAL_DIR, value: /wal }]\n      image:'],
   ['--force-new-cluster', '--snapshot-count=10000', '--force-new-cluster'],
   ['--data-dir', '--data-dir=/var/lib/etcd', '--data-dir=/var/lib/etcd2'],
   ['--data-dir', ' path: /var/lib/etcd', ' path: /my data'],
