@@ -40,7 +40,8 @@ export async function adopt(targets: readonly string[], { file = 'cluster.yaml',
       data: { file, endpoint: endpointLine(report), unread: unread(report), ...doctorJson(diagnosis) },
       text: () => doctorText(diagnosis),
     });
-    process.stderr.write(`created ${file}; nothing was changed on the hosts\nnext: trivet plan -f ${file} shows no changes\n`);
+    const planned = report.left.length === 0 ? 'no changes' : 'what up would change';
+    process.stderr.write(`created ${file}; nothing was changed on the hosts\nnext: trivet plan -f ${file} shows ${planned}\n`);
   });
 }
 

@@ -5,7 +5,7 @@ import { isObject } from '../../model/json.ts';
 import type { ClusterSettings } from '../kubeadm/kubeadm-config.ts';
 import { asObject } from './apply-difference.ts';
 import { describeDifference } from './describe-difference.ts';
-import { sameSettings, wantedSettings } from './settings.ts';
+import { sameSettings, wantedSettings, withoutEmpty } from './settings.ts';
 
 export interface OwnSettings {
   readonly kubeadm: Pick<KubeadmPassthrough, 'cluster' | 'kubelet' | 'kubeProxy'>;
@@ -24,7 +24,7 @@ export function ownSettings(cluster: Cluster, stored: ClusterSettings): OwnSetti
   const { kubernetes } = cluster;
   const described = wantedSettings({ ...cluster, kubernetes: { ...kubernetes, kubeadm: { ...kubernetes.kubeadm, ...kubeadm } } }, stored);
   const left = (['cluster', 'kubelet', 'kubeProxy'] as const).flatMap((part) =>
-    sameSettings(stored[part], described[part]) ? [] : describeDifference(stored[part], described[part]),
+    describeDifference(withoutEmpty(stored[part]) ?? {}, withoutEmpty(described[part]) ?? {}),
   );
   return { kubeadm, left };
 }

@@ -71,7 +71,7 @@ export function sameSettings(one: Json | undefined, other: Json | undefined): bo
   return isDeepStrictEqual(withoutEmpty(one), withoutEmpty(other));
 }
 
-function withoutEmpty(value: Json | undefined): Json | undefined {
+export function withoutEmpty(value: Json | undefined): Json | undefined {
   if (Array.isArray(value)) return value.length === 0 ? undefined : value;
   if (!isObject(value)) return value ?? undefined;
   const entries = Object.entries(value).flatMap(([key, inner]) => {
