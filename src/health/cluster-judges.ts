@@ -210,6 +210,8 @@ export const clusterJudges: Readonly<Record<string, Judge<Observed>>> = {
 };
 
 function kernelProblems(host: Host, { kernel }: HostHealth): readonly Problem[] {
+  // An adopted host has the unit only if the scheme puts something into its kernel.
+  if (host.adopted && kernel.unit === 'absent') return [];
   const fix = kernel.missing.length > 0 ? restoreKernelState : runUnit(kernelStateUnit);
   return missingStateProblems(host.name, kernel).map((problem) => (problem.severity === 'error' ? { ...problem, fix } : problem));
 }

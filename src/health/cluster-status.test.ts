@@ -156,6 +156,8 @@ describe('clusterStatus', () => {
     const old = { kernel: { unit: 'absent', missing: [] } };
     const status = clusterStatus(vip, gathered({ m1: old }));
     expect(status).toMatchObject({ healthy: true, findings: [{ severity: 'warning', host: 'm1', remedy: 'trivet up installs it' }] });
+    const hosts = vip.hosts.map((host) => ({ ...host, adopted: true as const }));
+    expect(clusterStatus({ ...vip, hosts }, gathered({ w1: old })).findings).toEqual([]);
   });
 
   test('a holder that was not to be checked is not missed: the gate before it leaves it out', () => {
