@@ -118,6 +118,11 @@ export async function changeCluster(
       return prepared;
     }
     if (options.dryRun || prepared.shows !== 'explanation') {
+      // On a terminal, phases that are planned look like phases that run.
+      if (!json && process.stderr.isTTY) {
+        screen.pause();
+        process.stderr.write('Planning; nothing is changed yet.\n');
+      }
       const { planned, skipped } = await runOperation({ ...input(session, prepared), mode: 'plan' });
       explain();
       const plan = { steps: planned, skipped };

@@ -1,6 +1,7 @@
 /** Reads the state of the Kubernetes components on one host. */
 
 import { backupServiceName } from '../components/backup/backup-units.ts';
+import { moveRecordPath } from '../components/host/endpoint-as-built.ts';
 import { lines, readSections, sections } from '../components/host/sections.ts';
 import { kernelStateUnit } from '../components/kernel-state/kernel-state.ts';
 import { type MissingState, missingState, missingStateCommand } from '../components/kernel-state/missing-state.ts';
@@ -26,6 +27,8 @@ export interface HostHealth {
   readonly backup?: string;
   /** Absent: unknown. */
   readonly cpu?: CpuTime;
+  /** The host has the record of a move of the endpoint. */
+  readonly moving?: true;
 }
 
 /** One round trip. The requests run in parallel: a silent apiserver costs 3 s instead of 5. */
@@ -45,6 +48,7 @@ get endpoint 3 "https://$2:$3/readyz?exclude=etcd&exclude=etcd-readiness" & wait
         addresses: "hostname -I | tr ' ' '\\n'",
         // Listening sockets at the ports 10257 and 10259, which also a slow process keeps.
         controllers: "echo ports; grep -hoE ':281[13] [0:]+ 0A' /proc/net/tcp /proc/net/tcp6",
+        move: `[ ! -e ${moveRecordPath} ] || echo yes`,
         cpu: cpuTimeCommand,
         kernel: missingStateCommand,
         backup: `[ ! -e /etc/systemd/system/${backupServiceName} ] || systemctl show --property=Result --value ${backupServiceName}`,
@@ -73,6 +77,7 @@ get endpoint 3 "https://$2:$3/readyz?exclude=etcd&exclude=etcd-readiness" & wait
         endpoint: statuses.get('endpoint') ?? 0,
         kernel: missingState(section('kernel')),
         backup: section('backup'),
+        ...(section('move') === '' ? {} : { moving: true }),
         ...(cpu === undefined ? {} : { cpu }),
       };
     },

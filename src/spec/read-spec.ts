@@ -29,7 +29,7 @@ async function readText(absolute: string, path: string): Promise<string> {
     return await readFile(absolute, 'utf8');
   } catch (error) {
     throw new Failure('CLUSTER_FILE_MISSING', `${path} ${fileProblem(error)}`, {
-      remedy: 'name the file with -f FILE, or create one: trivet init IP IP IP --worker IP',
+      remedy: 'name the file with -f FILE, or create one: trivet init IP IP IP --worker IP; for a running cluster: trivet adopt root@HOST',
       cause: error,
     });
   }

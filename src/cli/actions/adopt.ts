@@ -49,7 +49,8 @@ async function writeRecovered({ spec, notes }: RecoveredCluster, file: string, o
   await writeNewFile(renderClusterFile(spec), file, '-f');
   await printResult(output, {
     data: { file, recovered: true, notes },
-    text: () => `trivet manages ${spec.name} already, and keeps its cluster file there\n${notes.map((note) => `${note}\n`).join('')}`,
+    text: () =>
+      `trivet already manages the cluster “${spec.name}”: recovered its cluster file from the control plane\n${notes.map((note) => `${note}\n`).join('')}`,
   });
   process.stderr.write(`created ${file}; nothing was changed on the hosts\n`);
 }

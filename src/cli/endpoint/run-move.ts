@@ -64,7 +64,9 @@ export async function runMove(options: MoveFlags, run: MoveRun): Promise<void> {
         ...how,
         'clients outside the cluster: run trivet kubeconfig again where it was used',
         ...(move === undefined ? [] : ownBalancerNotes(cluster, move.from)),
-        ...(keeps ? ['the old endpoint still serves; trivet endpoint retire removes it, and up waits for that'] : []),
+        ...(keeps && move !== undefined
+          ? [`${move.from.endpoint.address} still serves until trivet endpoint retire; up refuses to run before that`]
+          : []),
         ...(next === undefined ? [] : [`${keeps ? 'then' : 'now'} the move continues to ${describe(next)}`]),
       ];
       return {
@@ -163,10 +165,13 @@ async function refuseProblems({ cluster, emit }: Session, move: EndpointMove, re
 
 function explanationOf(move: EndpointMove, how: MoveOptions): string {
   const ahead = endpointsAhead(move).map(describe).join(', and to ');
+  const losesOutside = !move.from.scheme.nodeLocal && move.to.scheme.nodeLocal;
   const lines = [
-    `The API moves from ${describe(move.from)} to ${describe(move.to)}. Both serve until all clients have moved.`,
+    `The API moves from ${describe(move.from)} to ${describe(move.to)}.`,
+    'Both serve until all clients have moved.',
     ...moveParts(move, how).map(({ title }, index) => `  ${index + 1} ${title}`),
     ...(ahead === '' ? [] : [`Then it moves in the same way to ${ahead}, which cannot serve beside the present endpoint.`]),
+    ...(losesOutside ? ['Clients outside the cluster then use a single control-plane node, and do not fail over.'] : []),
     `Interrupted? The same command continues${move.back ? '' : '; trivet endpoint rollback goes back'}.`,
   ];
   return `${lines.join('\n')}\n`;
