@@ -97,7 +97,10 @@ async function hasNewAddress(machine: string): Promise<void> {
   );
   expect(members).not.toContain(`https://${formerOf(machine)}:`);
   if (machine.startsWith('m')) expect(members).toContain(`https://${newOf(machine)}:2380`);
-  expect(await outputOf(name, 'm3', 'cat /etc/hosts')).not.toContain(`${formerOf(machine)} `);
+  // The host's line for itself, outside this block, is part of its network configuration.
+  const names = await outputOf(name, 'm3', "sed -n '/^# BEGIN trivet/,/^# END trivet/p' /etc/hosts");
+  expect(names).toContain(`${newOf(machine)} ${machine}`);
+  expect(names).not.toContain(`${formerOf(machine)} `);
 }
 
 async function healthy(): Promise<void> {

@@ -143,7 +143,9 @@ function report(cluster: Cluster, { changed, seconds, skipped }: RunOperationRes
   const [where = '', ...how] = endpointLines(cluster);
   const left = skipped.length === 0 ? [] : [`skipped: ${skipped.join(', ')} cannot be reached; run trivet up again when it is back`];
   const former =
-    twofold.length === 0 ? [] : [`now remove the former address of ${twofold.join(', ')} from the host and from its network configuration`];
+    twofold.length === 0
+      ? []
+      : [`now remove the former address of ${twofold.join(', ')} from the host, its network configuration and your lines in /etc/hosts`];
   const summary = `${cluster.name}: ${changed === 0 ? 'nothing to change' : count(changed, 'change')} in ${seconds.toFixed(1)} s; ${where}`;
   return {
     text: `${summary}\n${[...how, ...left, ...former].map((line) => `  ${line}\n`).join('')}`,
