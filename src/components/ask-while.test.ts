@@ -12,6 +12,8 @@ const functions = shellProgram('components/ask-while.sh', {});
 test('ask_while asks on one connection until an answer is not as expected', async () => {
   let [requests, connections] = [0, 0];
   const server = createServer((_, response) => {
+    // curl may send one more before the signal reaches it. One that is not ended would time out here, and connect again.
+    if (requests === 40) return;
     requests += 1;
     response.writeHead(requests === 40 ? 500 : 200).end();
   });
