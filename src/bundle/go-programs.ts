@@ -2,6 +2,7 @@
 
 import { existsSync } from 'node:fs';
 import { readdir, readFile } from 'node:fs/promises';
+import { availableParallelism } from 'node:os';
 import { basename, join } from 'node:path';
 import { packageRoot } from '../local/package-root.ts';
 import { runLocal } from '../local/run-local.ts';
@@ -18,15 +19,24 @@ function kubernetesModule({ kubernetes: version }: Versions): string {
   return join(packageRoot(), 'src', 'versions', minorOf(version) ?? '');
 }
 
-/** Overrides variables that would change the build. GOFLAGS: git may refuse to read a checkout that belongs to another user. */
+/**
+ * Overrides variables that would change the build. GOFLAGS: git may refuse to read a checkout that belongs to another user; and the linker
+ * discards the debugging information, on which the compiler spends a tenth of its time.
+ */
 export const goEnvironment = {
   CGO_ENABLED: '0',
-  GOFLAGS: '-buildvcs=false',
+  GOFLAGS: '-buildvcs=false -gcflags=all=-dwarf=false',
   GOWORK: 'off',
   GOTOOLCHAIN: 'local',
   GOOS: 'linux',
   GOARCH: undefined,
 };
+
+/** The compiler spends a third of its time collecting garbage. With enough memory for one on each core and for `go` itself, it need not. */
+function collectorSettings(): Readonly<Record<string, string>> {
+  const limit = 3 * 2 ** 30;
+  return process.availableMemory() < limit * (availableParallelism() + 2) ? {} : { GOGC: 'off', GOMEMLIMIT: String(limit) };
+}
 
 export interface Programs {
   /** kube: all components of Kubernetes and etcd in one binary, selected by the name under which it is called. */
@@ -137,7 +147,7 @@ export async function runGo(context: BuildContext, { name, cwd, usualSeconds, ar
   try {
     await runBuildTool(context, ['go', ...argv], {
       cwd,
-      env: { ...goEnvironment, ...env },
+      env: { ...goEnvironment, ...collectorSettings(), ...env },
       onLine: () => {
         packages += 1;
       },
