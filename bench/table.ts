@@ -20,6 +20,7 @@ import { membersSchema, membersTable } from './parts/members-result.ts';
 import { operationsSchema, operationsTable } from './parts/operations-result.ts';
 import { restoreSchema, restoreTable } from './parts/restore-result.ts';
 import { loadResult, resultsDirectory } from './parts/results.ts';
+import { upgradeSchema, upgradeTable } from './parts/upgrade-result.ts';
 
 const { values } = parseArgs({
   options: { write: { type: 'boolean', default: false }, results: { type: 'string', default: resultsDirectory } },
@@ -37,6 +38,7 @@ const tables = {
   operations: (result: unknown) => operationsTable(operationsSchema.parse(result)),
   members: (result: unknown) => membersTable(membersSchema.parse(result)),
   'endpoint-move': (result: unknown) => endpointMoveTable(endpointMoveSchema.parse(result)),
+  upgrade: (result: unknown) => upgradeTable(upgradeSchema.parse(result)),
   restore: (result: unknown) => restoreTable(restoreSchema.parse(result)),
   failover: (result: unknown) => {
     const { data } = failoverSchema.safeParse(result);

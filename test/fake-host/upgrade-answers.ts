@@ -20,7 +20,7 @@ const apiserverRights = 'kubeadm:apiserver-kubelet-client';
 export function upgradeAnswers(cluster: FakeCluster): Answer {
   return (argv, machine, stdin) => {
     const line = argv.join('\n');
-    const [shell, flags, script = '', name, ...words] = argv;
+    const [shell, flags, script = '', name, ...words] = argv[3] === 'stand-in' ? argv.slice(4) : argv;
     for (const fact of [apiserverVersion, etcdImage]) {
       if (line === fact.argv.join('\n')) {
         const [image = ''] = /image:.*/.exec(machine.files.get(fact.argv.at(-1) ?? '')?.content ?? '') ?? [];
@@ -36,7 +36,8 @@ export function upgradeAnswers(cluster: FakeCluster): Answer {
     if (shell === 'curl' && line.endsWith('/version')) return { stdout: `{"etcdcluster":"${etcdClusterVersion(cluster)}"}` };
     if (shell !== 'sh' || flags !== '-c') return undefined;
     if (name === 'check-arguments') return checkArguments(cluster, machine, words);
-    if (name === 'upgrade') return replaceBehind(cluster, machine, stdin);
+    if (name === 'upgrade') return replaceAll(cluster, machine, ['kube-apiserver', 'etcd'], stdin);
+    if (name === 'replace-together') return replaceAll(cluster, machine, ['kube-controller-manager', 'kube-scheduler'], stdin);
     if (name === 'relink-etcd') return relinkEtcd(cluster, machine, script, words[0] === '--check');
     if (name === 'replace-kubelet') return replaceKubelet(cluster, machine, script, words, stdin);
     if (name !== 'node-turn' && name !== 'roll-image') return undefined;
@@ -67,9 +68,9 @@ function checkArguments(cluster: FakeCluster, machine: FakeMachine, words: reado
   return refused.length === 0 ? {} : { code: 1, stdout: `${refused.join('\n')}\n` };
 }
 
-function replaceBehind(cluster: FakeCluster, machine: FakeMachine, stdin: string): Partial<RunResult> {
+function replaceAll(cluster: FakeCluster, machine: FakeMachine, components: readonly string[], stdin: string): Partial<RunResult> {
   const texts = stdin.split('\n').map((text) => Buffer.from(text, 'base64').toString());
-  const results = ['kube-apiserver', 'etcd'].map((component, index) => {
+  const results = components.map((component, index) => {
     const text = texts[index] ?? '';
     if (text === '' || machine.files.get(manifest(component))?.content === text) return {};
     return replace(cluster, machine, manifest(component), text);

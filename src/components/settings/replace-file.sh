@@ -19,14 +19,7 @@ processes() {
 # For the others it is enough that they keep running.
 healthy() {
   case $component in
-    kube-apiserver)
-      # A cluster may refuse anonymous clients.
-      pem=/var/lib/kubelet/pki/kubelet-client-current.pem
-      [ -r $pem ] || pem=
-      case $(curl -sk --noproxy '*' ${pem:+--cert $pem --key $pem} -o /dev/null --max-time 3 -w '%{http_code}' "https://$address:6443/readyz") in
-        2?? | 401) ;;
-        *) return 1 ;;
-      esac ;;
+    kube-apiserver) apiserver_ready "$address" ;;
     etcd)
       pki=/etc/kubernetes/pki/etcd
       # Where it is not installed, etcd's own container has it.

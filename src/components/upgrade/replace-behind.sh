@@ -5,8 +5,7 @@
 # each; an empty line if etcd is elsewhere.
 set -u
 umask 077
-: "${successor?address of a member that can lead etcd, or empty}"
-proc=${proc:-/proc}
+: "${successor?address of a member that can lead etcd, or empty}" "${proc:?}"
 manifests=${manifests:-/etc/kubernetes/manifests}
 IFS= read -r apiserver
 IFS= read -r etcd
@@ -14,22 +13,11 @@ output=$(mktemp /run/trivet-upgrade.XXXXXX) || exit 1
 trap 'rm -f -- "$output"' EXIT
 trap 'exit 143' HUP INT TERM PIPE
 
-etcd_ctl() {
-  pki=/etc/kubernetes/pki/etcd
-  etcdctl --command-timeout=5s --endpoints=https://127.0.0.1:2379 --cacert=$pki/ca.crt --cert=$pki/server.crt --key=$pki/server.key "$@"
-}
-# An election takes a second, a handover a few milliseconds. Fails without harm if this member does not lead.
-hand_over() {
-  [ -n "$successor" ] || return 0
-  id=$(etcd_ctl member list | grep -F ", https://$successor:2380, " | cut -d , -f 1)
-  [ -z "$id" ] || etcd_ctl move-leader "$id" > /dev/null 2>&1
-}
 # differs NAME BASE64: whether the manifest on this host is another one. interrupted NAME: an earlier run did not see the component run with it.
 differs() { [ -n "$2" ] && ! printf %s "$2" | base64 -d | cmp -s - "$manifests/$1.yaml"; }
 interrupted() { [ -e "$manifests/.$1.yaml.trivet-former" ]; }
-apiservers() { grep -lsx kube-apiserver "$proc"/[0-9]*/comm | sed 's|/comm$||; s|.*/||'; }
 
-former=$(apiservers)
+former=$(processes kube-apiserver)
 replacing=
 if differs kube-apiserver "$apiserver" || interrupted kube-apiserver; then
   printf %s "$apiserver" | base64 -d | sh -c "$1" > "$output" 2>&1 &
@@ -39,9 +27,9 @@ if differs etcd "$etcd"; then
   # Without a new manifest, the kubelet starts the same apiserver again.
   # shellcheck disable=SC2086 # several processes
   [ -n "$replacing" ] || [ -z "$former" ] || kill $former 2> /dev/null
-  seconds=0
+  tries=0
   for process in $former; do
-    while [ -e "$proc/$process" ] && [ $seconds -lt 90 ]; do
+    while [ -e "$proc/$process" ] && [ $tries -lt 450 ]; do
       if [ -n "$replacing" ] && ! kill -0 "$replacing" 2> /dev/null; then
         # It could not even begin.
         wait "$replacing" || {
@@ -53,11 +41,11 @@ if differs etcd "$etcd"; then
         # shellcheck disable=SC2086 # several processes
         kill $former 2> /dev/null
       fi
-      sleep 1
-      seconds=$((seconds + 1))
+      sleep 0.2
+      tries=$((tries + 1))
     done
   done
-  hand_over
+  hand_over "$successor"
 fi
 code=0
 if differs etcd "$etcd" || interrupted etcd; then

@@ -2,10 +2,11 @@
 
 import { masters } from '../../model/cluster.ts';
 import type { Host } from '../../model/host.ts';
-import type { Phase, PlanInput } from '../../model/phase.ts';
+import type { Phase } from '../../model/phase.ts';
 import type { Step } from '../../model/step.ts';
-import { areReplaced, replaceFileStep, replaceProgram, replaceSeconds } from '../settings/replace-file.ts';
+import { areReplaced, replaceProgram, replaceSeconds } from '../settings/replace-file.ts';
 import { shellProgram } from '../shell-program.ts';
+import { restartProgram, withStandIn } from './restart-program.ts';
 import { successorOf } from './successor.ts';
 import { type UpgradedFile, upgradedFiles } from './upgraded-files.ts';
 
@@ -13,6 +14,7 @@ export const manifest = (component: string) => ({ component, path: `/etc/kuberne
 /** The components that kubeadm configures together. */
 export const controlPlaneFiles = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler'].map(manifest);
 
+const line = (file: UpgradedFile | undefined) => `${Buffer.from(file?.content ?? '').toString('base64')}\n`;
 const logs = (component: string) => `tail /var/log/pods/kube-system_${component}-*/*/*.log`;
 
 /** What a user does after a component did not start with the next version. */
@@ -35,11 +37,10 @@ export const upgradeApiservers: Phase = {
     const files = [...apiserver, ...etcd];
     if (files.length === 0) return [];
     const changed = files.filter(({ changes }) => changes);
-    const program = shellProgram('components/upgrade/replace-behind.sh', {
+    const program = restartProgram('replace-behind.sh', {
       successor: cluster.etcd.name === 'stacked' ? await successorOf(cluster, host, read) : '',
     });
     const programs = [manifest('kube-apiserver'), manifest('etcd')].map((file) => replaceProgram(host, file));
-    const line = (file: UpgradedFile | undefined) => Buffer.from(file?.content ?? '').toString('base64');
     return [
       {
         id: 'upgrade-apiservers/replace',
@@ -47,8 +48,8 @@ export const upgradeApiservers: Phase = {
         title: `upgrade ${changed.map(({ component }) => component).join(' and ') || 'the apiserver'} to ${version}`,
         action: {
           kind: 'command',
-          argv: ['sh', '-c', program, 'upgrade', ...programs],
-          stdin: `${line(apiserver[0])}\n${line(etcd[0])}\n`,
+          argv: withStandIn(cluster, host, ['sh', '-c', program, 'upgrade', ...programs]),
+          stdin: line(apiserver[0]) + line(etcd[0]),
           check: areReplaced(files),
           timeoutSeconds: 2 * replaceSeconds + 100,
           once: true,
@@ -65,24 +66,31 @@ export const upgradeControllers: Phase = {
   summary: 'the controller manager and the scheduler, one control-plane node after another',
   usualSeconds: 30,
   hosts: masters,
-  plan: (input) => replaced(input, 'upgrade-controllers', ['kube-controller-manager', 'kube-scheduler']),
+  plan: async (input) => {
+    const { cluster, host } = input;
+    const { version } = cluster.kubernetes;
+    const [id, what] = ['upgrade-controllers/replace', 'the controller manager and the scheduler'];
+    const files = await upgradedFiles(input, 'control-plane all', ['kube-controller-manager', 'kube-scheduler'].map(manifest));
+    if (files === undefined) return [notInstalled(host, id, what, version)];
+    const program = shellProgram('components/upgrade/replace-together.sh', {});
+    return [
+      {
+        id,
+        host: host.name,
+        title: `upgrade ${what} to ${version}`,
+        action: {
+          kind: 'command',
+          argv: ['sh', '-c', program, 'replace-together', ...files.map((file) => replaceProgram(host, file))],
+          stdin: files.map(line).join(''),
+          check: areReplaced(files),
+          timeoutSeconds: replaceSeconds,
+          once: true,
+          hint: afterFailure('kube-[cs]*'),
+        },
+      },
+    ];
+  },
 };
-
-async function replaced(input: PlanInput, phase: string, components: readonly string[]): Promise<readonly Step[]> {
-  const { host, cluster } = input;
-  const { version } = cluster.kubernetes;
-  const files = await upgradedFiles(input, 'control-plane all', components.map(manifest));
-  if (files === undefined) return components.map((component) => notInstalled(host, `${phase}/${component}`, component, version));
-  return files.map((file) =>
-    replaceFileStep(host, {
-      ...file,
-      id: `${phase}/${file.component}`,
-      changes: [],
-      title: `upgrade ${file.component} to ${version}`,
-      hint: afterFailure(file.component),
-    }),
-  );
-}
 
 /** For a dry run: the stage before this one installs the programs. */
 export function notInstalled({ name }: Host, id: string, what: string, version: string): Step {

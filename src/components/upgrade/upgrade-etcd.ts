@@ -5,7 +5,7 @@ import type { Phase } from '../../model/phase.ts';
 import type { Step } from '../../model/step.ts';
 import { binaries } from '../binaries/binaries.ts';
 import { etcdUnit, memberAccess } from '../etcd/etcd-paths.ts';
-import { shellProgram } from '../shell-program.ts';
+import { restartProgram } from './restart-program.ts';
 import { successorOf } from './successor.ts';
 
 export const upgradeEtcd: Phase = {
@@ -20,10 +20,10 @@ export const upgradeEtcd: Phase = {
     if (link === undefined) return [];
     const { caFile, certFile, keyFile } = memberAccess([]);
     const isMaster = host.roles.includes('master');
-    const program = shellProgram('components/upgrade/relink-etcd.sh', {
+    const program = restartProgram('relink-etcd.sh', {
       program: link.target,
       unit: etcdUnit,
-      address: host.internalAddress,
+      member: host.internalAddress,
       successor: await successorOf(cluster, host, read),
       apiserver: isMaster && cluster.etcd.access(cluster, host).endpoints.every((url) => url.includes('127.0.0.1')) ? 'yes' : '',
       ca: caFile,

@@ -5,7 +5,7 @@ import type { Phase } from '../../model/phase.ts';
 import type { Step } from '../../model/step.ts';
 import { binaries } from '../binaries/binaries.ts';
 import { replacedRuntime, runtime } from '../containerd/containerd.ts';
-import { shellProgram } from '../shell-program.ts';
+import { restartProgram, withStandIn } from './restart-program.ts';
 import { successorOf } from './successor.ts';
 import { notInstalled } from './upgrade-control-plane.ts';
 import { upgradedFiles } from './upgraded-files.ts';
@@ -27,12 +27,13 @@ export function upgradeKubelets(batch: readonly Host[]): Phase {
       const link = programs.flatMap(({ action }) => (action.kind === 'link' && action.path.endsWith('/kubelet') ? [action] : []))[0];
       if (config === undefined || link === undefined) return [notInstalled(host, 'upgrade-kubelets/replace', 'the kubelet', version)];
       const isMaster = host.roles.includes('master');
-      const program = shellProgram('components/upgrade/replace-kubelet.sh', {
+      // An external member does not restart with the kubelet.
+      const hasMember = isMaster && cluster.etcd.name === 'stacked';
+      const program = restartProgram('replace-kubelet.sh', {
         program: link.target,
         address: host.internalAddress,
-        control_plane: isMaster ? 'yes' : '',
-        // An external member does not restart with the kubelet.
-        successor: isMaster && cluster.etcd.name === 'stacked' ? await successorOf(cluster, host, read) : '',
+        control_plane: isMaster ? `kube-controller-manager kube-scheduler${hasMember ? ' etcd' : ''}` : '',
+        successor: hasMember ? await successorOf(cluster, host, read) : '',
       });
       const argv = ['sh', '-c', program, 'replace-kubelet'];
       const replace: Step = {
@@ -41,10 +42,10 @@ export function upgradeKubelets(batch: readonly Host[]): Phase {
         title: `upgrade the kubelet to ${version}`,
         action: {
           kind: 'command',
-          argv,
+          argv: withStandIn(cluster, host, argv),
           stdin: config.content,
           check: [...argv, '--check'],
-          timeoutSeconds: 700,
+          timeoutSeconds: 900,
           once: true,
           hint: `the former kubelet runs again, and the node is still cordoned. On that host: journalctl -u kubelet -n 50. Then run trivet upgrade again, or go back: trivet upgrade --rollback`,
         },

@@ -17,7 +17,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { runSync } from '../../../test/fake-host/lasting-shell.ts';
-import { type ShellParameters, shellProgram } from '../shell-program.ts';
+import type { ShellParameters } from '../shell-program.ts';
+import { restartProgram } from './restart-program.ts';
 
 /** The scripts send signals: no process on this computer may have these ids, so they are above the kernel's limit of 4194304. */
 const apiserver = 99_000_100;
@@ -39,7 +40,7 @@ function process(pid: number, comm: string, exe?: string): void {
 }
 
 function run(file: string, parameters: ShellParameters, { args = [], input = '' }: { args?: readonly string[]; input?: string } = {}) {
-  const { status, stdout, stderr } = runSync('sh', ['-c', shellProgram(`components/upgrade/${file}`, parameters), 'upgrade', ...args], {
+  const { status, stdout, stderr } = runSync('sh', ['-c', restartProgram(file, parameters), 'upgrade', ...args], {
     input,
     env: { PATH: `${at('bin')}:/usr/bin:/bin` },
     timeout: 30_000,
@@ -135,7 +136,7 @@ describe('replace-kubelet.sh', () => {
   const parameters = () => ({
     program: at('new/kubelet'),
     address: '192.0.2.11',
-    control_plane: 'yes',
+    control_plane: 'kube-controller-manager etcd',
     successor: '192.0.2.12',
     link: at('bin/kubelet'),
     directory: at('kubelet'),
@@ -252,7 +253,7 @@ test('relink-etcd.sh restores the former etcd in time if the new one runs, but d
   program('systemctl', `ln -sfn "$(readlink bin/etcd)" proc/${kubelet}/exe`);
   program('etcdctl', `[ "$(readlink bin/etcd)" = "${at('old/etcd')}" ] || { /bin/sleep 0.5; exit 1; }`);
   const { status, stdout } = run('relink-etcd.sh', {
-    ...{ program: at('new/etcd'), unit: 'trivet-etcd.service', address: '192.0.2.31', successor: '', apiserver: '', patience: 2 },
+    ...{ program: at('new/etcd'), unit: 'trivet-etcd.service', member: '192.0.2.31', successor: '', apiserver: '', patience: 2 },
     ...{ ca: 'ca', cert: 'cert', key: 'key', link: at('bin/etcd'), former: at('former-etcd'), proc: at('proc') },
   });
   expect([status, stdout, readlinkSync(at('bin/etcd'))]).toEqual([
@@ -284,7 +285,7 @@ esac`,
     run(
       'relink-etcd.sh',
       {
-        ...{ program: at('new/etcd'), unit: 'trivet-etcd.service', address: '192.0.2.31', successor: '192.0.2.32', apiserver: 'yes' },
+        ...{ program: at('new/etcd'), unit: 'trivet-etcd.service', member: '192.0.2.31', successor: '192.0.2.32', apiserver: 'yes' },
         ...{ ca: 'ca', cert: 'cert', key: 'key', link: at('bin/etcd'), former: at('former-etcd'), proc: at('proc') },
       },
       { args },

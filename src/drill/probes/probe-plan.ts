@@ -26,6 +26,8 @@ export const probePlanSchema = z.object({
   /** Interval of linearizable reads, writes and the reused connection; default everyMs. */
   othersEveryMs: z.number().positive().exactOptional(),
   timeoutMs: z.number().positive(),
+  /** Clients on new connections repeat a failed request once, after this pause. */
+  retryAfterMs: z.number().positive().exactOptional(),
   /** The process exits after this time, even if its parent does not stop it. */
   maximumSeconds: z.number().positive().max(3600),
   /** Used by writes, watch, counter and kubelet. */

@@ -31,6 +31,7 @@ export async function runProbes(plan: ProbePlan, signal: AbortSignal, emit: (eve
     from: plan.from,
     everyMs: plan.everyMs,
     timeoutMs: plan.timeoutMs,
+    retryAfterMs: plan.retryAfterMs,
     maximum: Math.ceil((plan.maximumSeconds * 1000) / plan.everyMs),
     signal: stop.signal,
   };

@@ -20,6 +20,8 @@ export interface Pace {
   readonly maximum: number;
   /** Attempts that may wait for an answer at the same time; while there are as many, none is started. Default: any number. */
   readonly atOnce?: number;
+  /** A failed attempt is repeated once after this pause, and the second outcome counts. Default: it is not repeated. */
+  readonly retryAfterMs?: number | undefined;
   readonly signal: AbortSignal;
 }
 
@@ -40,12 +42,10 @@ export async function startEvery(
   const firstMs = monotonicMs();
   const start = (number: number) => {
     const startedMs = monotonicMs();
-    const one: Promise<void> = attempt(number)
-      .catch((error: unknown) => ({ ok: false, detail: messageOf(error) }))
-      .then((outcome) => {
-        underWay.delete(one);
-        emit({ kind: 'probe', ...name, startedMs, endedMs: monotonicMs(), ...outcome });
-      });
+    const one: Promise<void> = retried(() => attempt(number), pace).then((outcome) => {
+      underWay.delete(one);
+      emit({ kind: 'probe', ...name, startedMs, endedMs: monotonicMs(), ...outcome });
+    });
     underWay.add(one);
   };
   for (let number = 0; number < pace.maximum && !pace.signal.aborted; ) {
@@ -55,4 +55,16 @@ export async function startEvery(
     await pause(firstMs + ticks * pace.everyMs - monotonicMs(), pace.signal);
   }
   await Promise.all(underWay);
+}
+
+/** In the detail of a repeated attempt, before that of the first one. */
+export const retryMark = 'after: ';
+
+async function retried(attempt: () => Promise<Outcome>, { retryAfterMs, signal }: Pace): Promise<Outcome> {
+  const once = () => attempt().catch((error: unknown): Outcome => ({ ok: false, detail: messageOf(error) }));
+  const first = await once();
+  if (first.ok || retryAfterMs === undefined) return first;
+  await pause(retryAfterMs, signal);
+  const second = await once();
+  return { ...second, detail: `${second.detail ?? ''} ${retryMark}${first.detail}`.trim() };
 }

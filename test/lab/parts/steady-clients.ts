@@ -8,7 +8,9 @@ import { schemeBudgets } from '../../../src/drill/judge/budgets.ts';
 import { longestGap } from '../../../src/drill/judge/longest-gap.ts';
 import type { ApiEndpoint } from '../../../src/drill/probes/api-dialer.ts';
 import { monotonicMs } from '../../../src/drill/probes/monotonic.ts';
+import type { ProbeEvent } from '../../../src/drill/probes/probe-event.ts';
 import type { ProbePlan } from '../../../src/drill/probes/probe-plan.ts';
+import { retryMark } from '../../../src/drill/probes/start-every.ts';
 import { startProbes } from '../../../src/drill/probes/start-probes.ts';
 import { runLabel } from '../../../src/drill/probes/write-probe.ts';
 import { type Lab, requireHost } from '../../../src/lab/lab-file.ts';
@@ -38,13 +40,16 @@ export interface Noticed {
   /** The longest time without a success, in milliseconds. */
   readonly gapMs: Readonly<Record<Client, number>>;
   readonly requests: Readonly<Record<Client, Requests>>;
+  /** Requests that failed, and those that succeeded only when they were repeated: when, whose, and why. */
+  readonly failures: readonly string[];
+  readonly retried: readonly string[];
   /** The longest delay of the clients themselves: on a busy computer, gaps look longer than they are. */
   readonly ownDelayMs: number;
 }
 
 /** For console.table. */
-export function noticedRow({ gapMs, requests, ...row }: Noticed): object {
-  return { ...row, ...gapMs, failed: Object.values(requests).reduce((sum, { failed }) => sum + failed, 0) };
+export function noticedRow({ gapMs, requests, failures, retried, ...row }: Noticed): object {
+  return { ...row, ...gapMs, failed: failures.length, retried: retried.length };
 }
 
 export interface SteadyClients {
@@ -71,6 +76,10 @@ export interface SteadyOptions {
   readonly application?: Where['kind'];
   /** Its own one for each set of clients. */
   readonly namespace?: string;
+  /** For the clients of the API; the application's users never retry. */
+  readonly pace?: Pick<ProbePlan, 'everyMs' | 'othersEveryMs' | 'retryAfterMs'>;
+  /** Another client on the worker opens connections to the Service kubernetes, as pods do. Its requests count, its gaps do not. */
+  readonly byService?: true;
 }
 
 /** Clients of the API are outside the cluster, or on the worker if the endpoint exists only on nodes. m1 and w1 work. */
@@ -93,16 +102,21 @@ export async function startSteadyClients(lab: Lab, variant: Variant, options: St
   const onWorker = ['nsenter', `--net=${namespacePath(labHostId(lab.name, 'w1'))}`, '--'];
   const running = [
     startProbes(
-      { ...common, from: 'client', probes: ['new connections', 'writes'] },
+      { ...common, ...options.pace, from: 'client', probes: ['new connections', 'writes'] },
       isNodeLocal(variant) && !options.outside ? onWorker : outside,
     ),
     startProbes({ ...common, from: 'user', probes: ['application'], applicationUrl }, outside),
   ];
+  if (options.byService) {
+    const address = await onFounder(`${admin} get service kubernetes -o 'jsonpath={.spec.clusterIP}'`);
+    const service = { ...api, endpoints: [{ address, port: 443 }] };
+    running.push(startProbes({ ...common, ...options.pace, api: service, from: 'pod', probes: ['new connections'] }, onWorker));
+  }
   const events = () => running.flatMap((one) => one.events);
-  const successes = (client: Client) => events().filter(({ probe, ok }) => ok && probe === client);
+  const successes = (client: Client) => events().filter(({ probe, from, ok }) => ok && probe === client && from !== 'pod');
   const stop = async () => {
     const all = (await Promise.all(running.map((one) => one.stop()))).flat();
-    return all.flatMap(({ probe, ok, detail }) => (probe === 'writes' && ok ? [Number(detail?.slice(1))] : []));
+    return all.flatMap(({ probe, ok, detail }) => (probe === 'writes' && ok ? [Number.parseInt(detail?.slice(1) ?? '', 10)] : []));
   };
   try {
     await until('all clients are served', 60, async () => names.every((client) => successes(client).length > 20));
@@ -130,12 +144,18 @@ export async function startSteadyClients(lab: Lab, variant: Variant, options: St
           seconds: Math.round((window.endMs - startMs) / 1000),
           gapMs: each((client) => Math.round(longestGap(successes(client), window).lengthMs)),
           requests: each((client) => ({ requests: of(client).length, failed: of(client).filter(({ ok }) => !ok).length })),
+          failures: names.flatMap(of).flatMap((event) => (event.ok ? [] : [described(event)])),
+          retried: within.filter(({ ok, detail }) => ok && detail?.includes(retryMark)).map(described),
           ownDelayMs: Math.round(Math.max(0, ...delays.map(({ startedMs, endedMs }) => endedMs - startedMs))),
         });
       }
     },
     stop,
   };
+}
+
+function described({ startedMs, from, probe, detail }: ProbeEvent): string {
+  return `${new Date(Date.now() - monotonicMs() + startedMs).toISOString().slice(11, 21)} ${from}, ${probe}: ${detail}`;
 }
 
 /** Returns the acknowledged writes that the cluster no longer has, according to the apiserver on a host. */
