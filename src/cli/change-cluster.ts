@@ -73,10 +73,12 @@ export interface Change {
   readonly finds?: boolean;
   /** As in SessionNeeds. */
   readonly everyHost?: boolean;
+  /** As in SessionNeeds. */
+  readonly direct?: boolean;
   /** Reads the hosts and decides what to do. Throws a Failure to refuse. Called again under the lock if the hosts have changed. */
   readonly prepare: (session: Session) => Promise<Prepared>;
-  /** Returns what to print after a successful run: a text for people, or data for `-o json` and `-o yaml`. */
-  readonly report: (prepared: Prepared, result: RunOperationResult, session: Session) => Report | Promise<Report>;
+  /** Returns what to print after a successful run: a text for people, or data for `-o json` and `-o yaml`. undefined: the caller prints. */
+  readonly report: (prepared: Prepared, result: RunOperationResult, session: Session) => Report | Promise<Report | undefined>;
 }
 
 export interface Report {
@@ -91,13 +93,13 @@ const decidingSeconds = 25;
 /** `open`: opens the session; a parameter for tests. */
 export async function changeCluster(
   options: RunOptions,
-  { command, bundle, finds = false, everyHost = false, prepare, report }: Change,
+  { command, bundle, finds = false, everyHost = false, direct = false, prepare, report }: Change,
   open = withCluster,
 ): Promise<void> {
   const format = options.output;
   const json = isForPrograms(format);
   const screen = showEvents({ stream: process.stderr, tty: process.stderr.isTTY === true, verbose: options.verbose ?? false });
-  const needs = { bundle, finds, everyHost, listeners: json ? [] : [screen.listen], beforeAsking: screen.pause, command };
+  const needs = { bundle, finds, everyHost, direct, listeners: json ? [] : [screen.listen], beforeAsking: screen.pause, command };
   const input = (session: Session, { operation, cluster, ahead }: Prepared) => {
     const only = options.only === undefined ? undefined : [options.only];
     const { connect, emit, signal } = session;
@@ -176,7 +178,7 @@ export async function changeCluster(
           .finally(() => guard?.release());
         screen.close();
         const printed = await report(prepared, result, session);
-        await printResult(format, { data: printed.json, text: () => printed.text });
+        if (printed !== undefined) await printResult(format, { data: printed.json, text: () => printed.text });
       } finally {
         await lock.release();
       }

@@ -20,7 +20,8 @@ export function asFailure(error: unknown, signal: AbortSignal, host: string): Fa
 
 /** Returns the first failure, with the others among its findings. */
 export function combineFailures(failures: readonly Error[]): Error | undefined {
-  const [first, ...others] = failures;
+  // After an abort, every host fails with the same reason.
+  const [first, ...others] = new Set(failures);
   if (!(first instanceof Failure) || first.code === 'INTERRUPTED' || others.length === 0) return first;
   const also = others.map((other) => {
     const host = other instanceof Failure && other.host !== undefined ? `${other.host}: ` : '';

@@ -22,9 +22,15 @@ export const upgrade: Subcommand = {
       )
       .option('--rollback', 'undo an upgrade that is not complete')
       .option('--allow-removed-apis', 'upgrade although clients use APIs that the new version no longer has')
+      .option(
+        '--budget <name=ms>',
+        'stop if clients are not served for this long, such as writes=30s or new-connections=5s (repeatable; default: 10s, with one control-plane node 90s)',
+        flags.list,
+      )
+      .option('--no-clients', 'do not probe the API meanwhile: no budgets and no report')
       .option('--dry-run', 'show what would be changed')
       .action(async (version, options) => {
-        const actions = await import('../actions/upgrade.ts');
+        const actions = await import('../upgrade/upgrade.ts');
         await actions.upgrade(version, options);
       }),
 };

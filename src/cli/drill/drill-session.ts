@@ -51,7 +51,8 @@ export async function drillContext(session: Session, knownProblems: readonly str
   };
 }
 
-async function adminAccess({ cluster, connect, signal }: Session): Promise<KubernetesAccess> {
+/** Throws DRILL_REFUSED if this computer cannot use the API as its admin. */
+export async function adminAccess({ cluster, connect, signal }: Session): Promise<KubernetesAccess> {
   const master = await findControlPlaneNode(cluster, connect);
   const text = await (await connect(master)).read('/etc/kubernetes/admin.conf');
   if (text === undefined) {

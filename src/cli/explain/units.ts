@@ -113,8 +113,8 @@ export const units: Readonly<Record<string, UnitExplanation>> = {
 /** Units that exist for a while. */
 export const temporaryUnits: Readonly<Record<string, UnitExplanation>> = {
   'trivet-drill-agent-ID.service': {
-    does: 'acts as a client during a drill',
-    hosts: 'hosts of `trivet drill run --clients-on`',
+    does: 'acts as a client during a drill or an upgrade',
+    hosts: 'hosts of `trivet drill run --clients-on`; one node in an upgrade',
     stopped: 'The drill lacks the results of these clients.',
   },
   'trivet-drill-undo-ID.timer': {

@@ -1,7 +1,7 @@
 /** The agent's configuration: a file that only root may read, deleted as soon as it is read. */
 
 import * as z from 'zod';
-import { probePlanSchema } from '../probes/probe-plan.ts';
+import { longestRunSeconds, probePlanSchema } from '../probes/probe-plan.ts';
 
 export const agentSamplesSchema = z.object({
   /** Reports whether the host has this address; the operator makes `vip` events from all reports. */
@@ -22,7 +22,7 @@ export const agentPlanSchema = z.object({
   token: z.string(),
   probes: probePlanSchema.exactOptional(),
   samples: agentSamplesSchema,
-  maximumSeconds: z.number().positive().max(3600),
+  maximumSeconds: z.number().positive().max(longestRunSeconds),
   /** How long it runs while the operator is disconnected; default: maximumSeconds. */
   aloneSeconds: z.number().positive().max(3600).exactOptional(),
   /** For tests: how much its clock is ahead. */

@@ -66,7 +66,7 @@ function judgeGaps(budget: Budget, name: string, place: string | undefined, inpu
   const figures = { ...budget, measuredMs: worst.gapMs, from: worst.from };
   if (worst.gapMs <= budget.limitMs) return { ...figures, kept: 'kept', reason: undefined };
   const fromMs = worst.beginMs ?? 0;
-  const toMs = worst.endMs ?? input.window.untilMs;
+  const toMs = worst.endMs ?? (worst.beginMs === undefined ? input.window.untilMs : fromMs + worst.gapMs);
   const delays = input.lanes.filter(({ probe, from }) => probe === ownDelay && from === worst.from).flatMap(({ attempts }) => attempts);
   const lateMs = lateWithin(delays, fromMs, toMs);
   const client = worst.client === undefined ? '' : ` (client ${worst.client})`;

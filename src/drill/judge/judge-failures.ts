@@ -10,12 +10,13 @@ export interface Failures {
   readonly attempts: number;
 }
 
-/** Returns the time in which attempts count: the exercise of an application, otherwise the fault. */
-export function failuresWindow({ lines, endMs }: Recording, { injectedMs, healedMs }: FaultTimes) {
+/** Returns the time in which attempts count: the exercise of an application, otherwise the fault; all of it if no fault was planned. */
+export function failuresWindow({ header, lines, endMs }: Recording, { injectedMs, healedMs }: FaultTimes) {
   const exercised = lines.flatMap(({ event }) => (event.kind === 'fault' && isExercise(event.fault) ? [event] : []));
   const first = exercised.find(({ state }) => state === 'injected');
   if (first !== undefined) return { fromMs: first.atMs, toMs: exercised.findLast(({ state }) => state === 'healed')?.atMs ?? endMs };
-  return injectedMs === undefined ? undefined : { fromMs: injectedMs, toMs: healedMs ?? endMs };
+  if (injectedMs === undefined) return header.fault === '' ? { fromMs: 0, toMs: endMs } : undefined;
+  return { fromMs: injectedMs, toMs: healedMs ?? endMs };
 }
 
 export function isExercise(fault: string): boolean {

@@ -76,6 +76,6 @@ function reasonsOf(failures: readonly Attempt[]): GapFigures['reasons'] {
 }
 
 /** Returns how long the probing process was delayed within a span, in milliseconds. `delays`: its `own delay` events in the same place. */
-export function lateWithin(delays: readonly Attempt[], fromMs: number, toMs: number): number {
+export function lateWithin(delays: readonly Pick<Attempt, 'event'>[], fromMs: number, toMs: number): number {
   return delays.reduce((sum, { event }) => sum + Math.max(0, Math.min(toMs, event.endedMs) - Math.max(fromMs, event.startedMs)), 0);
 }

@@ -23,6 +23,8 @@ export interface ApiTarget {
    * handshake follows within the same attempt.
    */
   readonly resume?: boolean;
+  /** Timeout of each of several endpoints, so that a dead one does not use up the whole time. Default 300. */
+  readonly dialMs?: number;
 }
 
 export interface ApiDialer {
@@ -34,12 +36,9 @@ export interface ApiDialer {
   readonly distrust: (socket: TLSSocket) => void;
 }
 
-/** Timeout of each of several endpoints, so that a dead one does not use up the whole time. */
-const triedMs = 300;
-
 /** Opens no connection yet. Parses the certificate only once, as that costs more than a handshake. */
 export function apiDialer(target: ApiTarget): ApiDialer {
-  const { endpoints, serverName, ca, token, resume } = target;
+  const { endpoints, serverName, ca, token, resume, dialMs = 300 } = target;
   /** Session tickets by endpoint and protocol. */
   const tickets = new Map<string, Buffer>();
   const secureContext = createSecureContext({
@@ -60,7 +59,7 @@ export function apiDialer(target: ApiTarget): ApiDialer {
       const leftMs = endMs - monotonicMs();
       if (endpoint === undefined || leftMs <= 0) break;
       try {
-        const socket = await handshake(endpoint, protocol, endpoints.length === 1 ? leftMs : Math.min(leftMs, triedMs));
+        const socket = await handshake(endpoint, protocol, endpoints.length === 1 ? leftMs : Math.min(leftMs, dialMs));
         // Another dial may have changed it meanwhile.
         if (preferred === first) preferred = index;
         dialled.set(socket, index);

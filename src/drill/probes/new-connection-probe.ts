@@ -14,7 +14,7 @@ type Options = Pace & { readonly from: string; readonly timeoutMs: number };
  * Ends with the pace's signal or maximum.
  */
 export function newConnectionProbe(
-  { endpoints, serverName, ca, resume }: ApiTarget,
+  { endpoints, serverName, ca, resume, dialMs }: ApiTarget,
   options: Options,
   emit: (event: ProbeEvent) => void,
 ): Promise<void> {
@@ -23,6 +23,7 @@ export function newConnectionProbe(
     ca,
     ...(serverName !== undefined && { serverName }),
     ...(resume !== undefined && { resume }),
+    ...(dialMs !== undefined && { dialMs }),
   });
   return startEvery(
     { probe: 'new connections', from: options.from },

@@ -2,6 +2,9 @@
 
 import * as z from 'zod';
 
+/** No client runs for longer than a day. */
+export const longestRunSeconds = 86_400;
+
 const endpointSchema = z.object({ address: z.string(), port: z.int() });
 
 export const probePlanSchema = z.object({
@@ -16,6 +19,8 @@ export const probePlanSchema = z.object({
     token: z.string().exactOptional(),
     /** Resume TLS sessions on new connections (api-dialer.ts). */
     resume: z.boolean().exactOptional(),
+    /** Timeout of each of several endpoints (api-dialer.ts). */
+    dialMs: z.number().positive().exactOptional(),
   }),
   probes: z
     .array(
@@ -27,10 +32,12 @@ export const probePlanSchema = z.object({
   othersEveryMs: z.number().positive().exactOptional(),
   timeoutMs: z.number().positive(),
   /** The process exits after this time, even if its parent does not stop it. */
-  maximumSeconds: z.number().positive().max(3600),
+  maximumSeconds: z.number().positive().max(longestRunSeconds),
   /** Used by writes, watch, counter and kubelet. */
   namespace: z.string(),
   run: z.string(),
+  /** Used by writes: how many share a ConfigMap; default: each has its own. */
+  writesPerObject: z.int().positive().exactOptional(),
   /** Used by application. */
   applicationUrl: z.url().exactOptional(),
   /** Used by dns: an address or address:port, and a fully qualified name. */

@@ -60,7 +60,7 @@ function startProbe(
     case 'reused connection':
       return reusedConnectionProbe(plan.api, { ...others, connectionTimeouts }, emit);
     case 'writes':
-      return writeProbe({ ...plan.api, namespace, run }, others, emit);
+      return writeProbe({ ...plan.api, namespace, run, writesPerObject: plan.writesPerObject }, others, emit);
     case 'watch':
       return watchProbe({ ...plan.api, namespace, run }, { ...options, connectionTimeouts, clients: plan.watches ?? 8 }, emit);
     case 'counter':

@@ -48,10 +48,10 @@ export async function startEvery(
       });
     underWay.add(one);
   };
-  for (let number = 0; number < pace.maximum && !pace.signal.aborted; ) {
+  for (let number = 0, ticks = 0; number < pace.maximum && !pace.signal.aborted; ) {
     if (underWay.size < (pace.atOnce ?? Number.POSITIVE_INFINITY)) start(number++);
-    // Skips ticks that were missed on a busy host, to avoid a burst.
-    const ticks = Math.floor((monotonicMs() - firstMs) / pace.everyMs) + 1;
+    // Skips ticks that were missed on a busy host, to avoid a burst. A timer that fires early must not repeat its tick.
+    ticks = Math.max(ticks, Math.floor((monotonicMs() - firstMs) / pace.everyMs)) + 1;
     await pause(firstMs + ticks * pace.everyMs - monotonicMs(), pace.signal);
   }
   await Promise.all(underWay);

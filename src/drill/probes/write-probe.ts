@@ -1,7 +1,7 @@
 /** Probes by writing numbered objects. Reading them back shows whether acknowledged writes were lost. */
 
 import { type ApiTarget, apiDialer } from './api-dialer.ts';
-import { type Answer, sendRequest } from './attempt.ts';
+import { type Answer, type ApiRequest, sendRequest } from './attempt.ts';
 import type { ProbeEvent } from './probe-event.ts';
 import { revisionOf } from './revision-of.ts';
 import { type Outcome, type Pace, startEvery } from './start-every.ts';
@@ -13,6 +13,8 @@ export interface WriteTarget extends ApiTarget {
   readonly namespace: string;
   /** Identifies the writes of this run. A DNS label. */
   readonly run: string;
+  /** For long runs: this many writes share a ConfigMap, to which each adds the key `write-N`. */
+  readonly writesPerObject?: number | undefined;
 }
 
 /**
@@ -25,21 +27,37 @@ export function writeProbe(
   emit: (event: ProbeEvent) => void,
 ): Promise<void> {
   const api = apiDialer(target);
-  const path = `/api/v1/namespaces/${target.namespace}/configmaps`;
+  const send: Send = (request) => sendRequest(api, { ...request, timeoutMs: options.timeoutMs });
   return startEvery(
     { probe: 'writes', from: options.from },
     options,
-    async (number) => {
-      const body = JSON.stringify({
-        apiVersion: 'v1',
-        kind: 'ConfigMap',
-        metadata: { name: `probe-${target.run}-${number}`, labels: { [runLabel]: target.run } },
-        data: { number: String(number) },
-      });
-      return outcomeOf(number, await sendRequest(api, { path, method: 'POST', body, timeoutMs: options.timeoutMs }));
-    },
+    async (number) => outcomeOf(number, await sendWrite(send, target, number)),
     emit,
   );
+}
+
+type Send = (request: Omit<ApiRequest, 'timeoutMs'>) => Promise<Answer>;
+
+/** Stores one write, and returns the answer that decides its outcome. */
+export async function sendWrite(
+  send: Send,
+  { namespace, run, writesPerObject }: Omit<WriteTarget, keyof ApiTarget>,
+  number: number,
+): Promise<Answer> {
+  const path = `/api/v1/namespaces/${namespace}/configmaps`;
+  const name = `probe-${run}-${Math.floor(number / (writesPerObject ?? 1))}`;
+  const metadata = { name, labels: { [runLabel]: run } };
+  const create = (data: object) =>
+    send({ path, method: 'POST', body: JSON.stringify({ apiVersion: 'v1', kind: 'ConfigMap', metadata, data }) });
+  if (writesPerObject === undefined) return create({ number: String(number) });
+  const data = { [`write-${number}`]: '' };
+  const patch = () =>
+    send({ path: `${path}/${name}`, method: 'PATCH', contentType: 'application/merge-patch+json', body: JSON.stringify({ data }) });
+  const patched = await patch();
+  if (patched.status !== 404) return patched;
+  const created = await create(data);
+  // 409: a concurrent write has created the object.
+  return created.status === 409 ? patch() : created;
 }
 
 function outcomeOf(number: number, { ok, status, sent, detail, body }: Answer): Outcome {

@@ -28,7 +28,10 @@ export function subjectOfFault({ recording: { header } }: Judged): string {
 }
 
 /** Shorter gaps are the usual interval of probes. */
-const noticedMs = 200;
+function noticedFromMs({ recording }: Judged): number {
+  const everyMs = recording.header.probes.find(({ probe }) => probe === 'new connections')?.everyMs ?? 0;
+  return Math.max(200, 1.5 * everyMs);
+}
 
 /** Returns the fault and its effect on clients: `power-off of m1: new connections interrupted for 0.60 s, no writes lost`. */
 export function headline(one: Judged): string {
@@ -36,6 +39,7 @@ export function headline(one: Judged): string {
   // An inconclusive recording can prove an outage, but not its absence.
   const proves = result !== 'inconclusive';
   const connections = gaps.filter(({ probe }) => budgetName(probe) === 'new-connections').map(({ gapMs }) => gapMs);
+  const noticedMs = noticedFromMs(one);
   const longestMs = Math.max(0, ...connections);
   const lost = writes.reduce((sum, write) => sum + write.lost.length, 0);
   const noticed = [
@@ -111,7 +115,10 @@ export function clientTable({ verdict }: Judged): Table {
         .join(', '),
     ]),
   );
-  return [cells(['client', 'longest gap', 'from the fault', 'attempts', 'errors']), ...rows];
+  return [
+    cells(['client', 'longest gap', verdict.fault.injectedMs === undefined ? 'from the start' : 'from the fault', 'attempts', 'errors']),
+    ...rows,
+  ];
 }
 
 export function sinceFault(ms: number, zeroMs = 0): string {

@@ -6,8 +6,11 @@ import type { Judged } from './judged.ts';
 import { strips } from './strips.ts';
 import { budgetTable, clientTable, comparison, facts, headline, linesText, sinceFault, subject, type Table } from './summary.ts';
 
-/** `verdict`: with its figures and budgets. `usual`: also the timeline, each client, and events; frequent changes are one line. `all`: every event. */
-export type Detail = 'verdict' | 'usual' | 'all';
+/**
+ * `verdict`: with its figures and budgets. `clients`: also each client. `usual`: also the timeline and events; frequent changes are one line.
+ * `all`: every event.
+ */
+export type Detail = 'verdict' | 'clients' | 'usual' | 'all';
 
 /** Ends with a newline. `columns`: width of the terminal. */
 export function textReport(judged: readonly Judged[], columns: number, detail: Detail = 'usual'): string {
@@ -26,6 +29,7 @@ function reportOf(one: Judged, columns: number, detail: Detail): string {
   const head = [`${verdict.result.toUpperCase()}: ${headline(one)}`, subject(one), ...reasons, ''];
   const figures = [...pairs(facts(one).map(({ name, value }) => [name, value])), '', ...table(budgetTable(one)), ''];
   if (detail === 'verdict') return [...head, ...figures].join('\n');
+  if (detail === 'clients') return [...head, ...figures, ...table(clientTable(one)), ''].join('\n');
   const at = (ms: number) => sinceFault(ms, verdict.fault.injectedMs);
   const changes = eventLines(recording).filter(({ initial }) => !initial);
   const shown = detail === 'all' ? changes : groupedLines(changes, at);

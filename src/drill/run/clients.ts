@@ -90,7 +90,7 @@ function together(agents: readonly RunningAgent[], probes: OutsideProbes, sample
   };
 }
 
-interface StoppedOne {
+export interface StoppedOne {
   readonly from: string;
   readonly events: readonly RecordedEvent[];
   readonly errorMs: number;
@@ -98,7 +98,7 @@ interface StoppedOne {
 }
 
 /** Keeps the events even if the agent cannot be stopped. */
-async function stopAgent(agent: RunningAgent): Promise<StoppedOne> {
+export async function stopAgent(agent: RunningAgent): Promise<StoppedOne> {
   try {
     return { from: agent.from, ...(await agent.stop()) };
   } catch (error) {
@@ -106,7 +106,7 @@ async function stopAgent(agent: RunningAgent): Promise<StoppedOne> {
   }
 }
 
-async function stopProbes(probes: OutsideProbes): Promise<StoppedOne> {
+export async function stopProbes(probes: OutsideProbes): Promise<StoppedOne> {
   try {
     return { from: outside, events: await probes.stop(), errorMs: 0 };
   } catch (error) {

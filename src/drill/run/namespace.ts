@@ -33,10 +33,7 @@ const label = 'trivet.dev/drill';
 
 /** Deletes leftovers of killed drills, creates the namespace, and returns the clients' tokens. */
 export async function makeNamespace(client: Api, { name, run, seconds, signal }: NamespaceInput): Promise<ClientTokens> {
-  for (const left of await client.list(`/api/v1/namespaces?labelSelector=${encodeURIComponent(label)}`, { signal })) {
-    const parsed = namespaceSchema.safeParse(left);
-    if (parsed.success) await removeNamespace(client, parsed.data.metadata.name);
-  }
+  await removeLeftovers(client, signal);
   // Baseline, so that pods created by clients cannot access their node.
   const labels = { [label]: 'true', 'pod-security.kubernetes.io/enforce': 'baseline' };
   await client.create('/api/v1/namespaces', { apiVersion: 'v1', kind: 'Namespace', metadata: { name, labels } }, { signal });
@@ -50,9 +47,18 @@ export async function makeNamespace(client: Api, { name, run, seconds, signal }:
   return { outside, onHosts };
 }
 
+/** Deletes the namespaces of all clients. The caller must hold the cluster's lock. */
+export async function removeLeftovers(client: Api, signal: AbortSignal): Promise<void> {
+  for (const left of await client.list(`/api/v1/namespaces?labelSelector=${encodeURIComponent(label)}`, { signal })) {
+    const parsed = namespaceSchema.safeParse(left);
+    if (parsed.success && parsed.data.metadata.deletionTimestamp === undefined)
+      await removeNamespace(client, parsed.data.metadata.name, signal);
+  }
+}
+
 /** Kubernetes deletes the objects later; the accounts are deleted at once to invalidate their tokens. */
-export async function removeNamespace(client: Api, name: string): Promise<void> {
-  const options = { timeoutSeconds: 20 };
+export async function removeNamespace(client: Api, name: string, signal?: AbortSignal): Promise<void> {
+  const options = { timeoutSeconds: 20, ...(signal !== undefined && { signal }) };
   await client.delete(`/api/v1/namespaces/${name}`, options);
   await client.delete(`/api/v1/namespaces/${name}/serviceaccounts`, options);
 }
@@ -89,5 +95,5 @@ function identity(namespace: string, account: string, rules: readonly JsonObject
   ];
 }
 
-const namespaceSchema = z.object({ metadata: z.object({ name: z.string() }) });
+const namespaceSchema = z.object({ metadata: z.object({ name: z.string(), deletionTimestamp: z.string().optional() }) });
 const tokenSchema = z.object({ status: z.object({ token: z.string().min(1) }) });

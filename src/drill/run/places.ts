@@ -172,7 +172,7 @@ function ownClientsSuffer({ drill: { group, act } }: DrillPlan): boolean {
   return group === 'machine' || group === 'network' || group === 'quorum' || group === 'clock';
 }
 
-function endpointOf(server: string): ApiEndpoint {
+export function endpointOf(server: string): ApiEndpoint {
   const { hostname, port } = new URL(server);
   return { address: hostname.replace(/^\[|\]$/g, ''), port: Number(port || 443) };
 }

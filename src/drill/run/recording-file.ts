@@ -2,6 +2,7 @@
 
 import { renameSync, rmSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import type { Cluster } from '../../model/cluster.ts';
 import type { RecordedEvent } from '../../model/event.ts';
 import { stateOf } from '../judge/judge-times.ts';
 import { ownDelay } from '../judge/lanes.ts';
@@ -54,6 +55,18 @@ export function recordingFile(path: string, header: HeaderInput, startMs: number
       return packed;
     },
   };
+}
+
+/** Returns the part of a header that describes the cluster. */
+export function clusterHeader(cluster: Cluster): Pick<HeaderInput, 'cluster' | 'scheme' | 'profile' | 'machines'> {
+  const machines = cluster.hosts.map(({ name, internalAddress, roles }) => ({ name, address: internalAddress, roles }));
+  return { cluster: cluster.name, scheme: cluster.scheme.variant, profile: cluster.profile, machines };
+}
+
+/** LAB-vip-on-masters-haproxy-machine-power-off-m1-20261121T171500Z.ndjson */
+export function recordingName({ cluster, scheme, drill, startedAt }: HeaderInput, victims: readonly string[] = []): string {
+  const parts = [cluster, scheme, drill, ...victims, startedAt.replaceAll(/[-:]|\.\d+/g, '')];
+  return `${parts.join('-').replaceAll(/[^A-Za-z0-9.-]+/g, '-')}.ndjson`;
 }
 
 /** Sorts events by time since the start. Of states before the start, keeps the last one, with the time of the start. */

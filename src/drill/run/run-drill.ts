@@ -3,7 +3,6 @@
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import type { KubernetesClient } from '../../kubernetes/client.ts';
-import type { Cluster } from '../../model/cluster.ts';
 import type { RecordedEvent } from '../../model/event.ts';
 import { Failure, messageOf } from '../../model/failure.ts';
 import type { Application, ApplicationInput } from '../application/exercise.ts';
@@ -19,7 +18,7 @@ import type { DrillTools } from './drill-tools.ts';
 import { type ClientTokens, makeNamespace, removeNamespace } from './namespace.ts';
 import { type ApplicationPlace, outside, type Places, placesOf } from './places.ts';
 import { type DrillPlan, exerciseSeconds, refused } from './plan-drill.ts';
-import { recordingFile } from './recording-file.ts';
+import { clusterHeader, recordingFile, recordingName } from './recording-file.ts';
 import { runSequence } from './run-sequence.ts';
 import { notServed, type Running, running } from './running.ts';
 import { servedClients } from './served.ts';
@@ -183,8 +182,9 @@ async function recorded(
   const { clock } = tools;
   const startedAt = clock.date();
   const header = headerOf(plan, context, places, startedAt);
+  const victims = plan.victims.map(({ name }) => name);
   const startMs = clock.nowMs();
-  const file = recordingFile(join(context.recordings, nameOf(plan, context.cluster, startedAt)), header, startMs);
+  const file = recordingFile(join(context.recordings, recordingName(header, victims)), header, startMs);
   run.open(file);
   const faults = drillFaults(plan, context, { id: options.id, run }, tools);
   let trouble: unknown;
@@ -212,7 +212,6 @@ async function recorded(
     context.emit({ kind: 'warning', message: `the drill was stopped; its recording until then: ${path}` });
     throw trouble;
   }
-  const victims = plan.victims.map(({ name }) => name);
   return { drill: plan.drill.name, victims, recording: path, judged: judged(await readRecording(path), options.budgets) };
 }
 
@@ -236,12 +235,9 @@ function headerOf(plan: DrillPlan, { cluster, trivet }: DrillContext, places: Pl
   const expects: RecordingHeader['expects'] = drill.expects;
   return {
     trivet,
-    cluster: cluster.name,
-    scheme: cluster.scheme.variant,
-    profile: cluster.profile,
+    ...clusterHeader(cluster),
     drill: drill.name,
     fault: faultWords(plan),
-    machines: cluster.hosts.map(({ name, internalAddress, roles }) => ({ name, address: internalAddress, roles })),
     probes: places.planned,
     startedAt: startedAt.toISOString(),
     ...(expects === 'no-writes' && { expects }),
@@ -254,11 +250,4 @@ function faultWords({ drill, fault, victims }: DrillPlan): string {
   const names = victims.map(({ name }) => name).join(' and ');
   if (drill.act.kind === 'fault') return `${drill.act.fault.name} of ${names}`;
   return fault === undefined ? drill.act.exercise : `${drill.act.exercise} while ${names} is down`;
-}
-
-/** LAB-vip-on-masters-haproxy-machine-power-off-m1-20261121T171500Z.ndjson */
-function nameOf({ drill, victims }: DrillPlan, cluster: Cluster, at: Date): string {
-  const time = at.toISOString().replaceAll(/[-:]|\.\d+/g, '');
-  const parts = [cluster.name, cluster.scheme.variant, drill.name, ...victims.map(({ name }) => name), time];
-  return `${parts.join('-').replaceAll(/[^A-Za-z0-9.-]+/g, '-')}.ndjson`;
 }

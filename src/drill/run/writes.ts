@@ -2,6 +2,7 @@
 
 import * as z from 'zod';
 import type { KubernetesClient } from '../../kubernetes/client.ts';
+import type { JsonObject } from '../../model/cluster.ts';
 import type { RecordedEvent } from '../../model/event.ts';
 import { runLabel } from '../probes/write-probe.ts';
 
@@ -14,21 +15,29 @@ export function firstWrite(events: readonly RecordedEvent[], startMs: number): n
   }, Number.POSITIVE_INFINITY);
 }
 
-/** Objects were never updated, so they still have the revision of their creation. `first`: skip earlier writes. */
+/** An object of one write still has the revision of its creation; writes that share one get 0, for unknown. `first`: skip earlier writes. */
 export async function readBack(
   client: KubernetesClient,
   { namespace, run, from, first }: { readonly namespace: string; readonly run: string; readonly from: string; readonly first: number },
   nowMs: () => number,
+  timeoutSeconds = 60,
 ): Promise<RecordedEvent> {
   const query = `labelSelector=${encodeURIComponent(`${runLabel}=${run}`)}`;
-  const items = await client.list(`/api/v1/namespaces/${namespace}/configmaps?${query}`, { timeoutSeconds: 60 });
+  const items = await client.list(`/api/v1/namespaces/${namespace}/configmaps?${query}`, { timeoutSeconds });
   const writes = items.flatMap((item) => {
     const parsed = writeSchema.safeParse(item);
-    // The counter has this label too.
-    return parsed.success ? [[Number(parsed.data.data.number), Number(parsed.data.metadata.resourceVersion)] as const] : [];
+    return parsed.success ? [[Number(parsed.data.data.number), Number(parsed.data.metadata.resourceVersion)] as const] : sharedWrites(item);
   });
   const own = writes.filter(([number]) => number >= first).toSorted(([a], [b]) => a - b);
   return { kind: 'read-back', atMs: nowMs(), from, writes: own };
+}
+
+/** Returns nothing for the counter, which has the run's label too. */
+function sharedWrites({ data }: JsonObject): readonly (readonly [number, number])[] {
+  return Object.keys(data ?? {}).flatMap((key) => {
+    const number = /^write-(\d+)$/.exec(key)?.[1];
+    return number === undefined ? [] : [[Number(number), 0] as const];
+  });
 }
 
 const writeSchema = z.object({

@@ -1,6 +1,5 @@
 /** Implements trivet upgrade: one run for each version on the way. The operator has agreed to all of them. */
 
-import { dirname, resolve } from 'node:path';
 import { findBundle } from '../../bundle/find-bundle.ts';
 import { openBundle } from '../../bundle/open-bundle.ts';
 import { batchingFactReader } from '../../engine/fact-reader.ts';
@@ -19,17 +18,17 @@ import {
   upgrade as upgradeOperation,
   upgradeParts,
 } from '../../operations/upgrade.ts';
-import { withVersion } from '../../spec/edit-version.ts';
-import { parseClusterFile } from '../../spec/parse-cluster-file.ts';
 import { bindCluster } from '../bind-cluster.ts';
 import { changeCluster, operator, type Prepared, type RunOptions } from '../change-cluster.ts';
 import { readClusterSpec } from '../cluster-options.ts';
-import { clusterFileOf, planFileChange, writeFileChange } from '../edit-cluster-file.ts';
 import { keepOnThisComputer } from '../kept-clusters.ts';
 import { refuse, runPreflight } from '../run-preflight.ts';
 import type { Session } from '../with-cluster.ts';
+import { updateFile } from './update-file.ts';
+import { type ClientOptions, readBudgets, removeLeftClients, withClients } from './upgrade-clients.ts';
+import { type CompletedRun, type UpgradeReport, withReport } from './upgrade-report.ts';
 
-export interface UpgradeOptions extends RunOptions {
+export interface UpgradeOptions extends RunOptions, ClientOptions {
   /** Seconds for all evictions on a node; 0: pods stay. */
   readonly drainTimeout: number;
   readonly allowRemovedApis?: boolean;
@@ -38,23 +37,25 @@ export interface UpgradeOptions extends RunOptions {
 }
 
 export async function upgrade(wanted: string | undefined, options: UpgradeOptions): Promise<void> {
-  if (options.rollback) {
-    if (wanted !== undefined) {
-      throw new Failure('USAGE', '--rollback takes no version: it goes back to the one from before', {
-        remedy: 'trivet upgrade --rollback',
-      });
-    }
-    await rollback(options);
-    return;
+  if (options.rollback && wanted !== undefined) {
+    throw new Failure('USAGE', '--rollback takes no version: it goes back to the one from before', {
+      remedy: 'trivet upgrade --rollback',
+    });
   }
-  let path = await upgradeOnce(wanted, options);
-  while (path.length > 1 && !options.dryRun) path = await upgradeOnce(path.at(-1), { ...options, yes: true }, 'later');
+  // Refuses invalid ones before a host is contacted.
+  readBudgets(options);
+  process.exitCode = await withReport(options.output, async (report) => {
+    if (options.rollback) return rollback(options, report);
+    let path = await upgradeOnce(wanted, options, report);
+    while (path.length > 1 && !options.dryRun) path = await upgradeOnce(path.at(-1), { ...options, yes: true }, report, 'later');
+  });
 }
 
 /** Returns the versions that were still to pass, this one first. `run`: the later ones find the cluster as the first one has left it. */
 async function upgradeOnce(
   wanted: string | undefined,
   options: UpgradeOptions,
+  report: UpgradeReport,
   run: 'first' | 'later' = 'first',
 ): Promise<readonly string[]> {
   let path: readonly string[] = [];
@@ -62,6 +63,7 @@ async function upgradeOnce(
     command: 'upgrade',
     // Those of the new versions are opened below.
     bundle: false,
+    direct: options.clients && !options.dryRun,
     prepare: async (session) => {
       const read = batchingFactReader(session);
       const given = await readClusterSpec(options, () => undefined);
@@ -71,7 +73,8 @@ async function upgradeOnce(
       if (path.length === 0) {
         // An interrupted run may have left the former version and its bundle in the cluster file.
         const bundle = given.bundle === undefined ? undefined : await findBundle(from, given.bundle).catch(() => undefined);
-        return { cluster: await clusterAt(session, given, { version: from, bundle }, from), operation: nothing, question: '' };
+        const cluster = await clusterAt(session, given, { version: from, bundle }, from);
+        return { cluster, operation: nothing, question: '', ...(options.clients && { guard: removeLeftClients }) };
       }
       const found = await openAll(session, path, given);
       const bundles = found.map(({ bundle }) => bundle);
@@ -89,22 +92,32 @@ async function upgradeOnce(
       }
       return {
         ...checked,
+        ...withClients(cluster, options, report),
         operation: upgradeOperation(checked.cluster, how),
         explanation: explain(cluster, planned, upgradeParts(cluster, how)),
         question: `Upgrade ${cluster.name} to ${path.at(-1)}?`,
         shows: 'explanation',
       };
     },
-    report: (prepared, { changed, seconds }, { logFile }) =>
-      report(options, prepared, { changed, seconds, log: logFile, done: path.length === 0 ? 'runs' : 'upgraded to', next: path.slice(1) }),
+    report: async (prepared, { changed, seconds }, { logFile }) =>
+      report.completed(
+        await complete(options, prepared, {
+          changed,
+          seconds,
+          log: logFile,
+          done: path.length === 0 ? 'runs' : 'upgraded to',
+          next: path.slice(1),
+        }),
+      ),
   });
   return path;
 }
 
-async function rollback(options: UpgradeOptions): Promise<void> {
+async function rollback(options: UpgradeOptions, report: UpgradeReport): Promise<void> {
   await changeCluster(options, {
     command: 'upgrade',
     bundle: false,
+    direct: options.clients && !options.dryRun,
     prepare: async (session) => {
       const read = batchingFactReader(session);
       const spec = await readClusterSpec(options, () => undefined);
@@ -121,14 +134,15 @@ async function rollback(options: UpgradeOptions): Promise<void> {
       const checked = await runPreflight({ ...session, cluster }, nothing, read);
       return {
         ...checked,
+        ...withClients(cluster, options, report),
         operation: rollbackOperation(checked.cluster, how),
         explanation: explain(cluster, { from: to, path: [from], continues: false }, rollbackParts(cluster, how)),
         question: `Take ${cluster.name} back to ${from}?`,
         shows: 'explanation',
       };
     },
-    report: (prepared, { changed, seconds }, { logFile }) =>
-      report(options, prepared, { changed, seconds, log: logFile, done: 'went back to', next: [] }),
+    report: async (prepared, { changed, seconds }, { logFile }) =>
+      report.completed(await complete(options, prepared, { changed, seconds, log: logFile, done: 'went back to', next: [] })),
   });
 }
 
@@ -214,45 +228,13 @@ function minutes(cluster: Cluster): number {
   return Math.ceil((60 + masters(cluster).length * 90 + Math.min(10, workers(cluster).length) * 40) / 60);
 }
 
-interface Done {
-  readonly done: string;
-  readonly next: readonly string[];
-  readonly changed: number;
-  readonly seconds: number;
-  readonly log: string;
-}
-
-async function report(options: RunOptions, { cluster }: Prepared, { done, next, changed, seconds, log }: Done) {
+async function complete(
+  options: RunOptions,
+  { cluster }: Prepared,
+  run: Omit<CompletedRun, 'cluster' | 'version' | 'notes'>,
+): Promise<CompletedRun> {
   const { version } = cluster.kubernetes;
   const notes = await updateFile(options, version, cluster.bundle);
   await keepOnThisComputer(cluster);
-  const more = next.length === 0 ? [] : [`next: ${next.join(', then ')}`];
-  return {
-    text: `${cluster.name}: ${done} Kubernetes ${version}${changed === 0 ? '' : ` in ${Math.round(seconds)} s`}\n${[...notes, ...more].map((line) => `  ${line}\n`).join('')}`,
-    json: { cluster: cluster.name, version, changed, seconds, next, log },
-  };
-}
-
-/** Returns what the operator should know, or has left to do. */
-async function updateFile(options: RunOptions, version: string, bundle: string | undefined): Promise<readonly string[]> {
-  const file = clusterFileOf(options);
-  if (file === undefined) return [`from now on, run trivet with --version ${version}`];
-  const byHand = `now set spec.kubernetes.version to ${version}${bundle === undefined ? '' : ` and spec.bundle to ${bundle}`} in ${file}`;
-  try {
-    const change = await planFileChange(file, `with ${version}`, (text) =>
-      withVersion(text, version, bundle === bundleIn(text, file) ? undefined : bundle),
-    );
-    if (change === undefined || !(await writeFileChange(change))) return [byHand];
-    return change.after === change.before ? [] : [`${file} names the version and its bundle`];
-  } catch (error) {
-    // The cluster has the version: this must not look like a failure of it.
-    if (error instanceof Failure) return [`${byHand}: ${error.message}`];
-    throw error;
-  }
-}
-
-/** The absolute path of the bundle that the file names, which may have the new version too. */
-function bundleIn(text: string, path: string): string | undefined {
-  const parsed = parseClusterFile(text, { path, directory: dirname(resolve(path)), allowEven: true });
-  return parsed.kind === 'ok' ? parsed.spec.bundle : undefined;
+  return { ...run, cluster: cluster.name, version, notes };
 }
