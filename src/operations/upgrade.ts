@@ -52,7 +52,12 @@ export function rollback(cluster: ClusterSpec, options: UpgradeOptions): Operati
   return operationOf('take an upgrade back while clients use the cluster', rollbackParts(cluster, options));
 }
 
-function operationOf(summary: string, parts: readonly UpgradePart[]): Operation {
+/** The beginning of an upgrade, which restarts nothing and leaves the cluster open to other commands. */
+export function prepareUpgrade(bundles: readonly Bundle[]): Operation {
+  return operationOf('put the programs and images of an upgrade on every host', [{ stages: softwareStages(bundles) }]);
+}
+
+function operationOf(summary: string, parts: readonly Pick<UpgradePart, 'stages'>[]): Operation {
   return { name: 'upgrade', summary, needs: 'every-host', stages: parts.flatMap(({ stages }) => stages) };
 }
 
@@ -68,14 +73,16 @@ export function rollbackParts(cluster: ClusterSpec, options: UpgradeOptions): re
 
 const serving = [etcdRedundancy, ...servingChecks];
 
+function softwareStages(bundles: readonly Bundle[]): readonly Stage[] {
+  const { programs, images } = upgradeSoftware(bundles);
+  return [parallel(programs), parallel(images), parallel(checkArguments(bundles))];
+}
+
 function prepare({ backup, bundles }: UpgradeOptions): UpgradePart {
-  const software = upgradeSoftware(bundles);
   return {
     title: 'put the programs and images on every host, where nothing uses them yet; back up etcd and the keys',
     stages: [
-      parallel(software.programs),
-      parallel(software.images),
-      parallel(checkArguments(bundles)),
+      ...softwareStages(bundles),
       ...(backup === undefined ? [] : [backupFirst(backup)]),
       // From here on, up refuses to run.
       parallel(recordUpgrade),

@@ -20,6 +20,7 @@ export const upgrade: Subcommand = {
         ),
         'how long evicting the pods of a node may take; 0 keeps them there',
       )
+      .option('--prepare', 'only run the checks, and put the programs and images on the hosts; nothing restarts')
       .option('--rollback', 'undo an upgrade that is not complete')
       .option('--allow-removed-apis', 'upgrade although clients use APIs that the new version no longer has')
       .option(

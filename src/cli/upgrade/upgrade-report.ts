@@ -21,7 +21,7 @@ interface Measurement extends Monitored {
 export interface CompletedRun {
   readonly cluster: string;
   readonly version: string;
-  readonly done: 'runs' | 'upgraded to' | 'went back to';
+  readonly done: 'runs' | 'still runs' | 'upgraded to' | 'went back to';
   /** The versions that follow. */
   readonly next: readonly string[];
   readonly changed: number;
@@ -86,7 +86,7 @@ function failureAfter({ cluster, version, next }: CompletedRun, { judged, record
 
 function runText({ cluster, done, version, changed, seconds, notes, next }: CompletedRun): string {
   const lines = [...notes, ...(next.length === 0 ? [] : [`next: ${next.join(', then ')}`])];
-  const took = changed === 0 ? '' : ` in ${Math.round(seconds)} s`;
+  const took = changed === 0 || done === 'still runs' ? '' : ` in ${Math.round(seconds)} s`;
   return `${cluster}: ${done} Kubernetes ${version}${took}\n${lines.map((line) => `  ${line}\n`).join('')}`;
 }
 

@@ -12,6 +12,7 @@ import { type PlannedUpgrade, planRollback, planUpgrade } from '../../operations
 import { upgradeProblems } from '../../operations/upgrade/upgrade-problems.ts';
 import {
   type UpgradeOptions as OperationOptions,
+  prepareUpgrade,
   rollback as rollbackOperation,
   rollbackParts,
   type UpgradePart,
@@ -32,6 +33,8 @@ export interface UpgradeOptions extends RunOptions, ClientOptions {
   /** Seconds for all evictions on a node; 0: pods stay. */
   readonly drainTimeout: number;
   readonly allowRemovedApis?: boolean;
+  /** Ends before the first restart. */
+  readonly prepare?: boolean;
   /** Takes the upgrade back that is under way. */
   readonly rollback?: boolean;
 }
@@ -42,12 +45,18 @@ export async function upgrade(wanted: string | undefined, options: UpgradeOption
       remedy: 'trivet upgrade --rollback',
     });
   }
+  if (options.rollback && options.prepare) {
+    throw new Failure('USAGE', 'a rollback needs no --prepare: the hosts still have the former version', {
+      remedy: 'trivet upgrade --rollback',
+    });
+  }
   // Refuses invalid ones before a host is contacted.
   readBudgets(options);
   process.exitCode = await withReport(options.output, async (report) => {
     if (options.rollback) return rollback(options, report);
     let path = await upgradeOnce(wanted, options, report);
-    while (path.length > 1 && !options.dryRun) path = await upgradeOnce(path.at(-1), { ...options, yes: true }, report, 'later');
+    if (options.dryRun || options.prepare) return;
+    while (path.length > 1) path = await upgradeOnce(path.at(-1), { ...options, yes: true }, report, 'later');
   });
 }
 
@@ -90,6 +99,8 @@ async function upgradeOnce(
         refuse(problems.filter(({ severity }) => severity === 'error'));
         if (run === 'first') await refusePendingChanges(session, given, from);
       }
+      if (options.prepare)
+        return { ...checked, operation: prepareUpgrade(bundles), question: `Prepare ${cluster.name} for ${path.at(-1)}?` };
       return {
         ...checked,
         ...withClients(cluster, options, report),
@@ -99,16 +110,14 @@ async function upgradeOnce(
         shows: 'explanation',
       };
     },
-    report: async (prepared, { changed, seconds }, { logFile }) =>
-      report.completed(
-        await complete(options, prepared, {
-          changed,
-          seconds,
-          log: logFile,
-          done: path.length === 0 ? 'runs' : 'upgraded to',
-          next: path.slice(1),
-        }),
-      ),
+    report: async (prepared, { changed, seconds }, { logFile: log }) => {
+      const run = { changed, seconds, log, next: path.slice(1) };
+      if (path.length === 0) return report.completed(await complete(options, prepared, { ...run, done: 'runs' }));
+      if (!options.prepare) return report.completed(await complete(options, prepared, { ...run, done: 'upgraded to' }));
+      const { name: cluster, upgradesFrom: version = '' } = prepared.cluster;
+      const notes = [`the checks have passed, and the hosts have what they need. To begin: trivet upgrade ${path.at(-1)}`];
+      return report.completed({ ...run, cluster, version, done: 'still runs', next: path, notes });
+    },
   });
   return path;
 }

@@ -29,6 +29,12 @@ test('a downgrade is refused', async () => {
   expect(await refusal('upgrade', '1.34', '-f', file)).toContain('cannot go back');
 });
 
+test('an exceeded budget stops the upgrade', async () => {
+  // Shorter than the pause between two writes.
+  expect(await refusal(...upgrade, '--budget', 'writes=100')).toContain('was stopped: writes from this computer');
+  await expectMinor('1.35');
+});
+
 test('a release that crashes stops the upgrade at the first node, which goes back', async () => {
   await trivetOk(...upgrade, '--prepare', '-y');
   const repair = await plantCrashingImage(name, masters, versionsToBuild('1.36').kubernetes);
