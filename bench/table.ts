@@ -10,6 +10,7 @@ import { careSchema } from './parts/care-result.ts';
 import { careStartSchema, careStartTable } from './parts/care-start-result.ts';
 import { careTable } from './parts/care-table.ts';
 import { dashboardSchema, dashboardTable } from './parts/dashboard-result.ts';
+import { demoSchema, demoTable } from './parts/demo-result.ts';
 import { drillProbingSchema, drillProbingTable } from './parts/drill-probing-result.ts';
 import { drillReportSchema, drillReportTable } from './parts/drill-report-result.ts';
 import { endpointMoveSchema, endpointMoveTable } from './parts/endpoint-move-result.ts';
@@ -27,6 +28,7 @@ const { values } = parseArgs({
 
 const tables = {
   'bring-up': (result: unknown) => bringUpTable(bringUpSchema.parse(result)),
+  demo: (result: unknown) => demoTable(demoSchema.parse(result)),
   idle: (result: unknown) => idleTable(idleSchema.parse(result)),
   'care-start': (result: unknown) => careStartTable(careStartSchema.parse(result)),
   'care-idle': (result: unknown) => careIdleTable(careIdleSchema.parse(result)),

@@ -6,7 +6,9 @@
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { defaultRelease } from '../src/bundle/bundle-paths.ts';
 import { createdBundle } from '../src/bundle/find-bundle.ts';
+import { cachedImage } from '../src/lab/image.ts';
 import { labDirectories } from '../src/lab/lab-directories.ts';
 import { requireHost, requireLab } from '../src/lab/lab-file.ts';
 import { stateDirectory } from '../src/local/directories.ts';
@@ -36,10 +38,13 @@ try {
 } catch (error) {
   console.log(`\nThe demo did not finish: ${error instanceof Error ? error.message : String(error)}`);
   console.log(`Run it again to continue from here (npm run demo), or remove everything: ./trivet lab down --name ${name}`);
-  process.exitCode = 1;
+  // Also ends the build of the root file system, if it still runs.
+  process.exit(1);
 }
 
 async function demo(): Promise<void> {
+  // The hosts' root file system is built beside the bundle. `lab up` waits for it, and after a failure tries again and reports the reason.
+  void cachedImage({ release: defaultRelease, packages: [] }, { emit: () => undefined }).catch(() => undefined);
   const bundle = await part(
     'Offline bundle: Kubernetes and packages',
     'minutes the first time, 15 to 20 if it compiles',

@@ -11,7 +11,7 @@ import { imageFile, type SourceFile, sourceFile } from './source-file.ts';
 
 export interface FilesOptions {
   readonly architecture: Architecture;
-  /** Whether the bundle has containerd and runc. */
+  /** Whether the bundle has containerd, runc and the CNI plugins. */
   readonly containerd: boolean;
 }
 

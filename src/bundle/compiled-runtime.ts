@@ -1,9 +1,10 @@
-/** Compiles containerd, its shim and runc from Go modules. */
+/** Compiles containerd, its shim, runc and the CNI plugins from Go modules. */
 
 import { copyFile, mkdir, mkdtemp, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { runLocal } from '../local/run-local.ts';
 import { Failure } from '../model/failure.ts';
+import { cniPlugins, cniVersion } from '../versions/cni-plugins.ts';
 import { containerRuntime } from '../versions/container-runtime.ts';
 import { isOlderMinor } from '../versions/versions.ts';
 import { type BuildContext, runBuildTool } from './build-context.ts';
@@ -37,9 +38,9 @@ export async function checkRuntimeTools({ signal }: BuildContext, compiler: stri
   });
 }
 
-/** Returns the files of the bundle, static programs forevery distribution. */
+/** Returns the files of the bundle, static programs for every distribution. */
 export async function compiledRuntime(context: BuildContext, compiler: string, architecture: Architecture): Promise<readonly SourceFile[]> {
-  const parts = [await containerd(context, compiler), await runc(context, compiler, architecture)];
+  const parts = [await containerd(context, compiler), await runc(context, compiler, architecture), await plugins(context, compiler)];
   return parts.flatMap((part) => Object.keys(part.files).map((name) => runtimeFile(part, name)));
 }
 
@@ -57,6 +58,17 @@ function containerd(context: BuildContext, compiler: string): Promise<Part> {
       await runGo(context, { name: 'containerd', cwd: directory, usualSeconds: 90, argv, env: { GOBIN: directory } });
     }
   });
+}
+
+function plugins(context: BuildContext, compiler: string): Promise<Part> {
+  const module = 'github.com/containernetworking/plugins';
+  const argv = [
+    ...['install', '-v', '-trimpath', '-ldflags', `-s -w -X ${module}/pkg/utils/buildversion.BuildVersion=v${cniVersion}`],
+    ...Object.entries(cniPlugins).map(([name, folder]) => `${module}/plugins/${folder}/${name}@v${cniVersion}`),
+  ];
+  return cachedPart(context.parts, 'cni-plugins', [compiler, argv], (directory) =>
+    runGo(context, { name: 'the CNI plugins', cwd: directory, usualSeconds: 20, argv, env: { GOBIN: directory } }),
+  );
 }
 
 /** With cgo: runc enters namespaces in C, and without libseccomp, pods with the profile RuntimeDefault do not start. */

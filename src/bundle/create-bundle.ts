@@ -32,7 +32,7 @@ export interface CreateOptions extends OriginChoice {
   /** Any text. If it differs from that of the cached packages, they are downloaded again. */
   readonly refresh?: string;
   /**
-   * Whether the bundle has containerd and runc; otherwise, hosts get those of their distribution. Default: for official releases, and where the
+   * Whether the bundle has containerd, runc and the CNI plugins; otherwise, hosts get those of their distribution. Default: for official releases, and where the
    * replaced bundle has them. Compiling them takes two minutes more, and a C compiler.
    */
   readonly containerd?: boolean;

@@ -2,6 +2,7 @@
 
 import { join } from 'node:path';
 import type { BundleFile } from '../model/bundle.ts';
+import { cniFolder, cniPlugins, cniVersion } from '../versions/cni-plugins.ts';
 import { containerRuntime, runtimeFolder } from '../versions/container-runtime.ts';
 import type { BuildContext } from './build-context.ts';
 import type { Architecture } from './bundle-paths.ts';
@@ -20,9 +21,10 @@ export function sourceFile(part: Part, path: string, file: Omit<BundleFile, 'sha
   return { file: { ...file, ...digest }, source: join(part.directory, path) };
 }
 
-/** A program of the container runtime. Its folder in the bundle names the versions. */
+/** A program of the container runtime, or a CNI plugin. Its folder in the bundle names the versions. */
 export function runtimeFile(part: Part, name: string): SourceFile {
-  return sourceFile(part, name, { part: 'binary', path: `binaries/${runtimeFolder(containerRuntime)}/${name}`, names: [name] });
+  const folder = name in cniPlugins ? cniFolder(cniVersion) : runtimeFolder(containerRuntime);
+  return sourceFile(part, name, { part: 'binary', path: `binaries/${folder}/${name}`, names: [name] });
 }
 
 /** Writes images/NAME.tar, unless it is cached. */

@@ -20,7 +20,7 @@ import { withCluster } from './with-cluster.ts';
 /** What the hosts need. */
 export interface WantedBundle {
   readonly version: string;
-  /** Debian's code names, sorted. Empty if bundles cannot have packages forevery host. */
+  /** Debian's code names, sorted. Empty if bundles cannot have packages for every host. */
   readonly releases: readonly string[];
 }
 

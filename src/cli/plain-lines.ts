@@ -6,7 +6,7 @@ import { count, duration, messageLine } from './run-view.ts';
 type PhaseEvent = Extract<Event, { kind: 'phase' }>;
 
 /**
- * Prints a line for the start and the end of each phase with changes, and for failed steps. `verbose`: forevery phase and step.
+ * Prints a line for the start and the end of each phase with changes, and for failed steps. `verbose`: for every phase and step.
  */
 export function plainLines({ verbose }: { readonly verbose: boolean }): (event: Event) => readonly string[] {
   const phases = new Map<string, { readonly event: PhaseEvent; shown: boolean; changed: number }>();

@@ -23,7 +23,7 @@ export interface RemoteScript {
 const path = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
 
 /**
- * /etc/environment sets these forevery login. Requests between hosts of the cluster must not go through a proxy, and kubeadm would copy the
+ * /etc/environment sets these for every login. Requests between hosts of the cluster must not go through a proxy, and kubeadm would copy the
  * variables into the pods of the control plane.
  */
 const proxies = ['http', 'https', 'ftp', 'all', 'no'].flatMap((kind) => [`${kind}_proxy`, `${kind}_proxy`.toUpperCase()]).join(' ');

@@ -1,4 +1,4 @@
-/** Compares the arithmetic with etcd's own rules, forevery cluster of one to seven members in every state. */
+/** Compares the arithmetic with etcd's own rules, for every cluster of one to seven members in every state. */
 
 import { describe, expect, test } from 'vitest';
 import { changeMembership, removalOrder } from './membership.ts';

@@ -105,6 +105,6 @@ export interface Step {
   /** Shown to the user: `write /etc/containerd/config.toml`. */
   readonly title: string;
   readonly action: Action;
-  /** Required forevery command that leaves something on the host, since the engine cannot derive that. */
+  /** Required for every command that leaves something on the host, since the engine cannot derive that. */
   readonly undo?: Undo;
 }

@@ -3,6 +3,7 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { Bundle, BundleFile, BundlePart } from '../../src/model/bundle.ts';
+import { cniFolder, cniPlugins } from '../../src/versions/cni-plugins.ts';
 import { type ContainerRuntime, runtimeFolder } from '../../src/versions/container-runtime.ts';
 import { defaultKubernetesVersion, knownVersions, versionsToBuild } from '../../src/versions/versions.ts';
 import { digest } from './machine-state.ts';
@@ -30,11 +31,11 @@ const runtimePrograms = ['containerd', 'containerd-shim-runc-v2', 'ctr', 'runc']
 /** Debian release of the packages and of fake machines. */
 export const fakeRelease = 'trixie';
 
-/** `runtime`: the versions of containerd and runc; default: the bundle has none but Debian's. */
+/** `runtime`: the versions of containerd, runc and the CNI plugins; default: the bundle has none but Debian's. */
 export async function fakeBundle(
   directory: string,
   version: string = defaultKubernetesVersion,
-  runtime?: ContainerRuntime,
+  runtime?: ContainerRuntime & { readonly cni?: string },
 ): Promise<Bundle> {
   const { etcd: etcdVersion, pause } = versionsToBuild(version);
   const images = imagesOf(version);
@@ -46,12 +47,15 @@ export async function fakeBundle(
   };
   const packageFile = (name: string, needs: readonly string[]) =>
     file('package', `packages/${fakeRelease}/${name}_1.0_amd64.deb`, { package: { name, version: '1.0', release: fakeRelease, needs } });
+  const plugins = (cni: string) =>
+    Object.keys(cniPlugins).map((name) => file('binary', `binaries/${cniFolder(cni)}/${name}`, { names: [name] }));
   const files = [
     await file('binary', 'binaries/kube', { names: ['kubelet', 'kubeadm', 'kubectl'] }),
     await file('binary', 'binaries/etcdctl', { names: ['etcdctl'] }),
     ...(runtime === undefined
       ? []
       : await Promise.all(runtimePrograms.map((name) => file('binary', `binaries/${runtimeFolder(runtime)}/${name}`, { names: [name] })))),
+    ...(runtime?.cni === undefined ? [] : await Promise.all(plugins(runtime.cni))),
     await file('image', 'images/cluster.tar', { images }),
     await packageFile('containerd', ['runc']),
     await packageFile('runc', []),

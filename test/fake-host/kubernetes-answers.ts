@@ -197,7 +197,7 @@ const containerd: Answer = (argv, machine) => {
   const have = machine.files.get(images)?.content.split('\n').filter(Boolean) ?? [];
   const runs = machine.units.get('containerd.service')?.active === true;
   if (is(argv, ['readlink', '-m', '/opt/cni/bin'])) return { stdout: '/opt/cni/bin\n' };
-  if (is(argv, ownPrograms.argv)) return {};
+  if (is(argv, ownPrograms.argv)) return { stdout: pluginsOf(machine) };
   if (is(argv, installedContainerd.argv)) return { stdout: containerdOf(machine) };
   if (is(argv, ['ctr', '-n', 'k8s.io', 'images', 'ls', '-q'])) return runs ? { stdout: `${have.join('\n')}\n` } : { code: 1 };
   if (shell === 'sh' && flags === '-c' && script.startsWith('have=$(ctr -n k8s.io images ls -q)')) {
@@ -210,6 +210,14 @@ const containerd: Answer = (argv, machine) => {
   }
   return undefined;
 };
+
+function pluginsOf({ files }: FakeMachine): string {
+  const found = [...files].filter(([path]) => path.startsWith('/opt/cni/bin/'));
+  const plugins = found.flatMap(([path, { target }]) => (target ? [] : [path.replace(/.*\//, '')]));
+  const linked = found.flatMap(([, { target }]) => (target?.startsWith('/opt/trivet/') ? [target] : []));
+  const directory = files.has('/usr/lib/cni/bridge') ? '/usr/lib/cni' : '';
+  return ['==section plugins', ...plugins, '==section directory', directory, '==section linked', ...linked, ''].join('\n');
+}
 
 /** That of a bundle, by its unit, and that of Debian. */
 function containerdOf(machine: FakeMachine): string {

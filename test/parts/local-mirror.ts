@@ -20,14 +20,19 @@ export interface LocalMirror {
 type Handler = (request: IncomingMessage, response: ServerResponse) => boolean;
 
 /** Serves the files below a directory, with ranges. `before` may answer a request itself, and then returns true. */
-export async function serveMirror(directory: string, before: Handler = () => false): Promise<LocalMirror> {
+export async function serveMirror(
+  directory: string,
+  before: Handler = () => false,
+  on = { address: '127.0.0.1', port: 0 },
+): Promise<LocalMirror> {
   const requests: string[] = [];
   const server = createServer((request, response) => {
     const { range } = request.headers;
     requests.push([request.url, ...(range === undefined ? [] : [range])].join(' '));
     if (before(request, response)) return;
     const path = join(directory, new URL(request.url ?? '/', 'http://localhost').pathname);
-    const size = statSync(path, { throwIfNoEntry: false })?.size;
+    const found = statSync(path, { throwIfNoEntry: false });
+    const size = found?.isFile() ? found.size : undefined;
     const start = Number(/^bytes=(\d+)-$/.exec(range ?? '')?.[1] ?? 0);
     if (size === undefined) response.writeHead(404).end();
     else if (range !== undefined && start >= size) response.writeHead(416, { 'content-range': `bytes */${size}` }).end();
@@ -37,7 +42,7 @@ export async function serveMirror(directory: string, before: Handler = () => fal
       createReadStream(path, { start }).pipe(response);
     }
   });
-  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+  await new Promise<void>((resolve) => server.listen(on.port, on.address, resolve));
   const address = server.address();
   const port = typeof address === 'object' && address !== null ? address.port : 0;
   return {

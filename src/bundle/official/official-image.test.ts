@@ -25,7 +25,7 @@ const manifest = JSON.stringify({
 const pause = 'registry.k8s.io/pause:3.10.1';
 let context: BuildContext;
 
-/** Copies the same image forevery name, unless refusals/NAME:TAG has a message of skopeo. */
+/** Copies the same image for every name, unless refusals/NAME:TAG has a message of skopeo. */
 const skopeo = `#!/bin/sh
 for word; do source=$target target=$word; done
 echo "$*" >> ${scratch}/calls

@@ -54,6 +54,9 @@ test('runtimeReleases: the static programs, for any distribution', () => {
       (suffix) => `github.com/containerd/containerd/releases/download/v2.3.8/containerd-static-2.3.8-linux-arm64.tar.gz${suffix}`,
     ),
     ...['runc.arm64', 'runc.sha256sum'].map((file) => `github.com/opencontainers/runc/releases/download/v1.5.4/${file}`),
+    ...['', '.sha256'].map(
+      (suffix) => `github.com/containernetworking/plugins/releases/download/v1.9.1/cni-plugins-linux-arm64-v1.9.1.tgz${suffix}`,
+    ),
   ]);
 });
 

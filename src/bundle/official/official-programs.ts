@@ -3,6 +3,7 @@
 import { chmod, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Failure } from '../../model/failure.ts';
+import { cniPlugins, cniVersion } from '../../versions/cni-plugins.ts';
 import { containerRuntime } from '../../versions/container-runtime.ts';
 import type { Versions } from '../../versions/minor-versions.ts';
 import { minorOf } from '../../versions/versions.ts';
@@ -42,11 +43,12 @@ export function releases({ kubernetes, etcd }: Versions, architecture: Architect
   ];
 }
 
-/** containerd and runc, both static: they run on every distribution. */
+/** containerd, runc and the CNI plugins, all static: they run on every distribution. */
 export function runtimeReleases(architecture: Architecture): readonly Release[] {
   const { containerd, runc } = containerRuntime;
   const archive = `github.com/containerd/containerd/releases/download/v${containerd}/containerd-static-${containerd}-linux-${architecture}.tar.gz`;
   const runcRelease = `github.com/opencontainers/runc/releases/download/v${runc}`;
+  const plugins = `github.com/containernetworking/plugins/releases/download/v${cniVersion}/cni-plugins-linux-${architecture}-v${cniVersion}.tgz`;
   return [
     {
       name: 'containerd',
@@ -55,6 +57,7 @@ export function runtimeReleases(architecture: Architecture): readonly Release[] 
       programs: ['containerd', 'ctr', 'containerd-shim-runc-v2'].map((program) => `bin/${program}`),
     },
     { name: 'runc', path: `${runcRelease}/runc.${architecture}`, checksum: `${runcRelease}/runc.sha256sum` },
+    { name: 'cni-plugins', path: plugins, checksum: `${plugins}.sha256`, programs: Object.keys(cniPlugins).map((name) => `./${name}`) },
   ];
 }
 

@@ -26,7 +26,7 @@ const create: Subcommand = {
       .option('--release <name>', 'Debian release of the hosts, repeatable (default: trixie)', flags.list)
       .option('--output <path>', 'a directory, or a file that ends in .tar (default: in the cache)')
       .option('--refresh', 'fetch the packages again, for security updates')
-      .option('--containerd', 'with containerd 2 and runc for the hosts (default: for official releases)')
+      .option('--containerd', 'with containerd 2, runc and the CNI plugins (default: for official releases)')
       .option('--no-containerd', 'without them: hosts get those of their distribution')
       .action(async (options: CreateFlags) => {
         const { bundleCreate } = await import('../actions/bundle.ts');

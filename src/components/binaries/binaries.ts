@@ -5,15 +5,14 @@ import { type Cluster, hasHostedMember, nodes } from '../../model/cluster.ts';
 import type { Host } from '../../model/host.ts';
 import type { Phase } from '../../model/phase.ts';
 import type { Step } from '../../model/step.ts';
+import { cniPlugins } from '../../versions/cni-plugins.ts';
 import { bundledContainerd, getsBundled, isOfRuntime } from '../containerd/bundled-containerd.ts';
 import { installedContainerd } from '../containerd/installed-containerd.ts';
 import { kubernetesState } from '../kubeadm/kubernetes-state.ts';
 import { kubeletDropIn, kubeletUnit } from '../kubelet/kubelet-unit.ts';
+import { bundledPlugins, isPlugin } from './bundled-plugins.ts';
 import { cniDirectory } from './cni-directory.ts';
 import { ownPrograms } from './own-programs.ts';
-
-/** The plugins of the built-in pod network, and those that other common networks expect. */
-const cniPlugins = ['bridge', 'host-local', 'loopback', 'portmap', 'bandwidth', 'firewall', 'tuning'];
 
 /** etcd's programs, and kubeadm for its certificates. */
 const forMembers = ['etcd', 'etcdctl', 'etcdutl', 'kubeadm'];
@@ -23,13 +22,15 @@ export const binaries: Phase = {
   summary: 'Kubernetes programs, containerd and the kubelet unit',
   usualSeconds: 8,
   hosts: (cluster) => cluster.hosts.filter((host) => nodes(cluster).includes(host) || hasOnlyMember(cluster, host)),
-  plan: async ({ cluster, host, read }) => {
+  plan: async (input) => {
+    const { cluster, host, read } = input;
     const bundle = cluster.openBundle;
     const bundled = bundledContainerd(cluster);
-    const [{ completed }, pluginDirectory, own, isWanted] = await Promise.all([
+    const [{ completed }, pluginDirectory, own, cni, isWanted] = await Promise.all([
       read(host, kubernetesState),
       read(host, cniDirectory),
       read(host, ownPrograms),
+      bundledPlugins(input),
       bundled !== undefined && read(host, installedContainerd).then((installed) => getsBundled(cluster, installed)),
     ]);
     const step = (id: string, title: string, action: Step['action']): Step => ({ id: `binaries/${id}`, host: host.name, title, action });
@@ -43,7 +44,7 @@ export const binaries: Phase = {
         bytes: file.bytes,
         mode: 0o755,
       });
-    const programs = (bundle?.manifest.files ?? []).filter((file) => file.part === 'binary' && !isOfRuntime(file));
+    const programs = (bundle?.manifest.files ?? []).filter((file) => file.part === 'binary' && !isOfRuntime(file) && !isPlugin(file));
     const uploads = programs.flatMap((file) => {
       const links = linksOf(file, programs, cluster, host);
       if (links.length === 0) return [];
@@ -57,7 +58,7 @@ export const binaries: Phase = {
     const containerd = isWanted ? bundled : undefined;
     // Without a bundle, the kubelet may be that of Kubernetes' own packages.
     const kubelet = bundle === undefined ? own.kubelet : undefined;
-    const plugins = pluginDirectory === own.pluginDirectory ? [] : cniPlugins.filter((name) => !own.plugins.has(name));
+    const plugins = pluginDirectory === own.pluginDirectory ? [] : Object.keys(cniPlugins).filter((name) => !own.plugins.has(name));
     return [
       ...uploads,
       // Its unit decides which version runs.
@@ -65,12 +66,15 @@ export const binaries: Phase = {
       ...(kubelet === undefined
         ? []
         : [step('link-kubelet', 'link kubelet', { kind: 'link', path: '/usr/local/bin/kubelet', target: kubelet })]),
+      ...(cni?.files ?? [])
+        .filter((file) => plugins.includes(nameOf(file)))
+        .map((file) => upload(file, `${cni?.directory}/${nameOf(file)}`)),
       // One link for each plugin: another pod network may add its own. Where the directory itself is a link, nothing is missing.
       ...plugins.map((name) =>
         step(`plugin-${name}`, `link the CNI plugin ${name}`, {
           kind: 'link',
           path: `/opt/cni/bin/${name}`,
-          target: `${own.pluginDirectory}/${name}`,
+          target: `${cni?.directory ?? own.pluginDirectory}/${name}`,
         }),
       ),
       step('kubelet-unit', 'write kubelet.service', {

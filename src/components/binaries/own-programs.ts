@@ -1,6 +1,7 @@
 /** Programs of Kubernetes that a host has from its distribution or from Kubernetes' own packages. */
 
 import type { Fact } from '../../model/fact.ts';
+import { cniVersionIn } from '../../versions/cni-plugins.ts';
 import { lines, readSections, sections } from '../host/sections.ts';
 
 export interface OwnPrograms {
@@ -10,6 +11,10 @@ export interface OwnPrograms {
   readonly plugins: ReadonlySet<string>;
   /** Where the distribution has its plugins. */
   readonly pluginDirectory: string;
+  /** Whether that directory exists. */
+  readonly hasPackagedPlugins: boolean;
+  /** The version of a bundle's plugins that links in /opt/cni/bin lead to; undefined: there is no such link. */
+  readonly linkedVersion: string | undefined;
 }
 
 export const ownPrograms: Fact<OwnPrograms> = {
@@ -19,6 +24,7 @@ export const ownPrograms: Fact<OwnPrograms> = {
 :* | *:/usr/*) for path in /usr/bin/kubelet /usr/sbin/kubelet; do [ -x $path ] && echo $path && break; done ;; esac`,
     plugins: "cd /opt/cni/bin && find . -maxdepth 1 -type f | sed 's|^./||'",
     directory: 'ls -d /usr/lib/cni || ls -d /usr/libexec/cni',
+    linked: 'readlink /opt/cni/bin/* | grep ^/opt/trivet/cni-plugins-',
   }),
   parse: ({ stdout }) => {
     const section = readSections(stdout);
@@ -26,6 +32,8 @@ export const ownPrograms: Fact<OwnPrograms> = {
       kubelet: section('kubelet') || undefined,
       plugins: new Set(lines(section('plugins'))),
       pluginDirectory: section('directory') || '/usr/lib/cni',
+      hasPackagedPlugins: section('directory') !== '',
+      linkedVersion: cniVersionIn(section('linked')),
     };
   },
 };

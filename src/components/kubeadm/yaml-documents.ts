@@ -1,5 +1,5 @@
 /**
- * Reads and writes the YAML of kubeadm and its components. An operation needs the same few texts forevery host and phase, and each takes
+ * Reads and writes the YAML of kubeadm and its components. An operation needs the same few texts for every host and phase, and each takes
  * milliseconds, so the last results are kept.
  */
 

@@ -1,11 +1,10 @@
 /** Phase: install the bundle's Debian packages that a host lacks, without a network. */
 
 import type { BundledPackage, BundleFile } from '../../model/bundle.ts';
-import { type Cluster, nodes } from '../../model/cluster.ts';
-import type { ReadFact } from '../../model/fact.ts';
-import type { Host } from '../../model/host.ts';
-import type { Phase } from '../../model/phase.ts';
+import { nodes } from '../../model/cluster.ts';
+import type { Phase, PlanInput } from '../../model/phase.ts';
 import type { Step } from '../../model/step.ts';
+import { bundledPlugins } from '../binaries/bundled-plugins.ts';
 import { getsBundled } from '../containerd/bundled-containerd.ts';
 import { installedContainerd } from '../containerd/installed-containerd.ts';
 import { shellProgram } from '../shell-program.ts';
@@ -15,7 +14,7 @@ import { installedPackages, unsyncedPackages } from './installed-packages.ts';
 const everyHost = ['dbus', 'iproute2', 'kmod', 'mount', 'util-linux', 'curl', 'nftables'];
 
 /** Packages that Kubernetes and containerd need as well. */
-const everyNode = [...everyHost, ...['containernetworking-plugins', 'conntrack', 'ethtool', 'iptables', 'socat']];
+const everyNode = [...everyHost, ...['conntrack', 'ethtool', 'iptables', 'socat']];
 
 /** For the built-in one, on nodes that have joined by hand. */
 const ofPodNetwork = ['iproute2', 'nftables'];
@@ -28,7 +27,8 @@ export const packages: Phase = {
   usualSeconds: 25,
   hosts: (cluster) => cluster.hosts,
   adopted: true,
-  plan: async ({ cluster, host, read }) => {
+  plan: async (input) => {
+    const { cluster, host, read } = input;
     const bundle = cluster.openBundle;
     const byHand = cluster.network.podNetwork.kind === 'builtin' ? ofPodNetwork : [];
     const isNode = host.adopted !== true && nodes(cluster).includes(host);
@@ -36,7 +36,7 @@ export const packages: Phase = {
     const always = [...ofKubernetes, ...cluster.scheme.packages(cluster, host)];
     // An adopted host may have another package manager.
     if (bundle === undefined || always.length === 0) return [];
-    const [installed, runtime] = await Promise.all([read(host, installedPackages), isNode ? runtimePackages(cluster, host, read) : []]);
+    const [installed, runtime] = await Promise.all([read(host, installedPackages), isNode ? runtimePackages(input) : []]);
     const wanted = [...always, ...runtime];
     const packed = bundle.packageArchives.find((candidate) => candidate.release === installed.release);
     const missing = wantedPackages(bundle.manifest.files, installed.release, wanted).filter(
@@ -110,11 +110,13 @@ export const packages: Phase = {
   },
 };
 
-/** None if the host gets the containerd of the bundle. One that the user has installed without a package stays alone. */
-async function runtimePackages(cluster: Cluster, host: Host, read: ReadFact): Promise<readonly string[]> {
-  const containerd = await read(host, installedContainerd);
-  if (getsBundled(cluster, containerd)) return [];
-  return containerd.other?.path.startsWith('/usr/local/') ? ['runc'] : ['containerd', 'runc'];
+/** Only for what the host does not get as programs of the bundle. A containerd that the user has installed without a package stays alone. */
+async function runtimePackages(input: PlanInput): Promise<readonly string[]> {
+  const { cluster, host, read } = input;
+  const [containerd, bundled] = await Promise.all([read(host, installedContainerd), bundledPlugins(input)]);
+  const plugins = bundled === undefined ? ['containernetworking-plugins'] : [];
+  if (getsBundled(cluster, containerd)) return plugins;
+  return containerd.other?.path.startsWith('/usr/local/') ? ['runc', ...plugins] : ['containerd', 'runc', ...plugins];
 }
 
 function fileName(file: BundleFile): string {

@@ -109,7 +109,7 @@ function readCluster(file: Settings, documents: readonly unknown[]): ForeignClus
   };
 }
 
-/** In the Clusterfile that sealos keeps, these documents have a value forevery field. */
+/** In the Clusterfile that sealos keeps, these documents have a value for every field. */
 function isGenerated(document: unknown): boolean {
   const data = record(document);
   return ['KubeletConfiguration', 'KubeProxyConfiguration'].includes(String(data.kind)) && Object.keys(data).length > 12;

@@ -16,8 +16,10 @@ import { serveMirror, sha256Of } from '../../parts/local-mirror.ts';
 import { emit, until } from '../on-lab.ts';
 
 export interface Content {
-  /** The file that is all programs. */
+  /** The file that is all other programs. */
   readonly program: string;
+  /** Files by the name of the program. */
+  readonly programs?: ReadonlyMap<string, string>;
   /** An archive in the docker-archive format. */
   readonly archive: string;
   /** Images in the archive. */
@@ -27,6 +29,10 @@ export interface Content {
 export interface OfficialServers {
   /** For `trivet bundle create`. */
   readonly flags: readonly string[];
+  /** The same as TRIVET_MIRROR and TRIVET_REGISTRY. */
+  readonly env: Readonly<Record<string, string>>;
+  /** The directories of both servers, and docker-registry. */
+  readonly paths: { readonly mirror: string; readonly registry: string; readonly registryProgram: string };
   /** Requests to the mirror. */
   readonly requests: string[];
   /** For the architecture of this computer, by reference: sha256:…. */
@@ -41,11 +47,11 @@ export async function officialServers(scratch: string, content: Content): Promis
   for (const release of [...releases(versionsToBuild(defaultKubernetesVersion), architecture), ...runtimeReleases(architecture)]) {
     const path = join(files, release.path);
     mkdirSync(dirname(path), { recursive: true });
-    if (release.programs === undefined) linkSync(content.program, path);
-    else await pack(join(scratch, release.name), content.program, release.programs, path);
+    if (release.programs === undefined) linkSync(fileOf(content, release.name), path);
+    else await pack(join(scratch, release.name), content, release.programs, path);
     // As each project publishes it: the hash alone, or as sha256sum prints it.
     const hash = sha256Of(path);
-    const isAlone = !['etcd', 'containerd', 'runc'].includes(release.name);
+    const isAlone = !['etcd', 'containerd', 'runc', 'cni-plugins'].includes(release.name);
     writeFileSync(join(files, release.checksum), isAlone ? hash : `${hash}  ${basename(path)}\n`);
   }
   const registry = await startRegistry(scratch, architecture);
@@ -60,6 +66,8 @@ export async function officialServers(scratch: string, content: Content): Promis
   const mirror = await serveMirror(files);
   return {
     flags: ['--mirror', mirror.url, '--registry', `http://${registry.host}`],
+    env: { TRIVET_MIRROR: mirror.url, TRIVET_REGISTRY: `http://${registry.host}` },
+    paths: { mirror: files, registry: join(scratch, 'registry'), registryProgram: registry.program },
     requests: mirror.requests,
     digests,
     close: async () => {
@@ -69,10 +77,14 @@ export async function officialServers(scratch: string, content: Content): Promis
   };
 }
 
-async function pack(directory: string, program: string, members: readonly string[], path: string): Promise<void> {
+function fileOf({ program, programs }: Content, name: string): string {
+  return programs?.get(name) ?? program;
+}
+
+async function pack(directory: string, content: Content, members: readonly string[], path: string): Promise<void> {
   for (const member of members) {
     mkdirSync(dirname(join(directory, member)), { recursive: true });
-    linkSync(program, join(directory, member));
+    linkSync(fileOf(content, basename(member)), join(directory, member));
   }
   await run(['tar', '--hard-dereference', '-I', 'gzip -1', '-C', directory, '-cf', path, ...members]);
 }
@@ -107,9 +119,12 @@ async function startRegistry(scratch: string, architecture: Architecture) {
     config,
     JSON.stringify({ version: '0.1', storage: { filesystem: { rootdirectory: join(scratch, 'registry') } }, http: { addr: host } }),
   );
-  const child = spawn(join(scratch, 'root', 'usr', 'bin', 'docker-registry'), ['serve', config], { stdio: 'ignore' });
+  const program = join(scratch, 'root', 'usr', 'bin', 'docker-registry');
+  // It ends with this process, also if it could not be filled.
+  const child = spawn('setpriv', ['--pdeathsig', 'KILL', program, 'serve', config], { stdio: 'ignore' });
+  child.unref();
   await until('the registry responds', 10, async () => (await fetch(`http://${host}/v2/`)).ok);
-  return { host, stop: () => child.kill() };
+  return { host, program, stop: () => child.kill() };
 }
 
 async function freePort(): Promise<number> {

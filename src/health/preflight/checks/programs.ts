@@ -1,5 +1,6 @@
 /** Preflight check: the programs that a host needs are installed, or the bundle has packages for its release. */
 
+import { pluginFiles } from '../../../components/binaries/bundled-plugins.ts';
 import { getsBundled } from '../../../components/containerd/bundled-containerd.ts';
 import type { Judge, Problem } from '../../../model/check.ts';
 import { type Cluster, nodes } from '../../../model/cluster.ts';
@@ -60,7 +61,8 @@ function missingRuntime(cluster: Cluster, surveyed: SurveyedHost): readonly stri
   if (!needsRuntime(cluster, surveyed)) return [];
   const { containerd, programs: found } = surveyed.identity;
   const other = containerd === undefined ? undefined : { path: '', version: containerd };
-  const bundled = getsBundled(cluster, { own: undefined, other }) ? ['containerd', 'runc'] : [];
+  const plugins = pluginFiles(cluster).length > 0 ? ['containernetworking-plugins'] : [];
+  const bundled = getsBundled(cluster, { own: undefined, other }) ? ['containerd', 'runc', ...plugins] : [];
   return Object.entries(ofNodes).flatMap(([name, program]) => (found.has(program) || bundled.includes(name) ? [] : [name]));
 }
 
