@@ -21,7 +21,7 @@ import { packageRoot } from '../../src/local/package-root.ts';
 import { withKey } from '../../src/spec/edit-endpoint.ts';
 import { cniFolder, cniVersion } from '../../src/versions/cni-plugins.ts';
 import { containerRuntime } from '../../src/versions/container-runtime.ts';
-import { defaultKubernetesVersion, versionsToBuild } from '../../src/versions/versions.ts';
+import { defaultKubernetesVersion, minorOf, versionsToBuild } from '../../src/versions/versions.ts';
 import { emit, onHost, outputOf, until } from '../lab/on-lab.ts';
 import { endLabAfterAll } from '../lab/parts/end-lab.ts';
 import { type IsolatedServers, isolatedServers } from '../lab/parts/isolated-servers.ts';
@@ -116,6 +116,12 @@ test('hosts have each program under its own name', async () => {
   const links = await outputOf(name, 'm1', `cd /usr/local/bin && readlink -f ${programs.join(' ')}`);
   expect(links.split('\n')).toEqual(programs.map((program) => `/opt/trivet/bin/${versions.kubernetes}/${program}`));
   expect(await outputOf(name, 'm1', 'ls /usr/local/bin')).not.toMatch(/^(etcd|bridge)$/m);
+});
+
+test('kubeadm prints the list of images that `npm run versions` has derived from its sources', async () => {
+  await runningCluster();
+  const derived = readFileSync(join(packageRoot(), 'src', 'versions', minorOf(versions.kubernetes) ?? '', 'kubeadm-images.txt'), 'utf8');
+  expect(await outputOf(name, 'm1', `kubeadm config images list --kubernetes-version ${versions.kubernetes}`)).toBe(derived.trim());
 });
 
 test.each(['m1', 'w1'])("%s has containerd 2, runc and the CNI plugins of the archives, and not Debian's", async (host) => {
