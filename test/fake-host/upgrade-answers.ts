@@ -35,6 +35,7 @@ export function upgradeAnswers(cluster: FakeCluster): Answer {
     }
     if (shell === 'curl' && line.endsWith('/version')) return { stdout: `{"etcdcluster":"${etcdClusterVersion(cluster)}"}` };
     if (shell !== 'sh' || flags !== '-c') return undefined;
+    if (name === 'stored-prereleases') return {};
     if (name === 'check-arguments') return checkArguments(cluster, machine, words);
     if (name === 'upgrade') return replaceBehind(cluster, machine, stdin);
     if (name === 'relink-etcd') return relinkEtcd(cluster, machine, script, words[0] === '--check');
@@ -54,11 +55,11 @@ function etcdClusterVersion(cluster: FakeCluster): string {
 /** Images and programs must be there; a program refuses the bad settings. */
 function checkArguments(cluster: FakeCluster, machine: FakeMachine, words: readonly string[]): Partial<RunResult> {
   const images = machine.files.get('/var/lib/containerd/images')?.content.split('\n') ?? [];
-  const components = words.flatMap((image, index) =>
-    index % 3 === 0 ? [{ image, name: words[index + 1], text: words[index + 2] ?? '' }] : [],
+  const components = words.flatMap((version, index) =>
+    index % 4 === 0 ? [{ version, name: words[index + 1], image: words[index + 2] ?? '', text: words[index + 3] ?? '' }] : [],
   );
-  const missing = components.find(({ image, name }) =>
-    name === 'kubelet' ? !machine.files.has(`${image}/kube`) : !images.includes(image),
+  const missing = components.find(({ version, image }) =>
+    image.endsWith('.service') ? !machine.files.has(`/opt/trivet/bin/${version}/kube`) : !images.includes(image),
   );
   if (missing !== undefined) return { code: 1, stdout: `${missing.image}: not found\n` };
   const refused = components.flatMap(({ name, text }) =>

@@ -4,7 +4,7 @@ export const adminClientPath = '/run/trivet/admin.pem';
 
 /**
  * A substitution of the shell: the path of a file with the client certificate and key of admin.conf, for curl, which cannot read that file itself.
- * It has the same time of modification, which tells whether admin.conf has changed since. From Kubernetes 1.36 on, none of the certificates in
+ * It has the same time of modification, which tells whether admin.conf has changed since. From Kubernetes 1.35.5 on, none of the certificates in
  * kubeadm's pki directory has the rights of an administrator (kubernetes/kubernetes #138957).
  */
 const adminClient = `$(

@@ -49,6 +49,10 @@ test('kubernetesVersion: refuses a changed version for a running cluster, and na
       remedy: 'to upgrade the cluster: trivet upgrade v1.35.0; to keep its version: set spec.kubernetes.version to v1.34.4',
     },
   ]);
+  // Nor can a minor be skipped by editing the file.
+  expect(await problems(file.replace('v1.34.4', 'v1.36.0'), running)).toMatchObject([
+    { remedy: expect.stringContaining('trivet upgrade') },
+  ]);
   expect(await problems(file.replace('v1.34.4', 'v1.34.2'), running)).toMatchObject([{ remedy: 'set spec.kubernetes.version to v1.34.4' }]);
 });
 

@@ -1,11 +1,11 @@
 /**
- * Phase: rights in the cluster that kubeadm of the next version gives to a new one. From 1.36 on, the certificate with which a new apiserver
+ * Phase: rights in the cluster that kubeadm of the next version gives to a new one. From 1.35.5 on, the certificate with which a new apiserver
  * connects to the kubelets relies on one of them: without it, `kubectl logs` and `exec` would fail through every control-plane node that joins.
  */
 
 import { masters } from '../../model/cluster.ts';
 import type { Phase } from '../../model/phase.ts';
-import { isOlderMinor } from '../../versions/versions.ts';
+import { isOlder } from '../../versions/upgrade-path.ts';
 import { completedMaster } from '../kubeadm/joining.ts';
 
 const kubeconfig = ['--kubeconfig', '/etc/kubernetes/admin.conf'];
@@ -17,7 +17,7 @@ export const upgradeRights: Phase = {
   hosts: masters,
   plan: async ({ cluster, host, read }) => {
     const { version } = cluster.kubernetes;
-    if (isOlderMinor(version, '1.36') || (await completedMaster(cluster, read)) !== host) return [];
+    if (isOlder(version, 'v1.35.5') || (await completedMaster(cluster, read)) !== host) return [];
     return [
       {
         id: 'upgrade-rights/kubeadm',

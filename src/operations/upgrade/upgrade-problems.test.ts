@@ -1,15 +1,16 @@
 /** What an upgrade refuses before it begins, by facts in the form in which hosts print them. */
 
 import { describe, expect, test } from 'vitest';
+import { caCertificate } from '../../../test/fake-host/fake-cluster.ts';
 import { bind, clusterFile, specOf } from '../../../test/fake-host/rehearsal.ts';
 import { sampleManifest } from '../../bundle/sample-bundle.ts';
-import { deprecatedApis } from '../../components/upgrade/cluster-use.ts';
+import { deprecatedApis, storedPrereleases } from '../../components/upgrade/cluster-use.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import type { Fact, ReadFact } from '../../model/fact.ts';
 import type { Host } from '../../model/host.ts';
 import { versionsToBuild } from '../../versions/versions.ts';
 import { planRollback, planUpgrade } from './plan-upgrade.ts';
-import { apiProblems, bareProblems, cgroupProblems, diskProblems, kubeletProblems } from './upgrade-problems.ts';
+import { apiProblems, bareProblems, cgroupProblems, diskProblems, kubeletProblems, upgradeProblems } from './upgrade-problems.ts';
 
 const [v135 = '', v136 = '', v137 = ''] = ['1.35', '1.36', '1.37'].map((minor) => versionsToBuild(minor).kubernetes);
 const file = clusterFile({ masters: 3, workers: 1, version: 'v1.34.4' });
@@ -114,6 +115,18 @@ apiserver_requested_deprecated_apis{group="",removed_release="",resource="compon
   ]);
 });
 
+test('storedPrereleases: resources that have objects, and are stored in that version', () => {
+  // IP addresses are also served as v1beta1, but stored as v1.
+  const stdout = (count: number) => `
+{"groupVersion":"storagemigration.k8s.io/v1alpha1","resources":[{"kind":"StorageVersionMigration","name":"storageversionmigrations","storageVersionHash":"N0mJdFqO17c="}]}
+{"groupVersion":"networking.k8s.io/v1beta1","resources":[{"kind":"IPAddress","name":"ipaddresses","storageVersionHash":"3f/plJFChNE="}]}
+apiserver_resource_objects{group="networking.k8s.io",resource="ipaddresses"} 2
+apiserver_resource_objects{group="storagemigration.k8s.io",resource="storageversionmigrations"} ${count}
+`;
+  const found = [1, 0, -1].map((count) => storedPrereleases.parse({ code: 0, stdout: stdout(count), stderr: '' }));
+  expect(found).toEqual([['storagemigration.k8s.io/v1alpha1 storageversionmigrations'], [], []]);
+});
+
 describe('problems of a start', () => {
   const manifest = { ...sampleManifest(), kubernetesVersion: v135 };
   const target = { ...bind(specOf(file.replace('v1.34.4', v135)), undefined), upgradesFrom: 'v1.34.4' };
@@ -126,6 +139,17 @@ describe('problems of a start', () => {
   };
   const [m1] = target.hosts;
   if (m1 === undefined) throw new Error('no host');
+
+  const expired = `\n==section now\n${Date.UTC(2300, 0)}\n==section files\n==> /etc/kubernetes/pki/apiserver.crt <==\n${caCertificate}`;
+  test.each([
+    ['a host that has not joined', { 'kubernetes-state': '' }, 'upgrade-joins', 'trivet up'],
+    ['an unhealthy cluster', { 'host-health': '\n==section requests\nendpoint 200\napiserver 500\n' }, 'apiservers', 'readyz'],
+    ['an expired certificate', { 'host-certificates': expired }, 'certificates', 'trivet certs renew'],
+  ])('upgradeProblems refuses %s, with the way out', async (_, facts, check, remedy) => {
+    expect(await upgradeProblems(start, reading({ ...healthy, ...facts }))).toContainEqual(
+      expect.objectContaining({ severity: 'error', check, remedy: expect.stringContaining(remedy) }),
+    );
+  });
 
   test('diskProblems: a disk that would be 85 % full, where kubelets delete images that no pod uses yet', async () => {
     const disk = (free: number) => `\n==section disks\nsize avail file target\n100000000000 ${free} /var/lib/containerd /var\n`;

@@ -154,6 +154,15 @@ describe('upgrade', () => {
     expect([runningVersions(fake), [...problems], fake.cordoned.size]).toEqual([after, [], 0]);
   }, 240_000);
 
+  test('a continued upgrade does not try the arguments again; 1.35 gets the rights for the kubelets', async () => {
+    const { fake, upgradeTo } = await living();
+    fake.badSettings.add('drain w2');
+    expect((await upgradeTo(v135)).steps('unchanged').join()).toContain('check-arguments');
+    fake.badSettings.clear();
+    expect((await upgradeTo(v135)).steps('unchanged').join()).not.toContain('check-arguments');
+    expect([...fake.bindings]).toEqual(['kubeadm:apiserver-kubelet-client']);
+  }, 120_000);
+
   test('what the new programs refuse is found before anything changes', async () => {
     const own =
       'kubernetes: { version: v1.34.4, kubeadm: { clusterConfiguration: { scheduler: { extraArgs: [{ name: gone, value: "1" }] } } } }';
