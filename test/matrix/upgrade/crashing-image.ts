@@ -1,4 +1,4 @@
-/** A broken release: an image whose apiserver passes the checks before an upgrade, and crashes when it is to serve. */
+/** A broken release: an image whose apiserver crashes. The checks before an upgrade pass, as they try a compiled bundle's own program. */
 
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -12,16 +12,7 @@ import { enterLab } from '../../../src/lab/run-in-lab.ts';
 import { runLocal } from '../../../src/local/run-local.ts';
 import { outputOf } from '../../lab/on-lab.ts';
 
-/** Outside a container, the real program on the host answers. */
-const source = (version: string) => `package main
-
-import ("os"; "syscall")
-
-func main() {
-	syscall.Exec("/opt/trivet/bin/${version}/kube", os.Args, os.Environ())
-	panic("this release is broken")
-}
-`;
+const source = 'package main\n\nfunc main() { panic("this release is broken") }\n';
 
 /** The hosts must have the real image already. Returns the function that puts it back. */
 export async function plantCrashingImage(lab: string, hosts: readonly string[], version: string): Promise<() => Promise<void>> {
@@ -32,7 +23,7 @@ export async function plantCrashingImage(lab: string, hosts: readonly string[], 
     if (code !== 0) throw new Error(stderr);
   };
   try {
-    await writeFile(join(cwd, 'main.go'), source(version));
+    await writeFile(join(cwd, 'main.go'), source);
     await run('go', 'build', '-trimpath', 'main.go');
     const entries = [{ kind: 'file', path: 'usr/local/bin/kube-apiserver', source: join(cwd, 'main'), mode: 0o755 }] as const;
     const crashing = { references: [image('kube-apiserver')], layers: [{ name: 'crash', entries }] };
