@@ -1,6 +1,7 @@
 #!/bin/sh
-# apiserver_ready ADDRESS: whether the apiserver on this host serves. Where two share the port, $connections says how many must succeed.
+# apiserver_ready ADDRESS: whether the apiserver on this host serves. While a stand-in shares its port, $connections says how many must succeed.
 apiserver_ready() {
+  [ -z "${connections-}" ] || ss -Htlnp 'sport = :6443' | grep -qF '"kube-apiserver"' || return
   # A cluster may refuse anonymous clients.
   pem=/var/lib/kubelet/pki/kubelet-client-current.pem
   [ -r $pem ] || pem=

@@ -27,6 +27,7 @@ import type { Host } from '../model/host.ts';
 import { type Operation, parallel, rolling, type Stage } from '../model/operation.ts';
 import type { Phase } from '../model/phase.ts';
 import { backupFirst } from './backup.ts';
+import { failedApiservers } from './upgrade/failed-apiservers.ts';
 
 export interface UpgradeOptions {
   /** undefined: an interrupted upgrade continues, which has made one. */
@@ -68,7 +69,14 @@ export function upgradeParts(cluster: ClusterSpec, options: UpgradeOptions): rea
 
 /** In the other direction, the apiservers come last: nothing may be newer than they are. */
 export function rollbackParts(cluster: ClusterSpec, options: UpgradeOptions): readonly UpgradePart[] {
-  return [prepare(options), kubelets(cluster, options), controllers, apiservers(cluster), complete(cluster)];
+  const { title, stages } = prepare(options);
+  return [
+    { title, stages: [...stages, rolling([failedApiservers], [etcdRedundancy])] },
+    kubelets(cluster, options),
+    { title: 'restart kube-proxy, then the controller managers and schedulers', stages: controllers.stages.toReversed() },
+    apiservers(cluster),
+    complete(cluster),
+  ];
 }
 
 const serving = [etcdRedundancy, ...servingChecks];

@@ -2,6 +2,7 @@
 
 import { apiserverVersion, etcdImage } from '../../src/components/kubeadm/running-version.ts';
 import { asList, asObject } from '../../src/components/settings/apply-difference.ts';
+import { controllerVersions } from '../../src/components/upgrade/controller-versions.ts';
 import { installedBy } from '../../src/components/upgrade/installed-by.ts';
 import type { JsonObject } from '../../src/model/cluster.ts';
 import type { Connection, RunResult } from '../../src/model/connection.ts';
@@ -21,7 +22,7 @@ export function upgradeAnswers(cluster: FakeCluster): Answer {
   return (argv, machine, stdin) => {
     const line = argv.join('\n');
     const [shell, flags, script = '', name, ...words] = argv[3] === 'stand-in' ? argv.slice(4) : argv;
-    for (const fact of [apiserverVersion, etcdImage]) {
+    for (const fact of [apiserverVersion, etcdImage, ...controllerVersions]) {
       if (line === fact.argv.join('\n')) {
         const [image = ''] = /image:.*/.exec(machine.files.get(fact.argv.at(-1) ?? '')?.content ?? '') ?? [];
         return { code: image === '' ? 1 : 0, stdout: `${image}\n` };
@@ -36,6 +37,8 @@ export function upgradeAnswers(cluster: FakeCluster): Answer {
     if (shell === 'curl' && line.endsWith('/version')) return { stdout: `{"etcdcluster":"${etcdClusterVersion(cluster)}"}` };
     if (shell !== 'sh' || flags !== '-c') return undefined;
     if (name === 'stored-prereleases') return {};
+    // As if it did not serve, so that rollbacks take their shortcut wherever they may.
+    if (name === 'apiserver-view') return {};
     if (name === 'check-arguments') return checkArguments(cluster, machine, words);
     if (name === 'upgrade') return replaceAll(cluster, machine, ['kube-apiserver', 'etcd'], stdin);
     if (name === 'replace-together') return replaceAll(cluster, machine, ['kube-controller-manager', 'kube-scheduler'], stdin);

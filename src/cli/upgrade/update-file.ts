@@ -1,14 +1,26 @@
-/** Writes the new version and its bundle into the cluster file. */
+/** The version and its bundle in the cluster file. */
 
+import { readFile } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
+import { parseDocument } from 'yaml';
 import { Failure } from '../../model/failure.ts';
 import { withVersion } from '../../spec/edit-version.ts';
 import { parseClusterFile } from '../../spec/parse-cluster-file.ts';
 import type { RunOptions } from '../change-cluster.ts';
 import { clusterFileOf, planFileChange, writeFileChange } from '../edit-cluster-file.ts';
+import { readStandardInput } from '../standard-input.ts';
+
+/** Whether the file or a flag names a version, which is otherwise trivet's default. */
+export async function statesVersion(options: RunOptions): Promise<boolean> {
+  if (options.version !== undefined) return true;
+  const file = options.file === '-' ? '-' : clusterFileOf(options);
+  if (file === undefined) return false;
+  return parseDocument(await (file === '-' ? readStandardInput() : readFile(file, 'utf8'))).hasIn(['spec', 'kubernetes', 'version']);
+}
 
 /** Returns what the operator should know, or has left to do. */
 export async function updateFile(options: RunOptions, version: string, bundle: string | undefined): Promise<readonly string[]> {
+  if (options.file === '-') return [`now set spec.kubernetes.version to ${version} in the cluster file, and spec.bundle to its bundle`];
   const file = clusterFileOf(options);
   if (file === undefined) return [`from now on, run trivet with --version ${version}`];
   const byHand = `now set spec.kubernetes.version to ${version}${bundle === undefined ? '' : ` and spec.bundle to ${bundle}`} in ${file}`;

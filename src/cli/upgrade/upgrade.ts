@@ -2,6 +2,7 @@
 
 import { findBundle } from '../../bundle/find-bundle.ts';
 import { openBundle } from '../../bundle/open-bundle.ts';
+import { managesEtcdVersion } from '../../components/upgrade/upgraded-files.ts';
 import { batchingFactReader } from '../../engine/fact-reader.ts';
 import { runOperation } from '../../engine/run-operation.ts';
 import type { Bundle } from '../../model/bundle.ts';
@@ -19,13 +20,15 @@ import {
   upgrade as upgradeOperation,
   upgradeParts,
 } from '../../operations/upgrade.ts';
+import { isOlder } from '../../versions/upgrade-path.ts';
+import { isOlderMinor, minorOf, versionsOfMinor } from '../../versions/versions.ts';
 import { bindCluster } from '../bind-cluster.ts';
 import { changeCluster, operator, type Prepared, type RunOptions } from '../change-cluster.ts';
 import { readClusterSpec } from '../cluster-options.ts';
 import { keepOnThisComputer } from '../kept-clusters.ts';
 import { refuse, runPreflight } from '../run-preflight.ts';
 import type { Session } from '../with-cluster.ts';
-import { updateFile } from './update-file.ts';
+import { statesVersion, updateFile } from './update-file.ts';
 import { type ClientOptions, readBudgets, removeLeftClients, withClients } from './upgrade-clients.ts';
 import { type CompletedRun, type UpgradeReport, withReport } from './upgrade-report.ts';
 
@@ -76,9 +79,19 @@ async function upgradeOnce(
     prepare: async (session) => {
       const read = batchingFactReader(session);
       const given = await readClusterSpec(options, () => undefined);
-      const planned = await planUpgrade({ ...session.cluster, kubernetes: given.kubernetes }, wanted, read);
+      const planned = await planUpgrade({ ...session.cluster, kubernetes: given.kubernetes }, wanted, read, {
+        statesVersion: await statesVersion(options),
+      });
       const { from, continues } = planned;
       ({ path } = planned);
+      if (run === 'later' && path[0] === from) {
+        throw new Failure('PREFLIGHT', `etcd is still too old for ${path[1]}, although ${from} was installed again`, {
+          remedy: `its bundle may be an old one: trivet bundle create --kubernetes ${from}`,
+        });
+      }
+      if (options.prepare && continues) {
+        throw new Failure('USAGE', `the upgrade to ${path[0]} has begun already`, { remedy: 'continue it: trivet upgrade' });
+      }
       if (path.length === 0) {
         // An interrupted run may have left the former version and its bundle in the cluster file.
         const bundle = given.bundle === undefined ? undefined : await findBundle(from, given.bundle).catch(() => undefined);
@@ -130,9 +143,11 @@ async function rollback(options: UpgradeOptions, report: UpgradeReport): Promise
     prepare: async (session) => {
       const read = batchingFactReader(session);
       const spec = await readClusterSpec(options, () => undefined);
-      // A pinned digest may be that of the new bundle.
-      const given = { ...spec, bundleTrust: spec.bundleTrust && { publicKey: spec.bundleTrust.publicKey } };
       const { from, to } = await planRollback(session.cluster, read);
+      // A digest is that of the bundle in the cluster file. A signature holds for the former one, too.
+      const { publicKey } = spec.bundleTrust ?? {};
+      const isOther = (await findBundle(from, spec.bundle)) !== spec.bundle;
+      const given = isOther && publicKey !== undefined ? { ...spec, bundleTrust: { publicKey } } : spec;
       const found = await openAll(session, [from], given);
       const cluster = await clusterAt(session, given, { version: from, bundle: found[0]?.path }, to);
       const how = {
@@ -172,6 +187,11 @@ async function openAll(
 ): Promise<readonly FoundBundle[]> {
   const paths: { readonly path: string; readonly version: string }[] = [];
   for (const version of versions) paths.push({ version, path: await findBundle(version, current) });
+  if (trust?.digest !== undefined && new Set(paths.map(({ path }) => path)).size > 1) {
+    throw new Failure('BUNDLE', 'spec.bundle.digest pins one bundle, and this upgrade needs several; nothing was changed', {
+      remedy: `pin one with all versions (trivet bundle create --kubernetes ${versions.join(',')}), or upgrade one minor at a time`,
+    });
+  }
   const found: FoundBundle[] = [];
   for (const { path, version } of paths) found.push({ path, bundle: await openBundle(path, { emit, signal, version, trust }) });
   return found;
@@ -222,14 +242,23 @@ async function refusePendingChanges(session: Session, given: ClusterSpec, versio
 function explain(cluster: Cluster, { from, path, continues }: PlannedUpgrade, parts: readonly UpgradePart[]): string {
   const duration = `about ${minutes(cluster) * path.length} minutes`;
   const lines = [
-    `Kubernetes ${[from, ...path].join(' → ')}${continues ? ' was interrupted, and continues' : ''}: ${duration}${path.length > 1 ? ', for each version' : ''}`,
+    `Kubernetes ${[from, ...path].join(' → ')}${continues ? ' was interrupted, and continues' : ''}: ${duration}${path.length > 1 ? ' in all. For each version:' : ''}`,
     ...parts.map(({ title }, index) => `  ${index + 1} ${title}`),
     ...(masters(cluster).length === 1
       ? ['The only apiserver restarts twice: each time, the API is unavailable for about 20 s. Pods keep running.']
       : []),
     'Interrupted? Run the same command to continue; trivet upgrade --rollback goes back to the former version.',
+    ...(managesEtcdVersion(cluster) ? pointsOfNoReturn(from, path) : []),
   ];
   return lines.map((line) => `${line}\n`).join('');
+}
+
+function pointsOfNoReturn(from: string, path: readonly string[]): readonly string[] {
+  return path.flatMap((version, index) => {
+    const [former, next] = [path[index - 1] ?? from, version].map((one) => versionsOfMinor(one)?.etcd);
+    if (former === undefined || next === undefined || !isOlderMinor(former, next)) return [];
+    return [`${version} brings etcd ${minorOf(next)}: once all its members have that, in step 2, there is no way back.`];
+  });
 }
 
 /** An estimate: a control-plane node restarts twice, and workers go by tenths. */
@@ -243,7 +272,12 @@ async function complete(
   run: Omit<CompletedRun, 'cluster' | 'version' | 'notes'>,
 ): Promise<CompletedRun> {
   const { version } = cluster.kubernetes;
-  const notes = await updateFile(options, version, cluster.bundle);
+  // After an interruption, the same command must still find its goal in the file.
+  const namesGoal =
+    run.next.length > 0 &&
+    (await statesVersion(options)) &&
+    isOlder(version, (await readClusterSpec(options, () => undefined)).kubernetes.version);
+  const notes = namesGoal ? [] : await updateFile(options, version, cluster.bundle);
   await keepOnThisComputer(cluster);
   return { ...run, cluster: cluster.name, version, notes };
 }

@@ -9,7 +9,7 @@ export function etcdClusterVersion({ endpoints, caFile, certFile, keyFile }: Etc
     name: `etcd-cluster-version ${endpoints.join(' ')}`,
     argv: [
       ...['curl', '-s', '--noproxy', '*', '--max-time', '5', '--cacert', caFile, '--cert', certFile, '--key', keyFile],
-      `${endpoints[0]}/version`,
+      ...endpoints.map((endpoint) => `${endpoint}/version`),
     ],
     parse: ({ stdout }) => /"etcdcluster":"(\d+\.\d+\.\d+)"/.exec(stdout)?.[1],
   };

@@ -14,7 +14,7 @@ kilobytes() { awk -v name="$1:" '$1 == name { print $2 }' "$2"; }
 # Waits until two apiservers listen, and both are ready.
 await_both() {
   begin=$(uptime)
-  until [ "$(ss -Htlnp 'sport = :6443' | grep -c -e '"kube-apiserver"' -e '"exe"')" -ge 2 ] && apiserver_ready "$address"; do
+  until ss -Htlnp 'sport = :6443' | grep -qF '"exe"' && apiserver_ready "$address"; do
     systemctl is-active --quiet $unit && [ $(($(uptime) - begin)) -lt 60 ] || return 1
     sleep 0.5
   done

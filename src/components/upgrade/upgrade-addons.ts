@@ -62,8 +62,8 @@ function rollSteps(
     target,
     container: name,
     image: `${repository}:${next}`,
-    // After an interruption, the addon has the new image already.
-    former: `${repository}:${tag === next ? (former ?? tag) : tag}`,
+    // After an interruption, the addon has the new image already. A rollback must not fall back on a version that the addon never had.
+    former: `${repository}:${tag === next && former !== undefined && isOlder(former, next) ? former : tag}`,
     seconds,
   });
   const argv = ['sh', '-c', program, 'roll-image'];

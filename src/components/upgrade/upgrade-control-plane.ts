@@ -19,7 +19,7 @@ const logs = (component: string) => `tail /var/log/pods/kube-system_${component}
 
 /** What a user does after a component did not start with the next version. */
 export function afterFailure(component: string): string {
-  return `it runs with its former version again, and no other node was changed. On that host: ${logs(component)}. Then run trivet upgrade again, or go back: trivet upgrade --rollback`;
+  return `its former manifest was restored, and no further node was changed. On that host: ${logs(component)}. Then run trivet upgrade again, or go back: trivet upgrade --rollback`;
 }
 
 /** The other apiservers must serve: the stage's gate waits for that. A stacked etcd restarts while its apiserver has no clients. */
@@ -103,7 +103,7 @@ export function notInstalled({ name }: Host, id: string, what: string, version: 
       argv: ['sh', '-c', `echo 'the programs of Kubernetes ${version} are not on this host'; exit 1`],
       check: ['false'],
       timeoutSeconds: 10,
-      hint: 'run the same command again, without --from',
+      hint: 'run the same command again: it uploads them',
     },
   };
 }

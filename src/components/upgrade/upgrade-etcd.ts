@@ -41,7 +41,7 @@ export const upgradeEtcd: Phase = {
         check: [...argv, '--check'],
         timeoutSeconds: 500,
         once: true,
-        hint: `it runs with its former version again. On that host: journalctl -u ${etcdUnit} -n 50. Then run trivet upgrade again, or go back: trivet upgrade --rollback`,
+        hint: `its former version was restored. On that host: journalctl -u ${etcdUnit} -n 50. Then run trivet upgrade again, or go back: trivet upgrade --rollback`,
       },
     };
     // A node gets the other programs together with its kubelet.

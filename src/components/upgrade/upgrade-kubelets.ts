@@ -47,7 +47,7 @@ export function upgradeKubelets(batch: readonly Host[]): Phase {
           check: [...argv, '--check'],
           timeoutSeconds: 900,
           once: true,
-          hint: `the former kubelet runs again, and the node is still cordoned. On that host: journalctl -u kubelet -n 50. Then run trivet upgrade again, or go back: trivet upgrade --rollback`,
+          hint: `the former kubelet was restored, and the node is still cordoned. On that host: journalctl -u kubelet -n 50. Then run trivet upgrade again, or go back: trivet upgrade --rollback`,
         },
       };
       const replaced = await replacedRuntime.plan(input);

@@ -213,6 +213,12 @@ esac`,
     expect([status, stdout]).toEqual([1, 'panic\nthe former kubelet runs again\n']);
   });
 
+  test('the answers of a stand-in do not count for an apiserver that does not listen', () => {
+    program('ss', `echo '"exe"'; [ "$(readlink bin/kubelet)" != "${at('old/kubelet')}" ] || echo '"kube-apiserver"'`);
+    const { stdout } = run('replace-kubelet.sh', { ...parameters(), patience: 2, settled: 1, connections: 2 }, { input: 'new: true\n' });
+    expect(stdout).toBe('panic\nthe former kubelet runs again\n');
+  });
+
   test('a full disk leaves a complete configuration, with which the next run can go on', () => {
     appendFileSync(at('broken'), '');
     // As on a full disk: the target is emptied before the first write fails.

@@ -80,12 +80,16 @@ export function upgradedSettings(cluster: Cluster, before: ClusterSettings): Clu
   return wantedSettings(withBundledEtcd(cluster), before);
 }
 
+/** False if etcd is the user's, or the cluster file pins its tag. */
+export function managesEtcdVersion({ etcd, kubernetes }: Cluster): boolean {
+  return etcd.name !== 'foreign' && asObject(asObject(kubernetes.kubeadm.cluster.etcd).local).imageTag === undefined;
+}
+
 /** Otherwise an existing cluster keeps its etcd, whatever the bundle has. A tag in the cluster file stays. */
 export function withBundledEtcd(cluster: Cluster): Cluster {
   const { etcd, kubernetes, openBundle } = cluster;
   const { kubeadm } = kubernetes;
-  const own = asObject(asObject(kubeadm.cluster.etcd).local);
-  if (etcd.name !== 'stacked' || openBundle === undefined || own.imageTag !== undefined) return cluster;
+  if (etcd.name !== 'stacked' || openBundle === undefined || !managesEtcdVersion(cluster)) return cluster;
   const tag = { etcd: { local: { imageTag: etcdImageTag(openBundle.manifest.etcdVersion) } } };
   return { ...cluster, kubernetes: { ...kubernetes, kubeadm: { ...kubeadm, cluster: merge(kubeadm.cluster, tag) } } };
 }

@@ -4,6 +4,7 @@ import { apiserverVersion, etcdImage } from '../../components/kubeadm/running-ve
 import { type UpgradeRecord, upgradeRecord } from '../../components/kubeadm/upgrade-record.ts';
 import { etcdClusterVersion } from '../../components/upgrade/etcd-cluster-version.ts';
 import { installedBy } from '../../components/upgrade/installed-by.ts';
+import { managesEtcdVersion } from '../../components/upgrade/upgraded-files.ts';
 import { type Cluster, masters, nodes } from '../../model/cluster.ts';
 import type { ReadFact } from '../../model/fact.ts';
 import { Failure } from '../../model/failure.ts';
@@ -23,9 +24,15 @@ export interface PlannedUpgrade {
 /**
  * `wanted`: a minor or a complete version; undefined: that of the cluster file, if it is newer than the running one, or else the next minor. If the file has an older one, an upgrade was
  * complete, and only the file was not updated any more: the same command must not go further.
+ * `statesVersion`: false if the cluster has only trivet's default version, which is nobody's wish.
  * Throws a Failure with the way out if trivet cannot upgrade this cluster.
  */
-export async function planUpgrade(cluster: Cluster, wanted: string | undefined, read: ReadFact): Promise<PlannedUpgrade> {
+export async function planUpgrade(
+  cluster: Cluster,
+  wanted: string | undefined,
+  read: ReadFact,
+  { statesVersion = true } = {},
+): Promise<PlannedUpgrade> {
   refuseAdopted(cluster);
   const states = await refuseUnreachable(cluster, read);
   const control = masters(cluster);
@@ -42,20 +49,23 @@ export async function planUpgrade(cluster: Cluster, wanted: string | undefined, 
       remedy: 'trivet up creates it; trivet status shows its hosts',
     });
   }
+  const inFile = statesVersion ? cluster.kubernetes.version : oldest;
   const record = records.find((found) => found !== undefined);
   if (record !== undefined) {
     refuseJoining(cluster, states);
-    return continued(record, wanted);
+    return continued(record, wanted ?? (isOlder(record.to, inFile) ? inFile : undefined));
   }
   refuseMixed(running);
   const foreign = origins.find(({ ours }) => ours === 'other');
   if (foreign !== undefined) throw notOurs(foreign.host.name);
-  const members = etcd.flatMap((image) => /etcd:v?(\d+\.\d+\.\d+)/.exec(image ?? '')?.[1] ?? []).toSorted(oldestFirst);
-  const known: RunningVersions = { kubernetes: oldest, etcd: members[0] };
-  const inFile = cluster.kubernetes.version;
+  const known: RunningVersions = { kubernetes: oldest, etcd: managesEtcdVersion(cluster) ? oldestMember(etcd) : undefined };
   if (wanted === undefined && isOlder(inFile, oldest)) return { from: oldest, path: [], continues: false };
   const path = upgradePath(known, wanted ?? (isOlder(oldest, inFile) ? inFile : undefined));
   return { from: oldest, path: path.map(({ kubernetes }) => kubernetes), continues: false };
+}
+
+function oldestMember(images: readonly (string | undefined)[]): string | undefined {
+  return images.flatMap((image) => /etcd:v?(\d+\.\d+\.\d+)/.exec(image ?? '')?.[1] ?? []).toSorted(oldestFirst)[0];
 }
 
 function oldestFirst(one: string, other: string): number {
@@ -110,16 +120,19 @@ export async function planRollback(cluster: Cluster, read: ReadFact): Promise<Up
     });
   }
   refuseJoining(cluster, states);
-  if (cluster.etcd.name === 'foreign') return record;
+  if (!managesEtcdVersion(cluster)) return record;
   const versions = await Promise.all(control.map((host) => read(host, etcdClusterVersion(cluster.etcd.access(cluster, host)))));
-  const [newest] = versions.filter((version) => version !== undefined).toSorted((one, other) => oldestFirst(other, one));
+  // The last member may be restarting right now.
+  const soon = oldestMember(await Promise.all(control.map((host) => read(host, etcdImage))));
+  const [newest] = [...versions, soon].filter((version) => version !== undefined).toSorted((one, other) => oldestFirst(other, one));
   const former = versionsOfMinor(record.from)?.etcd;
   if (newest === undefined || former === undefined || !isOlderMinor(former, newest)) return record;
   throw new Failure(
     'USAGE',
     `all members of etcd have gone to ${minorOf(newest)}, and ${record.from} belongs to etcd ${former}: there is no way back`,
     {
-      remedy: 'complete the upgrade: trivet upgrade',
+      remedy:
+        'complete the upgrade: trivet upgrade. If a component refuses a setting, first correct its file on each host, such as in /etc/kubernetes/manifests',
     },
   );
 }

@@ -46,10 +46,12 @@ test('a release that crashes stops the upgrade at the first node, which goes bac
   expect(await refusal('up', '-f', file)).toContain('trivet upgrade');
 });
 
-test('an upgrade that has replaced an apiserver is rolled back', async () => {
+test('a rollback repairs an apiserver that crashes only later', async () => {
   await unnoticed('rolled back', async () => {
-    expect(await runKilledAfter(name, upgrade, { phase: 'upgrade-apiservers', events: 1, delayMs: 3000 })).toMatchObject({ killed: true });
-    console.log(await trivetOk('upgrade', '--rollback', '-f', file, '-y'));
+    expect(await runKilledAfter(name, upgrade, { phase: 'upgrade-apiservers', events: 2, delayMs: 0 })).toMatchObject({ killed: true });
+    const repair = await plantCrashingImage(name, ['m1'], versionsToBuild('1.36').kubernetes);
+    await outputOf(name, 'm1', 'kill $(pidof kube-apiserver); while pidof kube-apiserver; do sleep 1; done');
+    console.log(await trivetOk('upgrade', '--rollback', '-f', file, '-y').finally(repair));
   });
   await expectMinor('1.35');
 });

@@ -4,6 +4,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { upgradeKubeProxy } from '../../../src/components/upgrade/upgrade-addons.ts';
 import type { Bundle } from '../../../src/model/bundle.ts';
 import type { Cluster } from '../../../src/model/cluster.ts';
 import type { Connection } from '../../../src/model/connection.ts';
@@ -242,6 +243,18 @@ describe('upgrade', () => {
     expect((await upgradeTo(v135)).error).toBeUndefined();
     expect(await planUpgrade(at('v1.34.4'), undefined, read())).toEqual({ from: v135, path: [], continues: false });
     expect((await planUpgrade(at(v135), undefined, read())).path).toEqual([v136]);
+  }, 120_000);
+
+  test('a version in the cluster file is the goal, also after an interruption; a default is not', async () => {
+    const { fake, upgradeTo, read, at } = await living();
+    expect((await planUpgrade(at(v136), undefined, read(), { statesVersion: false })).path).toEqual([v135]);
+    fake.badSettings.add(`kube-apiserver:${v135}`);
+    await upgradeTo(v135);
+    expect(await planUpgrade(at(v136), undefined, read())).toMatchObject({ path: [v135, v136], continues: true });
+    // An addon that is unavailable during a rollback must not get the new version.
+    const cluster = { ...at('v1.34.4'), upgradesFrom: v135 };
+    const steps = (await Promise.all(cluster.hosts.map((host) => upgradeKubeProxy.plan({ cluster, host, read: read() })))).flat();
+    expect([steps.length, JSON.stringify(steps).includes(v135)]).toEqual([1, false]);
   }, 120_000);
 
   test('one that was decided before another operator went further changes nothing', async () => {
