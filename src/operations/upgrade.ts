@@ -73,7 +73,7 @@ export function rollbackParts(cluster: ClusterSpec, options: UpgradeOptions): re
   return [
     { title, stages: [...stages, rolling([failedApiservers], [etcdRedundancy])] },
     kubelets(cluster, options),
-    { title: 'restart kube-proxy, then the controller managers and schedulers', stages: controllers.stages.toReversed() },
+    { title: 'restart kube-proxy, then the controller managers and schedulers', stages: [parallel(upgradeKubeProxy), ...controllerStages] },
     apiservers(cluster),
     complete(cluster),
   ];
@@ -107,9 +107,15 @@ function apiservers(cluster: ClusterSpec): UpgradePart {
   };
 }
 
+/** Only one of each works at a time: once those of the first node run, they can lead while all others restart. */
+const controllerStages = [
+  rolling([{ ...upgradeControllers, hosts: (cluster) => masters(cluster).slice(0, 1) }], serving),
+  parallel({ ...upgradeControllers, hosts: (cluster) => masters(cluster).slice(1) }),
+];
+
 const controllers: UpgradePart = {
   title: 'restart the controller managers and schedulers, then kube-proxy',
-  stages: [rolling([upgradeControllers], serving), parallel(upgradeKubeProxy)],
+  stages: [...controllerStages, parallel(upgradeKubeProxy)],
 };
 
 function kubelets(cluster: ClusterSpec, { drainSeconds }: UpgradeOptions): UpgradePart {

@@ -21,7 +21,7 @@ const apiserverRights = 'kubeadm:apiserver-kubelet-client';
 export function upgradeAnswers(cluster: FakeCluster): Answer {
   return (argv, machine, stdin) => {
     const line = argv.join('\n');
-    const [shell, flags, script = '', name, ...words] = argv[3] === 'stand-in' ? argv.slice(4) : argv;
+    const [shell, flags, script = '', name, ...words] = argv;
     for (const fact of [apiserverVersion, etcdImage, ...controllerVersions]) {
       if (line === fact.argv.join('\n')) {
         const [image = ''] = /image:.*/.exec(machine.files.get(fact.argv.at(-1) ?? '')?.content ?? '') ?? [];

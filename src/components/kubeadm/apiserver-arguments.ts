@@ -7,6 +7,4 @@
 export const apiserverArguments = [
   { name: 'shutdown-delay-duration', value: '5s' },
   { name: 'shutdown-send-retry-after', value: 'true' },
-  // An upgrade lets a second apiserver serve while the only one restarts.
-  { name: 'permit-port-sharing', value: 'true' },
 ] as const;

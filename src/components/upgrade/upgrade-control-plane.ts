@@ -6,7 +6,7 @@ import type { Phase } from '../../model/phase.ts';
 import type { Step } from '../../model/step.ts';
 import { areReplaced, replaceProgram, replaceSeconds } from '../settings/replace-file.ts';
 import { shellProgram } from '../shell-program.ts';
-import { restartProgram, withStandIn } from './restart-program.ts';
+import { restartProgram } from './restart-program.ts';
 import { successorOf } from './successor.ts';
 import { type UpgradedFile, upgradedFiles } from './upgraded-files.ts';
 
@@ -48,7 +48,7 @@ export const upgradeApiservers: Phase = {
         title: `upgrade ${changed.map(({ component }) => component).join(' and ') || 'the apiserver'} to ${version}`,
         action: {
           kind: 'command',
-          argv: withStandIn(cluster, host, ['sh', '-c', program, 'upgrade', ...programs]),
+          argv: ['sh', '-c', program, 'upgrade', ...programs],
           stdin: line(apiserver[0]) + line(etcd[0]),
           check: areReplaced(files),
           timeoutSeconds: 2 * replaceSeconds + 100,
@@ -63,7 +63,7 @@ export const upgradeApiservers: Phase = {
 /** Once all apiservers are upgraded: these components must not be newer than any apiserver that they reach. */
 export const upgradeControllers: Phase = {
   name: 'upgrade-controllers',
-  summary: 'the controller manager and the scheduler, one control-plane node after another',
+  summary: 'the controller manager and the scheduler',
   usualSeconds: 30,
   hosts: masters,
   plan: async (input) => {

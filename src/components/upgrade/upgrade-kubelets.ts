@@ -5,7 +5,7 @@ import type { Phase } from '../../model/phase.ts';
 import type { Step } from '../../model/step.ts';
 import { binaries } from '../binaries/binaries.ts';
 import { replacedRuntime, runtime } from '../containerd/containerd.ts';
-import { restartProgram, withStandIn } from './restart-program.ts';
+import { restartProgram } from './restart-program.ts';
 import { successorOf } from './successor.ts';
 import { notInstalled } from './upgrade-control-plane.ts';
 import { upgradedFiles } from './upgraded-files.ts';
@@ -42,7 +42,7 @@ export function upgradeKubelets(batch: readonly Host[]): Phase {
         title: `upgrade the kubelet to ${version}`,
         action: {
           kind: 'command',
-          argv: withStandIn(cluster, host, argv),
+          argv,
           stdin: config.content,
           check: [...argv, '--check'],
           timeoutSeconds: 900,

@@ -1,6 +1,5 @@
 /** Runs the scripts of an upgrade beside simulated programs. `sleep` takes no time, and lets the simulated processes go on. */
 
-import { spawn } from 'node:child_process';
 import {
   appendFileSync,
   chmodSync,
@@ -63,58 +62,43 @@ esac`,
 afterEach(() => rmSync(directory, { recursive: true }));
 
 describe('replace-behind.sh', () => {
-  /** Stands for replace-file.sh, which ends once another process runs. */
-  const replaces = (name: string, more = '') =>
-    `echo "${name} replaced" >> "${directory}/log"; cat > "${directory}/manifests/${name}.yaml"; until sleep 1; do :; done; ${more}`;
+  const etcdProcess = 99_000_300;
+  /** Stands for replace-file.sh. */
+  const replaces = (name: string, more = '') => `cat > "${directory}/manifests/${name}.yaml"; ${more}`;
   const base64 = (content: string) => `${Buffer.from(content).toString('base64')}\n`;
   const replace = (apiserver: string, etcd: string, programs = [replaces('kube-apiserver'), replaces('etcd')]) =>
     run(
       'replace-behind.sh',
       { successor: '192.0.2.12', proc: at('proc'), manifests: at('manifests') },
-      { args: programs, input: `${base64(apiserver)}${etcd === '' ? '\n' : base64(etcd)}` },
+      { args: programs, input: `${base64(apiserver)}${base64(etcd)}` },
     );
 
   beforeEach(() => {
     process(apiserver, 'kube-apiserver');
+    process(etcdProcess, 'etcd');
     writeFileSync(at('manifests/kube-apiserver.yaml'), 'one\n');
     writeFileSync(at('manifests/etcd.yaml'), 'one\n');
-    // The former apiserver ends a while after its manifest has changed, or after a signal.
-    program(
-      'sleep',
-      `[ "$(cat manifests/kube-apiserver.yaml)" = one ] || { mv proc/${apiserver} ended 2> /dev/null && say "apiserver ended"; [ -e ended ]; }`,
+    program('systemctl', 'say "$*" with $(cat manifests/*)');
+    // A process ends while the script waits for that.
+    program('sleep', '[ "$1" != 0.2 ] || for one in proc/*; do say "$(cat $one/comm) ended"; rm -r $one; break; done');
+  });
+
+  test('etcd ends after the apiserver, once another member leads; then the kubelet starts both', () => {
+    expect(replace('two\n', 'two\n').status).toBe(0);
+    expect(text('log')).toBe(
+      'stop kubelet with one one\nkube-apiserver ended\netcdctl move-leader 8e9e\netcd ended\nstart kubelet with two two\n',
     );
   });
 
-  test('etcd restarts once the former apiserver has ended, and another member leads', () => {
-    const { status } = replace('two\n', 'two\n');
-    expect(status).toBe(0);
-    expect(text('log')).toBe('kube-apiserver replaced\napiserver ended\netcdctl move-leader 8e9e\netcd replaced\n');
-    expect([text('manifests/kube-apiserver.yaml'), text('manifests/etcd.yaml')]).toEqual(['two\n', 'two\n']);
-  });
-
-  test('leaves an etcd alone that is elsewhere, or stays the same', () => {
-    expect(replace('two\n', '').status).toBe(0);
-    expect(replace('two\n', 'one\n').status).toBe(0);
-    expect(text('log')).toBe('kube-apiserver replaced\napiserver ended\n');
+  test.each(['', 'one\n'])('leaves an etcd alone that is elsewhere, or stays the same: %j', (etcd) => {
+    expect(replace('two\n', etcd).status).toBe(0);
+    expect(text('log')).toBe('stop kubelet with one one\nkube-apiserver ended\nstart kubelet with one two\n');
   });
 
   test('goes on after an interruption between the writing of a manifest and its proof', () => {
     writeFileSync(at('manifests/.kube-apiserver.yaml.trivet-former'), 'zero\n');
-    expect(replace('one\n', 'one\n').status).toBe(0);
-    expect(text('log')).toBe('kube-apiserver replaced\n');
-  });
-
-  test('goes on after an interruption between the two manifests, where the new apiserver runs already', () => {
-    writeFileSync(at('manifests/kube-apiserver.yaml'), 'two\n');
-    writeFileSync(at('manifests/.kube-apiserver.yaml.trivet-former'), 'one\n');
-    // A real process: nothing but a signal ends it.
-    const { pid = 0 } = spawn('/bin/sleep', ['60']);
-    rmSync(at(`proc/${apiserver}`), { recursive: true });
-    process(pid, 'kube-apiserver');
-    program('sleep', `grep -qs '^State:.[SR]' /proc/${pid}/status || rm -rf proc/${pid}; exec /bin/sleep 0.1`);
-    const proves = `/bin/sleep 0.5; echo "kube-apiserver proved" >> "${directory}/log"`;
-    expect(replace('two\n', 'two\n', [proves, `echo "etcd replaced" >> "${directory}/log"`])).toMatchObject({ status: 0, stdout: '' });
-    expect(text('log')).toBe('kube-apiserver proved\netcdctl move-leader 8e9e\netcd replaced\n');
+    expect(replace('one\n', 'two\n', ['cat > /dev/null; echo proved', replaces('etcd')])).toMatchObject({ status: 0, stdout: 'proved\n' });
+    expect(text('log')).toContain('kube-apiserver ended\netcdctl move-leader 8e9e\netcd ended\n');
   });
 
   test('fails with the reason if one of them does not run', () => {
@@ -123,12 +107,10 @@ describe('replace-behind.sh', () => {
     expect(replace('three\n', 'three\n', [replaces('kube-apiserver'), replaces('etcd', 'exit 1')]).status).toBe(1);
   });
 
-  test('does not touch etcd if the apiserver cannot be replaced at all', () => {
-    expect(replace('two\n', 'two\n', ['echo no space left; exit 1', replaces('etcd')])).toMatchObject({
-      status: 1,
-      stdout: 'no space left\n',
-    });
-    expect(text('log')).toBe('');
+  test('ends nothing if the manifest of the apiserver cannot be written', () => {
+    const failing = ['echo no space left; exit 1', replaces('etcd')];
+    expect(replace('two\n', 'two\n', failing)).toMatchObject({ status: 1, stdout: 'no space left\n' });
+    expect(text('log')).toBe('stop kubelet with one one\nstart kubelet with one one\n');
   });
 });
 
@@ -211,12 +193,6 @@ esac`,
     );
     const { status, stdout } = run('replace-kubelet.sh', { ...parameters(), patience: 2 }, { input: 'new: true\n' });
     expect([status, stdout]).toEqual([1, 'panic\nthe former kubelet runs again\n']);
-  });
-
-  test('the answers of a stand-in do not count for an apiserver that does not listen', () => {
-    program('ss', `echo '"exe"'; [ "$(readlink bin/kubelet)" != "${at('old/kubelet')}" ] || echo '"kube-apiserver"'`);
-    const { stdout } = run('replace-kubelet.sh', { ...parameters(), patience: 2, settled: 1, connections: 2 }, { input: 'new: true\n' });
-    expect(stdout).toBe('panic\nthe former kubelet runs again\n');
   });
 
   test('a full disk leaves a complete configuration, with which the next run can go on', () => {

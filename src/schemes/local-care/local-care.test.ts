@@ -93,7 +93,6 @@ describe('the scheme local-care', () => {
         extraArgs: [
           { name: 'shutdown-delay-duration', value: '5s' },
           { name: 'shutdown-send-retry-after', value: 'true' },
-          { name: 'permit-port-sharing', value: 'true' },
         ],
       },
     });

@@ -36,8 +36,6 @@ apiServer:
       value: 5s
     - name: shutdown-send-retry-after
       value: "true"
-    - name: permit-port-sharing
-      value: "true"
   extraEnvs:
     - name: HTTP2_READ_IDLE_TIMEOUT_SECONDS
       value: "3"
