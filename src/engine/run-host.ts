@@ -126,7 +126,7 @@ async function applyStep(session: HostSession, step: Step, report: Report): Prom
   } catch (error) {
     report(step, 'failed', {
       seconds: secondsSince(session.clock, start),
-      message: messageOf(error),
+      message: session.signal.aborted ? 'trivet has stopped waiting for it' : messageOf(error),
     });
     throw error;
   }

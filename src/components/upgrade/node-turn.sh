@@ -7,35 +7,41 @@ set -u
 mark=trivet.dev/upgrade
 
 api() { kubectl --kubeconfig /etc/kubernetes/admin.conf --server="$server" --request-timeout=20s "$@"; }
-get() { api get node "$node" -o "jsonpath={$1}"; }
 evict() {
   kubectl --kubeconfig /etc/kubernetes/admin.conf --server="$server" \
     drain "$node" --ignore-daemonsets --delete-emptydir-data --timeout="${seconds}s" "$@"
 }
-# Fails without an answer, which is neither yes nor no: a node must not stay cordoned, nor lose the cordon of its admins.
-marks() { get ".metadata.annotations.trivet\.dev/upgrade"; }
-is_upgraded() { [ "$(get .status.nodeInfo.kubeletVersion)" = "$version" ]; }
-is_ready() { [ "$(get '.status.conditions[?(@.type=="Ready")].status')" = True ]; }
+# Sets $running, $ready, $cordoned and $marked. Fails without an answer, which is neither yes nor no: a node must not stay cordoned, nor lose
+# the cordon of its admins.
+read_node() {
+  status='{.status.nodeInfo.kubeletVersion},{.status.conditions[?(@.type=="Ready")].status}'
+  state=$(api get node "$node" -o "jsonpath=$status,{.spec.unschedulable},{.metadata.annotations.trivet\.dev/upgrade}") || return
+  IFS=, read -r running ready cordoned marked << END
+$state
+END
+}
+is_back() { read_node && [ "$running" = "$version" ] && [ "$ready" = True ]; }
+# cordon UNSCHEDULABLE MARK: both in JSON, and in one request, so that no interruption leaves one without the other.
+cordon() { api patch node "$node" --type=merge -p "{\"spec\":{\"unschedulable\":$1},\"metadata\":{\"annotations\":{\"$mark\":$2}}}"; }
 
 case $* in
   'check drain')
-    is_upgraded && exit
-    [ "$(get .spec.unschedulable)" = true ] || exit 1
+    read_node || exit 1
+    [ "$running" != "$version" ] || exit 0
+    [ "$cordoned" = true ] || exit 1
     [ "$seconds" != 0 ] || exit 0
     pods=$(evict --dry-run=client 2> /dev/null) || exit 1
     case $pods in *'evicting pod '*) exit 1 ;; esac
     ;;
   drain)
-    # First: an interrupted run must know that the node was not cordoned before.
-    cordoned=$(get .spec.unschedulable) || exit 1
-    [ "$cordoned" = true ] || api annotate --overwrite node "$node" "$mark=cordoned" || exit 1
-    api cordon "$node" || exit 1
+    read_node || exit 1
+    [ "$cordoned" = true ] || cordon true '"cordoned"' || exit 1
     [ "$seconds" = 0 ] || evict
     ;;
-  'check uncordon') is_upgraded && is_ready && marked=$(marks) && [ -z "$marked" ] ;;
+  'check uncordon') is_back && [ -z "$marked" ] ;;
   uncordon)
     tries=0
-    until is_upgraded && is_ready; do
+    until is_back; do
       if [ $tries -ge "${patience:=120}" ]; then
         echo "$node is not Ready with $version"
         exit 1
@@ -43,8 +49,6 @@ case $* in
       tries=$((tries + 1))
       sleep 1
     done
-    marked=$(marks) || exit 1
-    [ -n "$marked" ] || exit 0
-    api uncordon "$node" && api annotate node "$node" "$mark-"
+    [ -z "$marked" ] || cordon null null
     ;;
 esac

@@ -5,7 +5,7 @@ import { runProgram } from '../../../test/fake-host/run-program.ts';
 import { shellProgram } from '../shell-program.ts';
 
 const commands = (calls: readonly string[]) =>
-  calls.map((call) => call.replace(/^kubectl .*?(?= (?:get|cordon|uncordon|annotate|drain|set|rollout) )/, '').trim());
+  calls.map((call) => call.replace(/^kubectl .*?(?= (?:get|patch|drain|set|rollout) )/, '').trim());
 
 describe('node-turn.sh', () => {
   /** `silent`: the API does not answer requests whose text contains this. */
@@ -14,10 +14,7 @@ describe('node-turn.sh', () => {
     const { status, calls } = runProgram(shellProgram('components/upgrade/node-turn.sh', parameters), verb.split(' '), {
       kubectl: `case "$*" in
   *${silent || 'nothing'}*) echo 'Unable to connect to the server' >&2; exit 1 ;;
-  *kubeletVersion*) printf %s '${version}' ;;
-  *unschedulable*) printf %s '${cordoned}' ;;
-  *annotations*) printf %s '${marked}' ;;
-  *'"Ready"'*) printf True ;;
+  *kubeletVersion*Ready*unschedulable*annotations*) printf %s '${version},True,${cordoned},${marked}' ;;
   *' drain '*) printf '%s' '${pods}'; exit ${code} ;;
 esac`,
       sleep: '',
@@ -29,13 +26,12 @@ esac`,
     expect(run('drain')).toEqual({
       status: 0,
       changes: [
-        'annotate --overwrite node w1 trivet.dev/upgrade=cordoned',
-        'cordon w1',
+        'patch node w1 --type=merge -p {"spec":{"unschedulable":true},"metadata":{"annotations":{"trivet.dev/upgrade":"cordoned"}}}',
         'drain w1 --ignore-daemonsets --delete-emptydir-data --timeout=60s',
       ],
     });
-    expect(run('drain', { cordoned: 'true' }).changes).not.toContain('annotate --overwrite node w1 trivet.dev/upgrade=cordoned');
-    expect(run('drain', { seconds: 0 }).changes).toHaveLength(2);
+    expect(run('drain', { cordoned: 'true' }).changes).toEqual([expect.stringMatching(/^drain /)]);
+    expect(run('drain', { seconds: 0 }).changes).toHaveLength(1);
     expect(run('drain', { code: 1 }).status).toBe(1);
   });
 
@@ -51,7 +47,7 @@ esac`,
     const done = { version: 'v1.35.12', cordoned: 'true' };
     expect(run('uncordon', { ...done, marked: 'cordoned' })).toEqual({
       status: 0,
-      changes: ['uncordon w1', 'annotate node w1 trivet.dev/upgrade-'],
+      changes: ['patch node w1 --type=merge -p {"spec":{"unschedulable":null},"metadata":{"annotations":{"trivet.dev/upgrade":null}}}'],
     });
     expect(run('uncordon', done)).toEqual({ status: 0, changes: [] });
     expect(run('uncordon', { marked: 'cordoned' })).toEqual({ status: 1, changes: [] });
