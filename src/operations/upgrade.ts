@@ -81,9 +81,20 @@ export function rollbackParts(cluster: ClusterSpec, options: UpgradeOptions): re
 
 const serving = [etcdRedundancy, ...servingChecks];
 
+function onlyOn(phase: Phase, wanted: (host: Host, index: number) => boolean): Phase {
+  return { ...phase, hosts: (cluster) => phase.hosts(cluster).filter(wanted) };
+}
+
 function softwareStages(bundles: readonly Bundle[]): readonly Stage[] {
   const { programs, images } = upgradeSoftware(bundles);
-  return [parallel(programs), parallel(images), parallel(checkArguments(bundles))];
+  const isWorker = ({ roles }: Host) => !roles.includes('master') && !roles.includes('etcd');
+  return [
+    // Unpacking loads the CPU and the disk, which a majority of etcd needs for itself.
+    rolling([programs, images].map((phase) => onlyOn(phase, (host) => !isWorker(host))), []),
+    parallel(onlyOn(programs, isWorker)),
+    parallel(onlyOn(images, isWorker)),
+    parallel(checkArguments(bundles)),
+  ];
 }
 
 function prepare({ backup, bundles }: UpgradeOptions): UpgradePart {
@@ -109,8 +120,8 @@ function apiservers(cluster: ClusterSpec): UpgradePart {
 
 /** Only one of each works at a time: once those of the first node run, they can lead while all others restart. */
 const controllerStages = [
-  rolling([{ ...upgradeControllers, hosts: (cluster) => masters(cluster).slice(0, 1) }], serving),
-  parallel({ ...upgradeControllers, hosts: (cluster) => masters(cluster).slice(1) }),
+  rolling([onlyOn(upgradeControllers, (_, index) => index === 0)], serving),
+  parallel(onlyOn(upgradeControllers, (_, index) => index > 0)),
 ];
 
 const controllers: UpgradePart = {
