@@ -38,8 +38,7 @@ try {
 } catch (error) {
   console.log(`\nThe demo did not finish: ${error instanceof Error ? error.message : String(error)}`);
   console.log(`Run it again to continue from here (npm run demo), or remove everything: ./trivet lab down --name ${name}`);
-  // Also ends the build of the root file system, if it still runs.
-  process.exit(1);
+  process.exitCode = 1;
 }
 
 async function demo(): Promise<void> {

@@ -154,6 +154,8 @@ describe('problems of a start', () => {
   test('diskProblems: a disk that would be 85 % full, where kubelets delete images that no pod uses yet', async () => {
     const disk = (free: number) => `\n==section disks\nsize avail file target\n100000000000 ${free} /var/lib/containerd /var\n`;
     expect(await diskProblems(start, reading({ 'host-capacity': disk(40e9) }))).toEqual([]);
+    const prepared = { 'host-capacity': disk(15e9), 'container-images': `registry.k8s.io/kube-proxy:${v135}\n` };
+    expect(await diskProblems(start, reading(prepared))).toEqual([]);
     const [first, ...others] = await diskProblems(start, reading({ 'host-capacity': disk(15e9) }));
     expect([first, others.length]).toEqual([
       expect.objectContaining({ host: 'm1', code: 'DISK_FULL', message: expect.stringContaining('15.0 GB free on /var') }),

@@ -1,5 +1,6 @@
 /** Whether an upgrade can begin. Everything that would stop it halfway is found before anything changes. */
 
+import { containerImages } from '../../components/containerd/container-images.ts';
 import { hostCapacity } from '../../components/host/capacity.ts';
 import { hostEnvironment } from '../../components/host/environment.ts';
 import { completedMaster } from '../../components/kubeadm/joining.ts';
@@ -90,14 +91,12 @@ export function kubeletProblems({ cluster }: Pick<UpgradeStart, 'cluster'>, { no
 
 /** An imported image takes about three times the size of its archive for a while. */
 export async function diskProblems({ cluster, bundles }: UpgradeStart, read: ReadFact): Promise<readonly Problem[]> {
-  const bytesOf = (part: string) =>
-    bundles
-      .flatMap(({ manifest }) => manifest.files)
-      .filter((file) => file.part === part)
-      .reduce((sum, { bytes }) => sum + bytes, 0);
-  const needs: Readonly<Record<string, number>> = { '/': bytesOf('binary'), '/var/lib/containerd': 3 * bytesOf('image') };
   const checked = nodes(cluster).map(async (host) => {
-    const { disks } = await read(host, hostCapacity);
+    const [{ disks }, images] = await Promise.all([read(host, hostCapacity), read(host, containerImages)]);
+    // --prepare or an earlier minor may have brought a version. Every node gets its kube-proxy, after its programs.
+    const files = bundles.flatMap(({ manifest }) => (images.has(`registry.k8s.io/kube-proxy:${manifest.kubernetesVersion}`) ? [] : manifest.files));
+    const bytesOf = (part: string) => files.filter((file) => file.part === part).reduce((sum, { bytes }) => sum + bytes, 0);
+    const needs: Readonly<Record<string, number>> = { '/': bytesOf('binary'), '/var/lib/containerd': 3 * bytesOf('image') };
     return disks.flatMap(({ mount, totalBytes, freeBytes, paths }) => {
       const needed = paths.reduce((sum, path) => sum + (needs[path] ?? 0), 0);
       // From 85 % on, kubelets delete images that no pod uses yet.
