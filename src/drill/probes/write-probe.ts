@@ -31,7 +31,12 @@ export function writeProbe(
   return startEvery(
     { probe: 'writes', from: options.from },
     options,
-    async (number) => outcomeOf(number, await sendWrite(send, target, number)),
+    async (number) => {
+      const answer = await sendWrite(send, target, number);
+      // Nobody else uses this name: the first attempt was stored, and only its answer was lost.
+      const isStored = options.retryAfterMs !== undefined && answer.status === 409;
+      return outcomeOf(number, isStored ? { ...answer, ok: true } : answer);
+    },
     emit,
   );
 }
