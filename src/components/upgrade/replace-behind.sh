@@ -13,13 +13,25 @@ IFS= read -r etcd
 differs() { [ -n "$2" ] && ! printf %s "$2" | base64 -d | cmp -s - "$manifests/$1.yaml"; }
 is_due() { differs "$@" || [ -e "$manifests/.$1.yaml.trivet-former" ]; }
 
-replacing=
+replacing='' written=''
 # write NAME BASE64 PROGRAM: returns once the manifest is there. The program goes on until the component runs with it.
 write() {
   printf %s "$2" | base64 -d | sh -c "$3" &
   replacing="$replacing $!"
   while kill -0 $! 2> /dev/null && differs "$1" "$2"; do sleep 0.1; done
-  ! differs "$1" "$2"
+  ! differs "$1" "$2" && written="$written $1"
+}
+
+# follow_back NAME BASE64: if its program has restored the former manifest. A kubelet that has not reached its apiserver since it started
+# ends no pod, and so it would never start the former one.
+restored=
+follow_back() {
+  case $restored in *"$1"*) return ;; esac
+  case $written in *"$1"*) differs "$1" "$2" || return ;; *) return ;; esac
+  restored="$restored $1"
+  systemctl stop kubelet
+  end "$1"
+  systemctl start kubelet
 }
 
 end_both() {
@@ -35,5 +47,12 @@ systemctl stop kubelet
 end_both "$@"
 systemctl start kubelet
 code=$?
-for process in $replacing; do wait "$process" || code=$?; done
+for program in $replacing; do
+  while kill -0 "$program" 2> /dev/null; do
+    follow_back kube-apiserver "$apiserver"
+    follow_back etcd "$etcd"
+    sleep 0.5
+  done
+  wait "$program" || code=$?
+done
 exit $code

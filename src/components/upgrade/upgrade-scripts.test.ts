@@ -107,6 +107,13 @@ describe('replace-behind.sh', () => {
     expect(replace('three\n', 'three\n', [replaces('kube-apiserver'), replaces('etcd', 'exit 1')]).status).toBe(1);
   });
 
+  test('restarts the kubelet once the former manifest is back', () => {
+    const started = (manifests: string) => `until grep -q 'start kubelet with ${manifests}' ${at('log')}; do /bin/sleep 0.05; done`;
+    const goesBack = `${started('one two')}; echo one > ${at('manifests/kube-apiserver.yaml')}; ${started('one one')}; exit 1`;
+    expect(replace('two\n', '', [replaces('kube-apiserver', goesBack), '']).status).toBe(1);
+    expect(text('log').match(/start kubelet.*/g)).toEqual(['start kubelet with one two', 'start kubelet with one one']);
+  });
+
   test('ends nothing if the manifest of the apiserver cannot be written', () => {
     const failing = ['echo no space left; exit 1', replaces('etcd')];
     expect(replace('two\n', 'two\n', failing)).toMatchObject({ status: 1, stdout: 'no space left\n' });

@@ -1,15 +1,26 @@
-/** One minor with one control-plane node: about 5 minutes. */
+/** One minor with one control-plane node: about 7 minutes. */
 
 import { expect, test } from 'vitest';
-import { trivetOk } from '../../lab/on-lab.ts';
+import { healthyStatus, trivetOk } from '../../lab/on-lab.ts';
+import { versionsToBuild } from '../../../src/versions/versions.ts';
+import { plantCrashingImage } from './crashing-image.ts';
 import { upgradeSuite } from './upgrade-suite.ts';
 
-const { file, probed, testOutcome } = upgradeSuite({
+const { name, file, probed, testOutcome } = upgradeSuite({
   name: 'one-node',
   minors: ['1.36', '1.37'],
   variant: { scheme: 'vip-on-masters', proxy: 'none' },
   masters: 1,
   workers: 1,
+});
+
+test('after a release that crashes, the former apiserver serves again', async () => {
+  await trivetOk('upgrade', '--prepare', '-f', file, '-y');
+  const repair = await plantCrashingImage(name, ['m1'], versionsToBuild('1.37').kubernetes);
+  await probed('a broken release', async () => {
+    await expect(trivetOk('upgrade', '-f', file, '-y')).rejects.toThrow(/this release is broken.*runs with its former settings again/s);
+    await healthyStatus(file);
+  }).finally(repair);
 });
 
 test('the application serves all the time', async () => {
