@@ -90,7 +90,10 @@ function softwareStages(bundles: readonly Bundle[]): readonly Stage[] {
   const isWorker = ({ roles }: Host) => !roles.includes('master') && !roles.includes('etcd');
   return [
     // Unpacking loads the CPU and the disk, which a majority of etcd needs for itself.
-    rolling([programs, images].map((phase) => onlyOn(phase, (host) => !isWorker(host))), []),
+    rolling(
+      [programs, images].map((phase) => onlyOn(phase, (host) => !isWorker(host))),
+      [],
+    ),
     parallel(onlyOn(programs, isWorker)),
     parallel(onlyOn(images, isWorker)),
     parallel(checkArguments(bundles)),

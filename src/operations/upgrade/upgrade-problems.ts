@@ -94,7 +94,9 @@ export async function diskProblems({ cluster, bundles }: UpgradeStart, read: Rea
   const checked = nodes(cluster).map(async (host) => {
     const [{ disks }, images] = await Promise.all([read(host, hostCapacity), read(host, containerImages)]);
     // --prepare or an earlier minor may have brought a version. Every node gets its kube-proxy, after its programs.
-    const files = bundles.flatMap(({ manifest }) => (images.has(`registry.k8s.io/kube-proxy:${manifest.kubernetesVersion}`) ? [] : manifest.files));
+    const files = bundles.flatMap(({ manifest }) =>
+      images.has(`registry.k8s.io/kube-proxy:${manifest.kubernetesVersion}`) ? [] : manifest.files,
+    );
     const bytesOf = (part: string) => files.filter((file) => file.part === part).reduce((sum, { bytes }) => sum + bytes, 0);
     const needs: Readonly<Record<string, number>> = { '/': bytesOf('binary'), '/var/lib/containerd': 3 * bytesOf('image') };
     return disks.flatMap(({ mount, totalBytes, freeBytes, paths }) => {

@@ -1,8 +1,8 @@
 /** One minor with one control-plane node: about 7 minutes. */
 
 import { expect, test } from 'vitest';
-import { healthyStatus, trivetOk } from '../../lab/on-lab.ts';
 import { versionsToBuild } from '../../../src/versions/versions.ts';
+import { healthyStatus, trivetOk } from '../../lab/on-lab.ts';
 import { plantCrashingImage } from './crashing-image.ts';
 import { upgradeSuite } from './upgrade-suite.ts';
 

@@ -40,7 +40,9 @@ test('a release that crashes stops the upgrade at the first node, which goes bac
   const repair = await plantCrashingImage(name, masters, versionsToBuild('1.36').kubernetes);
   const others = () => Promise.all(['m2', 'm3'].map((host) => outputOf(name, host, 'pidof kube-apiserver')));
   const before = await others();
-  await unnoticed('a broken release', async () => expect(await refusal(...upgrade)).toMatch(/this release is broken.*runs with its former settings again/s)).finally(repair);
+  await unnoticed('a broken release', async () =>
+    expect(await refusal(...upgrade)).toMatch(/this release is broken.*runs with its former settings again/s),
+  ).finally(repair);
   expect(await others()).toEqual(before);
   await expectMinor('1.35');
   expect(await refusal('up', '-f', file)).toContain('trivet upgrade');
