@@ -22,6 +22,7 @@ import { upgradeSoftware } from '../components/upgrade/upgrade-software.ts';
 import { withBundledEtcd } from '../components/upgrade/upgraded-files.ts';
 import { clusterChecks, servingChecks } from '../health/checks.ts';
 import type { Bundle } from '../model/bundle.ts';
+import type { Check } from '../model/check.ts';
 import { type ClusterSpec, masters, workers } from '../model/cluster.ts';
 import type { Host } from '../model/host.ts';
 import { type Operation, parallel, rolling, type Stage } from '../model/operation.ts';
@@ -150,6 +151,11 @@ const publishUpgrade: Phase = {
   plan: (input) => publishSettings.plan({ ...input, cluster: withBundledEtcd(input.cluster) }),
 };
 
+/** A gate leaves out the host that changes next, which may have the only apiserver. Here, nothing restarts. */
+const onEveryHost = clusterChecks.map(
+  (check): Check => ({ ...check, run: (input) => check.run({ ...input, hosts: input.cluster.hosts }) }),
+);
+
 function complete(cluster: ClusterSpec): UpgradePart {
   return {
     title: 'replace CoreDNS, and store the version in the cluster and in the cluster file',
@@ -158,7 +164,7 @@ function complete(cluster: ClusterSpec): UpgradePart {
       parallel(publishUpgrade),
       parallel(upgradeRights, certificateRenewal, clusterFile, ...(hasOwnMembers(cluster) ? [etcdAuthority] : [])),
       // The next version begins with a healthy cluster.
-      rolling([forgetUpgrade], clusterChecks),
+      rolling([forgetUpgrade], onEveryHost),
     ],
   };
 }
