@@ -245,7 +245,7 @@ function explain(cluster: Cluster, { from, path, continues }: PlannedUpgrade, pa
     `Kubernetes ${[from, ...path].join(' → ')}${continues ? ' was interrupted, and continues' : ''}: ${duration}${path.length > 1 ? ' in all. For each version:' : ''}`,
     ...parts.map(({ title }, index) => `  ${index + 1} ${title}`),
     ...(masters(cluster).length === 1
-      ? ['The only apiserver restarts twice: each time, the API is unavailable for about 20 s. Pods keep running.']
+      ? ['The only apiserver restarts twice: each time, the API is unavailable for about 10 s. Pods keep running.']
       : []),
     'Interrupted? Run the same command to continue; trivet upgrade --rollback goes back to the former version.',
     ...(managesEtcdVersion(cluster) ? pointsOfNoReturn(from, path) : []),
