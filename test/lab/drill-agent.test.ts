@@ -142,7 +142,7 @@ test('startAgent: stop() reports a killed agent, with the events received from i
 });
 
 test('startAgent: an agent that does not start is DRILL_AGENT, and leaves nothing', async () => {
-  const bad = startAgent(input('three', { maximumSeconds: 9999 }));
+  const bad = startAgent(input('three', { maximumSeconds: 99_999 }));
   await expect(bad).rejects.toMatchObject({ code: 'DRILL_AGENT', host: 'm1' });
   expect(await onHost('sh', '-c', 'ls -A /run/trivet-drill 2> /dev/null; systemctl list-units --all --no-legend "trivet-drill-*"')).toBe(
     '',
