@@ -50,4 +50,4 @@ hand_over() {
 
 # Deadlines go by the kernel's clock: a check that gets no answer takes seconds, and the former version must start again before the engine ends
 # the program.
-uptime() { cut -d . -f 1 /proc/uptime; }
+uptime() { cut -d . -f 1 "$proc/uptime"; }

@@ -23,6 +23,9 @@ import { restartProgram } from './restart-program.ts';
 const apiserver = 99_000_100;
 const kubelet = 99_000_200;
 
+/** Only this advances the scripts' clock, so that a busy computer misses no deadline. */
+const takesLong = 'echo 5.00 > proc/uptime';
+
 let directory = '';
 const at = (name: string) => join(directory, name);
 const text = (name: string) => readFileSync(at(name), 'utf8');
@@ -51,6 +54,7 @@ beforeEach(() => {
   directory = mkdtempSync(join(tmpdir(), 'trivet-upgrade-'));
   for (const name of ['bin', 'proc', 'manifests', 'kubelet', 'new', 'old']) mkdirSync(at(name));
   writeFileSync(at('log'), '');
+  writeFileSync(at('proc/uptime'), '0.00\n');
   program(
     'etcdctl',
     `case "$*" in
@@ -80,7 +84,7 @@ describe('replace-behind.sh', () => {
     writeFileSync(at('manifests/etcd.yaml'), 'one\n');
     program('systemctl', 'say "$*" with $(cat manifests/*)');
     // A process ends while the script waits for that.
-    program('sleep', '[ "$1" != 0.2 ] || for one in proc/*; do say "$(cat $one/comm) ended"; rm -r $one; break; done');
+    program('sleep', '[ "$1" != 0.2 ] || for one in proc/[0-9]*; do say "$(cat $one/comm) ended"; rm -r $one; break; done');
   });
 
   test('etcd ends after the apiserver, once another member leads; then the kubelet starts both', () => {
@@ -196,7 +200,7 @@ esac`,
   test('restores the former kubelet in time if the new one runs, but does not answer', () => {
     program(
       'curl',
-      `[ "$(readlink bin/kubelet)" = "${at('old/kubelet')}" ] || { /bin/sleep 0.5; exit 28; }; case "$*" in *http_code*) printf 200 ;; esac`,
+      `[ "$(readlink bin/kubelet)" = "${at('old/kubelet')}" ] || { ${takesLong}; exit 28; }; case "$*" in *http_code*) printf 200 ;; esac`,
     );
     const { status, stdout } = run('replace-kubelet.sh', { ...parameters(), patience: 2 }, { input: 'new: true\n' });
     expect([status, stdout]).toEqual([1, 'panic\nthe former kubelet runs again\n']);
@@ -240,7 +244,7 @@ test('relink-etcd.sh restores the former etcd in time if the new one runs, but d
   program('sleep', '');
   program('journalctl', 'echo waiting for its peers');
   program('systemctl', `ln -sfn "$(readlink bin/etcd)" proc/${kubelet}/exe`);
-  program('etcdctl', `[ "$(readlink bin/etcd)" = "${at('old/etcd')}" ] || { /bin/sleep 0.5; exit 1; }`);
+  program('etcdctl', `[ "$(readlink bin/etcd)" = "${at('old/etcd')}" ] || { ${takesLong}; exit 1; }`);
   const { status, stdout } = run('relink-etcd.sh', {
     ...{ program: at('new/etcd'), unit: 'trivet-etcd.service', member: '192.0.2.31', successor: '', apiserver: '', patience: 2 },
     ...{ ca: 'ca', cert: 'cert', key: 'key', link: at('bin/etcd'), former: at('former-etcd'), proc: at('proc') },
