@@ -24,7 +24,7 @@ export interface PlannedUpgrade {
 /**
  * `wanted`: a minor or a complete version; undefined: that of the cluster file, if it is newer than the running one, or else the next minor. If the file has an older one, an upgrade was
  * complete, and only the file was not updated any more: the same command must not go further.
- * `statesVersion`: false if the cluster has only trivet's default version, which is nobody's wish.
+ * `statesVersion`: false if neither the file nor a flag names a version; trivet's default is then ignored.
  * Throws a Failure with the way out if trivet cannot upgrade this cluster.
  */
 export async function planUpgrade(
