@@ -74,7 +74,7 @@ export function rollbackParts(cluster: ClusterSpec, options: UpgradeOptions): re
   return [
     { title, stages: [...stages, rolling([failedApiservers], [etcdRedundancy])] },
     kubelets(cluster, options),
-    { title: 'restart kube-proxy, then the controller managers and schedulers', stages: [parallel(upgradeKubeProxy), ...controllerStages] },
+    controllers,
     apiservers(cluster),
     complete(cluster),
   ];
@@ -117,20 +117,24 @@ const hasOwnMembers = ({ etcdOptions }: ClusterSpec) => etcdOptions.kind === 'ho
 
 function apiservers(cluster: ClusterSpec): UpgradePart {
   return {
-    title: 'restart etcd and the apiservers, one control-plane node after another; the others serve meanwhile',
+    title:
+      masters(cluster).length === 1
+        ? 'restart etcd and the only apiserver; the API is down meanwhile'
+        : 'restart etcd and the apiservers, one control-plane node after another; the others serve meanwhile',
     stages: [...(hasOwnMembers(cluster) ? [rolling([upgradeEtcd], serving)] : []), rolling([upgradeApiservers], serving)],
   };
 }
 
 /** Only one of each works at a time: once those of the first node run, they can lead while all others restart. */
-const controllerStages = [
-  rolling([onlyOn(upgradeControllers, (_, index) => index === 0)], serving),
-  parallel(onlyOn(upgradeControllers, (_, index) => index > 0)),
-];
-
 const controllers: UpgradePart = {
-  title: 'restart the controller managers and schedulers, then kube-proxy',
-  stages: [...controllerStages, parallel(upgradeKubeProxy)],
+  title: 'restart the controller managers, the schedulers and kube-proxy',
+  stages: [
+    rolling([onlyOn(upgradeControllers, (_, index) => index === 0)], serving),
+    parallel(
+      onlyOn(upgradeControllers, (_, index) => index > 0),
+      upgradeKubeProxy,
+    ),
+  ],
 };
 
 function kubelets(cluster: ClusterSpec, { drainSeconds }: UpgradeOptions): UpgradePart {

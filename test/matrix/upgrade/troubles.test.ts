@@ -1,8 +1,8 @@
-/** One minor behind haproxy and a virtual IP, with a broken release, a rollback and 20 kills: about 18 minutes. TRIVET_SEED repeats the kills. */
+/** One minor behind haproxy and a virtual IP, with a broken release, rollbacks and 20 kills: about 25 minutes. TRIVET_SEED repeats the kills. */
 
 import { expect, test } from 'vitest';
 import { versionsToBuild } from '../../../src/versions/versions.ts';
-import { outputOf, trivet, trivetOk } from '../../lab/on-lab.ts';
+import { healthyStatus, outputOf, trivet, trivetOk } from '../../lab/on-lab.ts';
 import { runKilledAfter } from '../../lab/parts/kill-often.ts';
 import { seededRandom } from '../../parts/seeded-random.ts';
 import { plantCrashingImage } from './crashing-image.ts';
@@ -27,6 +27,13 @@ async function refusal(...args: readonly string[]): Promise<string> {
 
 test('a downgrade is refused', async () => {
   expect(await refusal('upgrade', '1.34', '-f', file)).toContain('cannot go back');
+});
+
+test('an unhealthy cluster is refused', async () => {
+  await outputOf(name, 'w1', 'systemctl stop kubelet');
+  const said = await refusal(...upgrade).finally(() => outputOf(name, 'w1', 'systemctl start kubelet'));
+  expect(said).toMatch(/w1.*kubelet/);
+  await healthyStatus(file);
 });
 
 test('an exceeded budget stops the upgrade', async () => {
@@ -54,6 +61,15 @@ test('a rollback repairs an apiserver that crashes only later', async () => {
     const repair = await plantCrashingImage(name, ['m1'], versionsToBuild('1.36').kubernetes);
     await outputOf(name, 'm1', 'kill $(pidof kube-apiserver); while pidof kube-apiserver; do sleep 1; done');
     console.log(await trivetOk('upgrade', '--rollback', '-f', file, '-y').finally(repair));
+  });
+  await expectMinor('1.35');
+});
+
+test('a rollback also takes back new controllers, kube-proxy and a new kubelet', { timeout: 20 * 60_000 }, async () => {
+  await unnoticed('rolled back late', async () => {
+    expect(await runKilledAfter(name, upgrade, { phase: 'upgrade-kubelets', events: 2, delayMs: 0 })).toMatchObject({ killed: true });
+    expect(await outputOf(name, 'm1', 'kubelet --version')).toContain('v1.36.');
+    await trivetOk('upgrade', '--rollback', '-f', file, '-y');
   });
   await expectMinor('1.35');
 });

@@ -91,10 +91,13 @@ describe('upgrade', () => {
     const { error, restarts } = await upgradeTo(v135);
     expect(error).toBeUndefined();
     expect([...problems]).toEqual([]);
-    expect(restarts).toEqual([
+    // It restarts beside the controllers of m2 and m3.
+    const proxy = restarts.findIndex((restart) => restart.includes('kube-proxy'));
+    expect(proxy).toBeGreaterThan(restarts.indexOf('m1 kube-scheduler.yaml'));
+    expect(proxy).toBeLessThan(restarts.indexOf('m1 drained'));
+    expect(restarts.toSpliced(proxy, 1)).toEqual([
       ...['m1', 'm2', 'm3'].flatMap((name) => [`${name} kube-apiserver.yaml`, `${name} etcd.yaml`]),
       ...['m1', 'm2', 'm3'].flatMap((name) => [`${name} kube-controller-manager.yaml`, `${name} kube-scheduler.yaml`]),
-      `daemonset/kube-proxy ${v135}`,
       ...['m1', 'm2', 'm3', 'w1', 'w2'].flatMap((name) => [`${name} drained`, `${name} kubelet ${v135}`]),
       `deployment/coredns ${versionsToBuild(v135).coredns}`,
     ]);
