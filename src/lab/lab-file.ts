@@ -14,6 +14,8 @@ const schema = z.object({
   created: z.string(),
   release: z.enum(releases),
   packages: z.array(z.string()).readonly(),
+  /** Of `lab up --with`. */
+  extras: z.array(z.string()).readonly().optional(),
   /** Directory of the root file system. */
   image: z.string(),
   bundle: z.string().optional(),

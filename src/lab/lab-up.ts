@@ -10,6 +10,7 @@ import { bootHost } from './boot.ts';
 import type { Cgroups } from './cgroups.ts';
 import { clusterFile } from './cluster-file.ts';
 import { etcdDiskLimits } from './etcd-disk.ts';
+import { checkExtras, packagesOfExtras, setUpExtras } from './extras.ts';
 import { ensureHostDisk, knownHostsLine } from './host-disk.ts';
 import { cachedImage } from './image.ts';
 import type { ImageRecipe, Release } from './image-recipe.ts';
@@ -34,6 +35,8 @@ export interface LabUpInput {
   readonly release?: Release;
   /** Debian packages to install on the hosts, by name or as absolute paths of .deb files; default none. */
   readonly packages?: readonly string[];
+  /** Programs of real hosts that run on all of them, such as docker or ufw: see extras.ts. Default none. */
+  readonly extras?: readonly string[];
   /** Size in MB of a separate disk for etcd on every control-plane node and etcd host; default none. */
   readonly etcdDiskMb?: number;
   /** Bundle to set in the cluster file. */
@@ -56,18 +59,20 @@ export async function labUp(input: LabUpInput): Promise<LabUpResult> {
   const name = checkLabName(input.name);
   const hosts = planHosts(input.shape);
   checkDiskSize(input.etcdDiskMb);
+  const extras = checkExtras(input.extras ?? []);
   requireRoot();
   await checkClaim(name);
   await ensureTools(emit, signal);
   const onWait = () => emit({ kind: 'progress', task: 'lab', message: `waiting for another process that is changing lab ${name}` });
-  return withLock(labLockFile(name), () => bringUp(input, hosts), { onWait, signal });
+  return withLock(labLockFile(name), () => bringUp({ ...input, extras }, hosts), { onWait, signal });
 }
 
 async function bringUp(input: LabUpInput, hosts: readonly LabHost[]): Promise<LabUpResult> {
-  const { name, emit, signal } = input;
+  const { name, extras = [], emit, signal } = input;
   const earlier = await readLabFile(name);
   if (earlier !== undefined) checkShape(earlier, input, hosts);
-  const recipe = { release: input.release ?? 'trixie', packages: input.packages ?? [] };
+  const { release = 'trixie', packages = [] } = input;
+  const recipe = { release, packages: [...packages, ...packagesOfExtras(extras)] };
   const image = earlier?.image ?? (await cachedImage(recipe, { emit, signal }));
   const kernel = earlier?.kernel ?? (await kernelOf(hosts, recipe, { emit, signal }));
   signal?.throwIfAborted();
@@ -77,7 +82,17 @@ async function bringUp(input: LabUpInput, hosts: readonly LabHost[]): Promise<La
   const bundle = input.bundle === undefined ? earlier?.bundle : resolve(input.bundle);
   const created = earlier?.created ?? new Date().toISOString();
   const optional = { ...(bundle === undefined ? {} : { bundle }), ...(kernel === undefined ? {} : { kernel }), ...diskOf(input) };
-  const lab: Lab = { formatVersion: 1, name, created, ...recipe, image, ...optional, machines: hosts };
+  const lab: Lab = {
+    formatVersion: 1,
+    name,
+    created,
+    release,
+    packages,
+    ...(extras.length > 0 && { extras }),
+    image,
+    ...optional,
+    machines: hosts,
+  };
   await writeLabFile(lab);
   await ensureKey(directories.key);
   await ensureSwitch(name);
@@ -94,6 +109,8 @@ async function bringUp(input: LabUpInput, hosts: readonly LabHost[]): Promise<La
       }),
     );
   const booted = await bootMissing(lab, { emit, signal });
+  if (extras.length > 0) emit({ kind: 'progress', task: 'lab', message: `setting up ${extras.join(', ')}`, usualSeconds: 20 });
+  await allDone(hosts.map((host) => setUpExtras(name, host, extras, signal)));
   return { lab, clusterFile: directories.clusterFile, booted };
 }
 
@@ -144,16 +161,17 @@ export async function startHost(lab: Lab, host: LabHost, cgroups: Cgroups): Prom
 }
 
 function checkShape(lab: Lab, input: LabUpInput, hosts: readonly LabHost[]): void {
-  const text = (value: Pick<Lab, 'machines' | 'release' | 'packages' | 'etcdDiskMb'>) =>
+  const text = (value: Pick<Lab, 'machines' | 'release' | 'packages' | 'extras' | 'etcdDiskMb'>) =>
     [
       value.machines.map(({ name, kind }) => (kind === 'uml' ? `${name} (own kernel)` : name)).join(' '),
       `Debian ${value.release}`,
       ...value.packages,
+      ...(value.extras ?? []).map((extra) => `with ${extra}`),
       ...(value.etcdDiskMb === undefined ? [] : [`disks of ${value.etcdDiskMb} MB for etcd`]),
     ].join(', ');
   const [existing, requested] = [
     text(lab),
-    text({ machines: hosts, release: input.release ?? 'trixie', packages: input.packages ?? [], ...diskOf(input) }),
+    text({ machines: hosts, release: input.release ?? 'trixie', packages: input.packages ?? [], extras: input.extras, ...diskOf(input) }),
   ];
   if (existing === requested) return;
   throw new Failure('LAB', `lab ${lab.name} exists with other settings: it has ${existing}; requested: ${requested}`, {

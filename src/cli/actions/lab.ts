@@ -23,11 +23,14 @@ export interface UpOptions {
   readonly etcdDisk?: number;
   readonly bundle?: string;
   readonly package?: readonly string[];
+  /** Each may be a list with commas. */
+  readonly with?: readonly string[];
 }
 
-export async function labUp({ name, bundle, etcdDisk, package: packages = [], ...shape }: UpOptions): Promise<void> {
+export async function labUp({ name, bundle, etcdDisk, package: packages = [], with: extras = [], ...shape }: UpOptions): Promise<void> {
   const optional = {
     packages,
+    extras: extras.flatMap((list) => list.split(',')),
     ...(bundle === undefined ? {} : { bundle }),
     ...(etcdDisk === undefined ? {} : { etcdDiskMb: etcdDisk }),
   };

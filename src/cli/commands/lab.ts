@@ -31,7 +31,11 @@ const up: Subcommand = {
         flags.number('It must be a number of MB, such as 512.', 0, 99_999),
       )
       .option('--bundle <path>', 'offline bundle to name in the cluster file')
-      .option('--package <name...>', 'Debian packages that the hosts have from the start, such as ufw or cloud-init')
+      .option('--package <name...>', 'Debian packages that the hosts have from the start, such as tcpdump')
+      .option(
+        '--with <program...>',
+        'what real hosts run: cloud-init, networkd or network-manager, resolved or dnsmasq, docker, ufw or firewalld, unattended-upgrades',
+      )
       .action(async (options: UpOptions) => {
         const { labUp } = await import('../actions/lab.ts');
         await labUp(options);
