@@ -28,4 +28,4 @@ for host in $nodes; do
   again "$kubectl uncordon $host && $kubectl wait node/$host --timeout=60s --for=condition=Ready"
   action=node
 done
-again "$kubectl -n kube-system rollout status daemonset/kube-proxy deployment/coredns --timeout=60s"
+for addon in daemonset/kube-proxy deployment/coredns; do again "$kubectl -n kube-system rollout status $addon --timeout=60s"; done

@@ -40,7 +40,7 @@ const ways = {
 
 await interruptible(70, async (signal) => {
   const result: UpgradeResult = { on: await surroundings(), from: versionsToBuild(values.from).kubernetes, to: to.kubernetes };
-  for (const way of ['trivet', 'byHand'] as const) {
+  for (const way of ['byHand', 'trivet'] as const) {
     result[way] = await attempt(way, signal, () => measured(way, signal).finally(() => labDown(name, { emit: quiet })));
     await saveResult('upgrade', result, values.results);
   }

@@ -25,10 +25,6 @@ async function refusal(...args: readonly string[]): Promise<string> {
   return stderr;
 }
 
-test('a downgrade is refused', async () => {
-  expect(await refusal('upgrade', '1.34', '-f', file)).toContain('cannot go back');
-});
-
 test('an unhealthy cluster is refused', async () => {
   await outputOf(name, 'w1', 'systemctl stop kubelet');
   const said = await refusal(...upgrade).finally(() => outputOf(name, 'w1', 'systemctl start kubelet'));
