@@ -1,4 +1,4 @@
-/** `npm run build`: builds dist/trivet (executable), dist/trivet-VERSION.tgz (npm) and dist/care-image.tar (OCI). */
+/** `npm run build:executable`: builds dist/trivet (executable), dist/trivet-VERSION.tgz (npm) and dist/care-image.tar (OCI). */
 import { mkdir, rm, stat } from 'node:fs/promises';
 import { dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Installs what trivet needs to run from a checkout, then runs a task: demo, test, check, build, release, site, bundle (of the CLI) or tools.
+# Installs what trivet needs to run from a checkout, then runs a task: demo, test, check, build, executable, release, site, bundle (of the CLI) or tools.
 # Installs only into node_modules/ and $XDG_CACHE_HOME/trivet, except Debian packages. Can be interrupted and repeated.
 # shellcheck source-path=SCRIPTDIR
 set -eu
@@ -17,9 +17,9 @@ mkdir -p "$cache" "$logs"
 task=${1:-}
 [ $# -eq 0 ] || shift
 case $task in
-  demo | test | check | build | release | site | bundle | tools) ;;
+  demo | test | check | build | executable | release | site | bundle | tools) ;;
   *)
-    echo "usage: launcher/launch.sh demo|test|check|build|release|site|bundle|tools [ARGS]" >&2
+    echo "usage: launcher/launch.sh demo|test|check|build|executable|release|site|bundle|tools [ARGS]" >&2
     exit 2
     ;;
 esac
@@ -33,6 +33,11 @@ case $task in
     exec "$node" "$here/check.ts" "$@"
     ;;
   build)
+    sh "$0" executable
+    sh "$0" release "$@"
+    exec sh "$0" site
+    ;;
+  executable)
     bundle_cli
     exec "$node" "$root/build/ship.mjs" "$@"
     ;;

@@ -1,4 +1,4 @@
-/** Runs trivet care as a static pod on a worker, with the image from `npm run build` and the manifest that care prints. */
+/** Runs trivet care as a static pod on a worker, with the image from `npm run build:executable` and the manifest that care prints. */
 
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
