@@ -48,6 +48,7 @@ END
     dnsmasq)
       printf 'no-resolv\nserver=%s\n' "$gateway" > /etc/dnsmasq.d/lab.conf
       systemctl restart dnsmasq
+      [ ! -d /etc/NetworkManager ] || { printf '[main]\ndns=none\n' > /etc/NetworkManager/conf.d/20-dnsmasq.conf && nmcli general reload; }
       echo nameserver 127.0.0.1 > /etc/resolv.conf
       ;;
     docker)

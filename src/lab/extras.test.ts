@@ -15,5 +15,5 @@ test('checkExtras refuses two firewalls', () => {
 });
 
 test('packagesOfExtras returns the names of Debian', () => {
-  expect(packagesOfExtras(['networkd', 'docker', 'resolved'])).toEqual(['docker.io', 'systemd-resolved']);
+  expect(packagesOfExtras(['networkd', 'docker', 'resolved'])).toEqual(['docker.io', 'docker-cli', 'systemd-resolved']);
 });

@@ -13,7 +13,7 @@ const packagesOf: Readonly<Record<string, readonly string[]>> = {
   'cloud-init': ['cloud-init'],
   resolved: ['systemd-resolved'],
   dnsmasq: ['dnsmasq'],
-  docker: ['docker.io'],
+  docker: ['docker.io', 'docker-cli'],
   ufw: ['ufw'],
   firewalld: ['firewalld'],
   // Last, so that it is still at work when lab up ends.
