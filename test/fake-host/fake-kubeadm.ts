@@ -29,7 +29,7 @@ function carryOut(cluster: FakeCluster, machine: FakeMachine, what: string, stag
   return {};
 }
 
-/** kubeadm init --config; `again`: with --ignore-preflight-errors=all. */
+/** kubeadm init --config; `again`: with --skip-phases=preflight. */
 export function kubeadmInit(cluster: FakeCluster, machine: FakeMachine, configPath: string, again: boolean): Result {
   const config = machine.files.get(configPath)?.content ?? '';
   const documents = parseDocuments(config);

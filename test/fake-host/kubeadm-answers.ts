@@ -41,7 +41,7 @@ export function kubeadmAnswers(cluster: FakeCluster): Answer {
 function runInitScript(cluster: FakeCluster, machine: FakeMachine, script: string): Partial<RunResult> {
   const config = /kubeadm init --config (\S+) /.exec(script)?.[1] ?? '';
   const marker = /^touch (\S+)$/m.exec(script)?.[1] ?? '';
-  const again = script.includes('again=--ignore-preflight-errors=all') && machine.files.has('/etc/kubernetes/pki/ca.crt');
+  const again = script.includes('--skip-phases=preflight') && machine.files.has('/etc/kubernetes/pki/ca.crt');
   const result = needPrograms(machine) ?? kubeadmInit(cluster, machine, config, again);
   if (result.code === undefined) machine.put(marker, {});
   return result;

@@ -4,6 +4,7 @@ import { type Cluster, masters, reachableHosts } from '../../model/cluster.ts';
 import type { ReadFact } from '../../model/fact.ts';
 import type { Host } from '../../model/host.ts';
 import type { Phase } from '../../model/phase.ts';
+import { quote } from '../../model/quote.ts';
 import { completedMarker } from '../../model/receipt.ts';
 import type { Step } from '../../model/step.ts';
 import { fileSteps } from '../control-plane-files/control-plane-files.ts';
@@ -49,7 +50,7 @@ export const firstMaster: Phase = {
         'kubeadm init',
         {
           kind: 'command',
-          argv: ['sh', '-ec', initScript],
+          argv: ['sh', '-ec', initScript(cluster)],
           check: ['test', '-f', completedMarker],
           timeoutSeconds: 600,
           hint: 'inspect the control plane: journalctl -u kubelet -n 50; ctr -n k8s.io containers ls; tail /var/log/pods/kube-system_*/*/*.log',
@@ -72,12 +73,19 @@ export async function founder(cluster: Cluster, read: ReadFact): Promise<Host | 
   return (states.find(({ state }) => state.begun) ?? states[0])?.master;
 }
 
-/** Keeps and completes the files of an interrupted init; only then may kubeadm find its own files and ports. A CA may be the user's. */
-const initScript = `
+/**
+ * Keeps and completes the files of an interrupted init; only then may kubeadm find its own files and ports. A CA may be the user's. It skips the
+ * checks, as kubeadm refuses to ignore "all" beside the names in its configuration.
+ */
+export function initScript({ kubernetes: { kubeadm } }: Cluster): string {
+  // The flag replaces the list in the configuration.
+  const skipped = ['preflight', ...(Array.isArray(kubeadm.init.skipPhases) ? kubeadm.init.skipPhases : [])];
+  return `
 again=
 if [ -e /etc/kubernetes/pki/ca.crt ] && { [ ! -e ${keptKubernetesFiles}/pki/ca.crt ] || [ -e /var/lib/kubelet/kubeadm-flags.env ]; }; then
-  again=--ignore-preflight-errors=all
+  again=${quote([`--skip-phases=${skipped.join(',')}`])}
 fi
 kubeadm init --config ${initConfigPath} --skip-token-print $again
 touch ${completedMarker}
 `;
+}

@@ -2,9 +2,10 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { parseAllDocuments } from 'yaml';
 import { fakeBundle } from '../../../test/fake-host/fake-bundle.ts';
 import { bind, clusterFile, specOf } from '../../../test/fake-host/rehearsal.ts';
-import { clusterSettings, merge, renewalDocuments, uploadCertsDocuments } from './kubeadm-config.ts';
+import { clusterSettings, initDocuments, merge, renewalDocuments, uploadCertsDocuments } from './kubeadm-config.ts';
 
 test('renewalDocuments: the same for commands with a bundle and without one', async () => {
   const directory = await mkdtemp(join(tmpdir(), 'trivet-kubeadm-config-'));
@@ -36,4 +37,27 @@ test('merge: a value of another type never replaces what trivet sets', () => {
   expect(merge(ours, { extraArgs: null, timeouts: null })).toEqual(ours);
   expect(() => merge(ours, { extraArgs: { profiling: 'false' } })).toThrow('kubeadm expects a list as extraArgs');
   expect(() => merge(ours, { timeouts: '5m' })).toThrow('kubeadm expects a map as timeouts');
+});
+
+/** nodeRegistration of the first control-plane node. `kubernetes`: keys of spec.kubernetes. */
+function registration(kubernetes: string): unknown {
+  const cluster = bind(specOf(clusterFile({ masters: 1, workers: 0, version: `v1.34.4, ${kubernetes}` })), undefined);
+  const [documents = ''] = cluster.hosts.map((host) => initDocuments(cluster, host, { cgroupV1: false, insideContainer: false }));
+  return parseAllDocuments(documents)[0]?.toJS().nodeRegistration;
+}
+
+test('initDocuments: lists of the user keep the name and address of the node, and lost+found in the directory of etcd', () => {
+  const lists = 'kubeletExtraArgs: [{ name: v, value: "2" }], ignorePreflightErrors: [NumCPU]';
+  expect(registration(`kubeadm: { initConfiguration: { nodeRegistration: { ${lists} } } }`)).toMatchObject({
+    kubeletExtraArgs: [
+      { name: 'node-ip', value: '192.0.2.11' },
+      { name: 'hostname-override', value: 'm1' },
+      { name: 'v', value: '2' },
+    ],
+    ignorePreflightErrors: ['NumCPU', 'DirAvailable--var-lib-etcd'],
+  });
+});
+
+test('initDocuments: names no other check beside "all", which kubeadm would refuse', () => {
+  expect(registration('ignorePreflightErrors: [all]')).toMatchObject({ ignorePreflightErrors: ['all'] });
 });

@@ -107,7 +107,7 @@ export function joinDocuments({ cluster, host, discovery, certificateKey }: Join
       : {}),
     ...patches(cluster, host),
   };
-  return documents([allowBalancer(merge(ours, cluster.kubernetes.kubeadm.join), cluster, host)]);
+  return documents([ignoreExpected(merge(ours, cluster.kubernetes.kubeadm.join), cluster, host)]);
 }
 
 /**
@@ -144,7 +144,7 @@ function initConfiguration(cluster: Cluster, host: Host): JsonObject {
     nodeRegistration: registration(cluster, host),
     ...patches(cluster, host),
   };
-  return allowBalancer(merge(ours, cluster.kubernetes.kubeadm.init), cluster, host);
+  return ignoreExpected(merge(ours, cluster.kubernetes.kubeadm.init), cluster, host);
 }
 
 function clusterConfiguration(cluster: Cluster): JsonObject {
@@ -221,9 +221,13 @@ function registration(cluster: Cluster, host: Host): JsonObject {
     criSocket,
     // containerd has the images from the bundle, or pulls them from the user's mirror.
     imagePullPolicy: 'IfNotPresent',
-    // Explicit, so that the kubelet never picks the VIP as the node's address.
-    kubeletExtraArgs: [{ name: 'node-ip', value: host.internalAddress }],
-    ignorePreflightErrors: [...new Set([...cluster.kubernetes.ignorePreflightErrors, ...ownDisk(cluster, host)])],
+    kubeletExtraArgs: [
+      // Explicit, so that the kubelet never picks the VIP as the node's address.
+      { name: 'node-ip', value: host.internalAddress },
+      // kubeadm sets it only if the host has another name now, but cloud-init or DHCP may rename the host at the next boot.
+      { name: 'hostname-override', value: host.name },
+    ],
+    ignorePreflightErrors: [...cluster.kubernetes.ignorePreflightErrors],
     // A control-plane node that is also a worker accepts all pods.
     ...(host.roles.includes('master') && host.roles.includes('worker') ? { taints: [] } : {}),
   };
@@ -235,12 +239,15 @@ function ownDisk({ etcd, kubernetes: { kubeadm } }: Cluster, host: Host): readon
   return isMember && !JSON.stringify(kubeadm.cluster).includes('"dataDir"') ? ['DirAvailable--var-lib-etcd'] : [];
 }
 
-/** Ignores kubeadm's port check where the scheme's balancer listens on that port, even if the user has a list of their own. */
-function allowBalancer(configuration: JsonObject, cluster: Cluster, host: Host): JsonObject {
-  if (!cluster.scheme.ports(cluster, host).some(({ port }) => port === 6443)) return configuration;
+/** Ignores kubeadm's checks for etcd's disk, and for a port of the scheme's balancer, even if the user has a list of their own. */
+function ignoreExpected(configuration: JsonObject, cluster: Cluster, host: Host): JsonObject {
+  const balancer = cluster.scheme.ports(cluster, host).some(({ port }) => port === 6443) ? ['Port-6443'] : [];
   const { nodeRegistration } = configuration;
   const given = isObject(nodeRegistration) ? nodeRegistration.ignorePreflightErrors : undefined;
-  const ignored = new Set([...(Array.isArray(given) ? given : []), 'Port-6443']);
+  const own = Array.isArray(given) ? given : [];
+  // kubeadm refuses other names beside "all".
+  if (own.some((name) => String(name).toLowerCase() === 'all')) return configuration;
+  const ignored = new Set([...own, ...ownDisk(cluster, host), ...balancer]);
   return merge(configuration, { nodeRegistration: { ignorePreflightErrors: [...ignored] } });
 }
 

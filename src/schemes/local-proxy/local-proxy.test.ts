@@ -51,6 +51,10 @@ describe('the scheme local-proxy', () => {
     const kubeadm = { ...cluster.kubernetes.kubeadm, join: { nodeRegistration: { ignorePreflightErrors: ['Swap'] } } };
     const theirs = { ...cluster, kubernetes: { ...cluster.kubernetes, kubeadm } };
     const documents = joinDocuments({ cluster: theirs, host: second, discovery: {}, certificateKey: undefined });
-    expect(parseAllDocuments(documents)[0]?.toJS().nodeRegistration.ignorePreflightErrors).toEqual(['Swap', 'Port-6443']);
+    expect(parseAllDocuments(documents)[0]?.toJS().nodeRegistration.ignorePreflightErrors).toEqual([
+      'Swap',
+      'DirAvailable--var-lib-etcd',
+      'Port-6443',
+    ]);
   });
 });

@@ -10,6 +10,8 @@ nodeRegistration:
   kubeletExtraArgs:
     - name: node-ip
       value: 192.0.2.11
+    - name: hostname-override
+      value: m1
   ignorePreflightErrors:
     - DirAvailable--var-lib-etcd
 ---

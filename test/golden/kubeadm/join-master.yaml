@@ -11,6 +11,8 @@ nodeRegistration:
   kubeletExtraArgs:
     - name: node-ip
       value: 192.0.2.12
+    - name: hostname-override
+      value: m2
   ignorePreflightErrors:
     - DirAvailable--var-lib-etcd
 timeouts:

@@ -11,6 +11,8 @@ nodeRegistration:
   kubeletExtraArgs:
     - name: node-ip
       value: 192.0.2.21
+    - name: hostname-override
+      value: w1
   ignorePreflightErrors: []
 timeouts:
   etcdAPICall: 5m0s
