@@ -49,6 +49,12 @@ test.each([
     '5:91 clusterConfiguration.apiServer.extraArgs[0]: the kubelet checks the apiserver without credentials: it would get 401, and keep restarting it',
   ],
   [
+    'the same in another spelling',
+    vip,
+    '{clusterConfiguration: {apiServer: {extraArgs: [{name: anonymous-auth, value: "False"}]}}}',
+    '5:91 clusterConfiguration.apiServer.extraArgs[0]: the kubelet checks the apiserver without credentials: it would get 401, and keep restarting it',
+  ],
+  [
     'a mirror beside a bundle',
     `${vip}\nbundle: b.tar`,
     '{clusterConfiguration: {imageRepository: registry.example.org}}',

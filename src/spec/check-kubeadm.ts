@@ -60,7 +60,8 @@ function anonymousFindings(kubeadm: Draft['kubeadm']): readonly Finding[] {
   const list = valueAt(path, kubeadm);
   return (Array.isArray(list) ? list : []).flatMap((item: unknown, index): readonly Finding[] => {
     const { name, value } = record(item);
-    if (name !== 'anonymous-auth' || String(value) !== 'false') return [];
+    // The spellings that Go accepts.
+    if (name !== 'anonymous-auth' || !/^(false|f|0)$/i.test(String(value))) return [];
     return [
       {
         path: place([...path, index]),

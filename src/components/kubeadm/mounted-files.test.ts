@@ -7,9 +7,13 @@ import { mountedFiles } from './mounted-files.ts';
 const audit = { name: 'audit', hostPath: '/etc/kubernetes/audit.yaml', mountPath: '/etc/kubernetes/audit.yaml', pathType: 'File' };
 
 /** `there`: by host, what `ls -d` finds. */
-async function found(extraVolumes: readonly JsonObject[], there: Readonly<Record<string, string>>) {
-  const kubeadm = { ...testCluster.kubernetes.kubeadm, cluster: { apiServer: { extraVolumes } } };
-  const cluster: Cluster = { ...testCluster, kubernetes: { ...testCluster.kubernetes, kubeadm } };
+async function found(extraVolumes: readonly JsonObject[], there: Readonly<Record<string, string>>, policy?: string) {
+  const extraArgs = policy === undefined ? [] : [{ name: 'audit-policy-file', value: policy }];
+  const kubeadm = { ...testCluster.kubernetes.kubeadm, cluster: { apiServer: { extraVolumes, extraArgs } } };
+  const cluster: Cluster = {
+    ...testCluster,
+    kubernetes: { ...testCluster.kubernetes, kubeadm, files: [{ path: '/etc/copied.yaml', source: 'copied.yaml' }] },
+  };
   const read: ReadFact = async (host, fact) =>
     fact.parse({ code: 0, stdout: fact.name.startsWith('existing') ? (there[host.name] ?? '') : '', stderr: '' });
   return mountedFiles.run({ cluster, hosts: cluster.hosts, read });
@@ -30,4 +34,20 @@ test('mountedFiles: ignores what kubeadm or the kubelet creates', async () => {
   const log = { name: 'log', hostPath: '/var/log/audit', mountPath: '/var/log/audit', pathType: 'DirectoryOrCreate' };
   const pki = { name: 'pki', hostPath: '/etc/kubernetes/pki/ca.crt', mountPath: '/ca.crt', pathType: 'File' };
   expect(await found([log, pki], {})).toEqual([]);
+});
+
+test('mountedFiles: a file that an argument names, in a mounted directory or among the certificates', async () => {
+  const directory = { name: 'audit', hostPath: '/srv/audit/', mountPath: '/audit', pathType: 'DirectoryOrCreate' };
+  const there = '/srv/audit/policy.yaml\n';
+  expect(await found([directory], { m1: there, m2: there }, '/audit/policy.yaml')).toMatchObject([
+    { host: 'm3', message: expect.stringMatching(/^\/srv\/audit\/policy.yaml does not exist/) },
+  ]);
+  expect(await found([], {}, '/etc/kubernetes/pki/audit.yaml')).toHaveLength(3);
+  expect(await found([audit], {}, audit.mountPath)).toHaveLength(3);
+});
+
+test('mountedFiles: a file that an argument names and no volume contains, unless trivet copies it', async () => {
+  const [problem] = await found([], { m1: `${audit.hostPath}\n` }, audit.hostPath);
+  expect(problem?.message).toMatch(/^audit-policy-file is \/etc\/kubernetes\/audit.yaml, which the apiserver does not mount/);
+  expect(await found([], {}, '/etc/copied.yaml')).toEqual([]);
 });

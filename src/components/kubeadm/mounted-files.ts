@@ -1,8 +1,9 @@
-/** Check: what the control plane mounts from its hosts is on every control-plane node. */
+/** Check: what the control plane reads from its hosts is mounted, and on every control-plane node. */
 
-import type { Check } from '../../model/check.ts';
-import { type Cluster, masters } from '../../model/cluster.ts';
+import type { Check, Problem } from '../../model/check.ts';
+import { type Cluster, type JsonObject, masters } from '../../model/cluster.ts';
 import type { Fact } from '../../model/fact.ts';
+import { isObject } from '../../model/json.ts';
 import { kubernetesState } from './kubernetes-state.ts';
 
 /** kubeadm writes these itself. */
@@ -21,39 +22,86 @@ function existing(paths: readonly string[]): Fact<readonly string[]> {
 export const mountedFiles: Check = {
   name: 'mounted-files',
   run: async ({ cluster, hosts, read }) => {
-    const paths = mountedPaths(cluster);
-    if (paths.length === 0) return [];
+    const named = namedFiles(cluster);
+    const paths = [...new Set([...mountedPaths(cluster), ...named.flatMap(({ onHost }) => onHost ?? [])])];
+    const unmounted = named.filter(({ onHost }) => onHost === undefined);
+    if (paths.length + unmounted.length === 0) return [];
     const control = masters(cluster).filter((host) => hosts.includes(host));
-    const missing = await Promise.all(
-      control.map(async (host) => {
+    const found = await Promise.all(
+      control.map(async (host): Promise<readonly Problem[]> => {
         if ((await read(host, kubernetesState)).completed) return [];
-        const there = await read(host, existing(paths));
-        return paths.filter((path) => !there.includes(path));
+        const there = paths.length === 0 ? [] : await read(host, existing(paths));
+        const problem = (path: string, message: string): Problem => ({
+          severity: 'error',
+          check: 'mounted-files',
+          host: host.name,
+          message,
+          remedy: `let trivet copy it to every control-plane node: spec.kubernetes.files: [{path: ${path}, source: FILE-ON-THIS-COMPUTER}], without an extraVolume; or copy and mount it yourself`,
+        });
+        return [
+          ...paths
+            .filter((path) => !there.includes(path))
+            .map((path) => problem(path, `${path} does not exist, and the control plane mounts it: it would not start`)),
+          ...unmounted.map(({ argument, path }) =>
+            problem(path, `${argument} is ${path}, which the apiserver does not mount: it would not start`),
+          ),
+        ];
       }),
     );
-    return control.flatMap((host, index) =>
-      (missing[index] ?? []).map((path) => ({
-        severity: 'error' as const,
-        check: 'mounted-files',
-        host: host.name,
-        message: `${path} does not exist, and the control plane mounts it: it would not start`,
-        remedy: `let trivet copy it to every control-plane node: spec.kubernetes.files: [{path: ${path}, source: FILE-ON-THIS-COMPUTER}], without the extraVolume; or copy it yourself`,
-      })),
-    );
+    return found.flat();
   },
 };
 
 /** The paths on the host of all extraVolumes that nothing creates. */
-function mountedPaths({ kubernetes: { kubeadm } }: Cluster): readonly string[] {
-  const volumes = ['apiServer', 'controllerManager', 'scheduler'].flatMap((component) => {
-    const settings = kubeadm.cluster[component];
-    const list = typeof settings === 'object' && settings !== null && 'extraVolumes' in settings ? settings.extraVolumes : [];
-    return Array.isArray(list) ? list : [];
+function mountedPaths(cluster: Cluster): readonly string[] {
+  return ['apiServer', 'controllerManager', 'scheduler']
+    .flatMap((component) => listOf(cluster, component, 'extraVolumes'))
+    .flatMap(({ hostPath, pathType }) =>
+      typeof hostPath !== 'string' || String(pathType).endsWith('OrCreate') || ofKubeadm.test(hostPath) ? [] : [withoutSlash(hostPath)],
+    );
+}
+
+/** Arguments of the apiserver that name a file without which it does not start. */
+const fileArguments = [
+  ...['admission-control-config-file', 'audit-policy-file', 'audit-webhook-config-file', 'authentication-config'],
+  ...['authentication-token-webhook-config-file', 'authorization-config', 'authorization-webhook-config-file'],
+  ...['egress-selector-config-file', 'encryption-provider-config', 'oidc-ca-file', 'token-auth-file', 'tracing-config-file'],
+];
+
+/** kubeadm mounts these by itself. */
+const alwaysMounted = /^\/(etc\/(kubernetes\/pki|ssl\/certs|pki|ca-certificates)|usr\/(local\/)?share\/ca-certificates)\//;
+
+interface NamedFile {
+  readonly argument: string;
+  /** In the pod. */
+  readonly path: string;
+  /** undefined: no volume contains it. */
+  readonly onHost: string | undefined;
+}
+
+/** The files that the apiserver's arguments name, except those that trivet or kubeadm writes. */
+function namedFiles(cluster: Cluster): readonly NamedFile[] {
+  const { kubeadm, files } = cluster.kubernetes;
+  // Patches may add volumes, and kubeadm mounts the directory of the certificates wherever it is.
+  if ((kubeadm.init.patches ?? kubeadm.join.patches ?? kubeadm.cluster.certificatesDir) !== undefined) return [];
+  const volumes = listOf(cluster, 'apiServer', 'extraVolumes')
+    .map(({ hostPath, mountPath }) => ({ hostPath: withoutSlash(String(hostPath)), mountPath: withoutSlash(String(mountPath)) }))
+    .sort((one, other) => other.mountPath.length - one.mountPath.length);
+  return listOf(cluster, 'apiServer', 'extraArgs').flatMap(({ name, value: path }) => {
+    if (typeof name !== 'string' || !fileArguments.includes(name) || typeof path !== 'string' || !path.startsWith('/')) return [];
+    const volume = volumes.find(({ mountPath }) => `${path}/`.startsWith(`${mountPath}/`));
+    const onHost = volume ? volume.hostPath + path.slice(volume.mountPath.length) : alwaysMounted.test(path) ? path : undefined;
+    const isWritten = files.some((file) => file.path === path || file.path === onHost) || ofKubeadm.test(onHost ?? '');
+    return isWritten ? [] : [{ argument: name, path, onHost }];
   });
-  const paths = volumes.flatMap((volume: unknown) => {
-    if (typeof volume !== 'object' || volume === null || !('hostPath' in volume) || typeof volume.hostPath !== 'string') return [];
-    const created = 'pathType' in volume && String(volume.pathType).endsWith('OrCreate');
-    return created || ofKubeadm.test(volume.hostPath) ? [] : [volume.hostPath.replace(/(.)\/+$/, '$1')];
-  });
-  return [...new Set(paths)];
+}
+
+function listOf({ kubernetes: { kubeadm } }: Cluster, component: string, key: string): readonly JsonObject[] {
+  const settings = kubeadm.cluster[component];
+  const list = isObject(settings) ? settings[key] : undefined;
+  return Array.isArray(list) ? list.filter(isObject) : [];
+}
+
+function withoutSlash(path: string): string {
+  return path.replace(/(.)\/+$/, '$1');
 }
