@@ -3,6 +3,7 @@
 import { execFile } from 'node:child_process';
 import { createServer } from 'node:net';
 import { describe, expect, test } from 'vitest';
+import { runProgram } from '../../../test/fake-host/run-program.ts';
 import type { RunResult } from '../../model/connection.ts';
 import { endpointSeen } from './endpoint-seen.ts';
 
@@ -28,6 +29,12 @@ describe('endpointSeen', () => {
       tries: 0,
       certificates: new Map(),
     });
+  });
+
+  test('a name that the resolver does not know is not silence', () => {
+    const [, , script = '', , ...args] = endpointSeen({ address: 'api.example.org', port: 6443, tries: 1 }).argv;
+    const { stdout } = runProgram(script, args, { timeout: "echo 'bash: line 1: api.example.org: Name or service not known' >&2; exit 1" });
+    expect(parse(stdout).outcome).toBe('unresolved');
   });
 
   test('no output means silent', () => {

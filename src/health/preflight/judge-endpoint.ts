@@ -12,6 +12,8 @@ export interface EndpointView {
   readonly apiservers: readonly { readonly master: string; readonly sha256: string; readonly serves: boolean }[];
   /** one: the endpoint is a virtual IP, so it reaches one apiserver at a time. */
   readonly reaches: 'every' | 'one';
+  /** trivet is about to start the apiservers. Until one serves, load balancers of clouds drop connections instead of refusing them. */
+  readonly starting?: boolean;
 }
 
 /** The name for ignorePreflightErrors. */
@@ -55,17 +57,29 @@ interface Judge extends EndpointView {
 }
 
 function blocked(
-  { cluster: { endpoint }, severity, someServes, someAnswered }: Judge,
+  { cluster: { endpoint }, severity, someServes, someAnswered, starting }: Judge,
   from: string,
   seen: EndpointSeen,
 ): readonly Problem[] {
   const where = `${endpoint.address}:${endpoint.port}`;
   const finding = (message: string, remedy: string): readonly Problem[] => [{ severity, host: from, check: 'endpoint', message, remedy }];
-  if (seen.outcome === 'silent') {
+  if (seen.outcome === 'unresolved') {
     return finding(
-      `the endpoint ${where} does not answer within five seconds`,
-      'check that the load balancer has this address, listens on this port and admits these hosts; until an apiserver serves it may refuse connections, but must not drop them',
+      `the name of the endpoint, ${endpoint.address}, cannot be resolved`,
+      'add it to DNS, or set the address of the load balancer in the cluster file: spec.controlPlaneEndpoint.address',
     );
+  }
+  if (seen.outcome === 'silent') {
+    const silent = finding(
+      `the endpoint ${where} does not answer within five seconds`,
+      'check that the load balancer has this address, listens on this port, admits these hosts, and can lead a control-plane node back to itself',
+    );
+    if (starting !== true || someServes) return silent;
+    return silent.map((problem) => ({
+      ...problem,
+      severity: 'warning',
+      remedy: `load balancers of clouds are silent until an apiserver serves; otherwise ${problem.remedy}`,
+    }));
   }
   if (!someServes) return [];
   const remedy = endpoint.address.startsWith('127.')

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { healthySurvey } from '../healthy-survey.ts';
+import { healthySurvey, testCluster } from '../healthy-survey.ts';
 import { endpointDomain } from './endpoint-domain.ts';
 
 function hostsFile(address: string, ours: boolean) {
@@ -14,4 +14,9 @@ test('endpointDomain: no problem if the name is absent, maps to the right addres
 
 test("endpointDomain: another address outside trivet's block is an error", () => {
   expect(endpointDomain(healthySurvey(hostsFile('192.0.2.11', false)))).toMatchObject([{ severity: 'error', host: 'm1' }]);
+});
+
+test('endpointDomain: an endpoint that has only a name may have any address there', () => {
+  const cluster = { ...testCluster, endpoint: { ...testCluster.endpoint, address: testCluster.endpoint.domain } };
+  expect(endpointDomain(healthySurvey(hostsFile('192.0.2.41', false), cluster))).toEqual([]);
 });

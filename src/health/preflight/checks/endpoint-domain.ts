@@ -5,6 +5,8 @@ import type { Survey } from '../survey.ts';
 
 export const endpointDomain: Judge<Survey> = ({ cluster, hosts }) => {
   const { domain, address } = cluster.endpoint;
+  // An endpoint that has only a name gets no line from trivet: the user's own decides, as DNS would.
+  if (address === domain) return [];
   return hosts.flatMap(({ host, hostsFile = [] }) =>
     hostsFile
       .filter((entry) => !entry.ours && entry.address !== address && entry.names.includes(domain))

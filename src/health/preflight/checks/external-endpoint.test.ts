@@ -41,16 +41,24 @@ const reached = (...masters: readonly string[]): EndpointSeen => ({
 });
 
 describe('externalEndpoint', () => {
-  test('before there is a cluster, the endpoint may refuse or drop connections, but must answer', () => {
+  test('before there is a cluster, the endpoint may refuse or drop connections, and silence is a warning', () => {
     expect(externalEndpoint(survey(refused, []))).toEqual([]);
     expect(externalEndpoint(survey({ ...reached(), tries: 4 }, []))).toEqual([]);
     const findings = externalEndpoint(survey({ ...refused, outcome: 'silent' }, []));
     expect(findings).toHaveLength(4);
     expect(findings[0]).toMatchObject({
-      severity: 'error',
+      severity: 'warning',
       host: 'm1',
       check: 'endpoint',
       message: expect.stringContaining('does not answer'),
+    });
+  });
+
+  test('silence is an error once an apiserver serves, and a name without an address always', () => {
+    expect(externalEndpoint(survey({ ...refused, outcome: 'silent' }, ['m1']))[0]).toMatchObject({ severity: 'error' });
+    expect(externalEndpoint(survey({ ...refused, outcome: 'unresolved' }, []))[0]).toMatchObject({
+      severity: 'error',
+      message: expect.stringContaining('cannot be resolved'),
     });
   });
 

@@ -14,4 +14,5 @@ export const externalEndpoint: Judge<Survey> = ({ cluster, hosts }) =>
           built?.certificate === undefined ? [] : [{ master: host.name, sha256: built.certificate.sha256, serves: built.serves }],
         ),
         reaches: reachesOf(cluster),
+        starting: true,
       });
