@@ -53,12 +53,18 @@ export async function passGate(
 /** A load balancer may hold back an apiserver for a minute that restarted several times. */
 const settlingSeconds = 90;
 
-/** Waits until no check reports an error. Then the work is done in any case, so it only warns after the deadline. */
+/** Waits until no check reports an error. Then the work is done in any case, so it only warns after the deadline, unless a problem is lasting. */
 export async function settle(run: Run, gate: readonly Check[]): Promise<void> {
   try {
     await passGate(run, { gate, gateSeconds: settlingSeconds }, undefined, 'for a healthy cluster');
   } catch (error) {
     if (run.signal.aborted || !(error instanceof Failure)) throw error;
+    const read = factReader(run);
+    const problems = (await Promise.all(gate.map((check) => problemsOf(run, check, undefined, read)))).flat();
+    const lasting = problems.find((each) => each.lasting === true);
+    if (lasting !== undefined) {
+      throw new Failure('WAIT_EXPIRED', `all changes are made, but ${line(lasting)}`, { remedy: `${lasting.remedy}; then: trivet status` });
+    }
     const [finding = error.message] = error.findings;
     const problem = finding.replace(/\. Remedy: .*/s, '');
     run.emit({

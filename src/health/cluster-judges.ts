@@ -106,7 +106,7 @@ export const clusterJudges: Readonly<Record<string, Judge<Observed>>> = {
           : problem(
               `${holders.join(' and ')} all hold the virtual IP ${address}`,
               'check that VRRP (IP protocol 112) passes between these hosts',
-            )),
+            ).map((split) => ({ ...split, lasting: true }))),
       ...candidates.flatMap(({ host, health }) => stopped(host, 'keepalived', health.keepalived)),
     ];
   },

@@ -6,6 +6,7 @@ import { statusText } from '../cli/status-text.ts';
 import type { BalancerHealth } from '../components/balancer/balancer-health.ts';
 import type { Cluster } from '../model/cluster.ts';
 import { type ClusterFacts, hasBalancer } from './cluster-facts.ts';
+import { clusterJudges } from './cluster-judges.ts';
 import { clusterStatus } from './cluster-status.ts';
 import type { HostHealth } from './host-health.ts';
 
@@ -169,6 +170,11 @@ describe('clusterStatus', () => {
     const seen = gathered();
     const others = new Map([...seen.hosts].filter(([name]) => name !== 'm1'));
     expect(clusterStatus(vip, { ...seen, hosts: others }).problems).toEqual([]);
+  });
+
+  test('two holders of the virtual IP are a lasting problem, for which up fails', () => {
+    const seen = { ...gathered({ m2: { holdsVip: true } }), cluster: vip };
+    expect(clusterJudges['virtual-ip']?.(seen)).toMatchObject([{ lasting: true }]);
   });
 
   test('two holders of the virtual IP, none, and a dead keepalived are errors', () => {

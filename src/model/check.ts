@@ -23,6 +23,8 @@ export interface Problem {
   readonly code?: FailureCode;
   /** It began less than a minute ago and usually ends by itself. Gates wait for its end; doctor shows it as a warning. */
   readonly settling?: boolean;
+  /** It does not end by itself: if it remains at the end of an operation, the operation fails. */
+  readonly lasting?: boolean;
   /** What `trivet doctor --fix` does on the host. Absent: it needs a decision. */
   readonly fix?: Fix;
 }

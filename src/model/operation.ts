@@ -15,7 +15,7 @@ export interface Operation {
   readonly stages: readonly Stage[];
   /**
    * Should pass in the end, so that the next command finds a quiet cluster: after changes, the run waits for them, and warns if that takes too
-   * long. Default: none.
+   * long. It fails only for a lasting problem. Default: none.
    */
   readonly settled?: readonly Check[];
 }

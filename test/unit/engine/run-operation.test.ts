@@ -231,6 +231,14 @@ describe('runOperation on several hosts', () => {
     expect(await warnings(settledAfter(999))).toEqual([]);
   });
 
+  test('fails in the end for a lasting problem, such as two holders of the virtual IP', async () => {
+    const split = { severity: 'error', check: 'virtual-ip', message: 'two hold it', remedy: 'admit VRRP', lasting: true } as const;
+    const settled = [{ name: 'virtual-ip', run: async () => [split] }];
+    const operation = { ...operationOf(parallel(phase('first', { touch: touch('/after') }))), settled };
+    const { outcome } = await run([machine('m1')], { operation });
+    expect(outcome).toMatchObject({ code: 'WAIT_EXPIRED', message: 'all changes are made, but two hold it' });
+  });
+
   test('plan: a wait alone is no change', async () => {
     const wait = { kind: 'wait', argv: ['check'], everySeconds: 1, deadlineSeconds: 9, hint: '' } as const;
     const planned = async (actions: Parameters<typeof phase>[1]) => {
