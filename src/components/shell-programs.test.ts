@@ -75,6 +75,14 @@ describe('podRoutesProgram', () => {
     expect(log).toContain('nft insert rule ip filter FORWARD ip daddr 10.244.0.0/16 accept');
   });
 
+  test('up: also accepts pods in chains with a rule that drops the rest, except in that of firewalld', () => {
+    const ending = (rule: string) => dockersChain.replace('policy drop;', `policy accept;\n\t\t${rule}`);
+    for (const rule of ['drop', 'counter packets 0 bytes 0 reject with icmp host-prohibited', 'log prefix "rest " drop'])
+      expect(run('up', ending(rule))).toContain('nft insert rule ip filter FORWARD ip saddr 10.244.0.0/16 accept');
+    expect(run('up', ending('ct state invalid drop'))).not.toContain('nft insert');
+    expect(run('up', ending('reject').replace('ip filter', 'inet firewalld'))).not.toContain('nft insert');
+  });
+
   test('up: without a default route, Services get a route through the network of the nodes', () => {
     expect(run('up')).toContain('ip route replace 10.96.0.0/12 dev eth0 src 192.0.2.11 proto 201');
   });

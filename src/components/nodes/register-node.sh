@@ -1,6 +1,6 @@
 #!/bin/sh
 # register-node.sh register: registers this control-plane node again. register-node.sh check: exits 0 if it is a node with a range for its pods.
-# Kubernetes assigns another range. Its pods have addresses of the former one, and so has the bridge, to which the CNI plugin adds no other: the
+# Kubernetes assigns another range. Its pods have addresses of the former one, and so has the bridge: the
 # pods are deleted, as Kubernetes does within a minute if the node stays away, and the phase pod-network configures the new range.
 set -u
 : "${node:?}" "${server:?the apiserver on this host}" "${cni:?configuration of the built-in pod network}"

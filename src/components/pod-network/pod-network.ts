@@ -26,10 +26,10 @@ const networkManager: Fact<boolean> = {
   parse: ({ stdout }) => stdout.trim() !== '',
 };
 
-/** NetworkManager configures every interface that it finds when it starts. */
+/** NetworkManager configures every interface that it finds when it starts. `+=` keeps the list of the distribution and the user. */
 const unmanagedInterfaces = `# Written by trivet.
 [keyfile]
-unmanaged-devices=interface-name:cni0;interface-name:veth*
+unmanaged-devices+=interface-name:cni0;interface-name:veth*
 `;
 
 export const podNetwork: Phase = {

@@ -6,17 +6,28 @@
 set -eu
 : "${routes:?file with the pod ranges}" "${protocol:?number that marks the routes of trivet}"
 
-# Prints the chains of others that drop by default, such as those of Docker and ufw: HOOK FAMILY TABLE CHAIN. A rule in a table of trivet's own
-# would not help: a packet must pass all chains.
+# Prints the chains of others that drop by default: HOOK FAMILY TABLE CHAIN. Docker and ufw do so by their policy, the images of Oracle and the
+# iptables service of Red Hat by a rule without a condition. A rule in a table of trivet's own would not help: a packet must pass all chains.
+# Only firewalld may change its table: preflight asks for a rule there.
 closed_chains() {
   nft list chains | awk '
     /^table/ { table = $2 " " $3 }
     $1 == "chain" { chain = $2 }
-    table ~ /^(ip|inet) / && table !~ / trivet/ && /hook (input|forward) .*policy drop/ { print /hook input/ ? "input" : "forward", table, chain }'
+    table ~ /^(ip|inet) / && table !~ / (trivet|kube-proxy|firewalld)/ && /hook (input|forward) / {
+      print /policy drop/ ? "drop" : "accept", /hook input/ ? "input" : "forward", table, chain
+    }' | while read -r policy hook family table chain; do
+    if [ "$policy" = drop ] || drops_the_rest "$family" "$table" "$chain"; then echo "$hook $family $table $chain"; fi
+  done
+}
+drops_the_rest() {
+  nft list chain "$@" 2> /dev/null |
+    grep -qE '^[[:space:]]*(counter packets [0-9]+ bytes [0-9]+ |log |prefix "[^"]*" )*(drop|reject|xt target "?REJECT)'
 }
 rules_in() { nft -a list chain "$@" | sed -n 's/.* comment "trivet-pods" # handle \([0-9]*\)$/\1/p'; }
 # iptables has had tables that nft does not show.
 legacy() { grep -qs '^filter$' /proc/net/ip_tables_names && iptables-legacy -w "$@" 2> /dev/null; }
+# legacy_blocks CHAIN: succeeds if it drops by default, and does not accept pods yet.
+legacy_blocks() { legacy -S "$1" | grep -qE "^-P $1 DROP|^-A $1 -j (DROP|REJECT)" && ! legacy -S "$1" | grep -q trivet-pods; }
 
 case ${1:-} in
   down)
@@ -32,6 +43,7 @@ case ${1:-} in
     exit 0
     ;;
   check)
+    if legacy_blocks INPUT || legacy_blocks FORWARD; then exit 1; fi
     closed_chains | while read -r _ family table chain; do [ -n "$(rules_in "$family" "$table" "$chain")" ] || exit 1; done
     exit
     ;;
@@ -86,6 +98,7 @@ closed_chains | while read -r hook family table chain; do
   accept "$family" "$table" "$chain" ip saddr "$cluster"
   if [ "$hook" = forward ]; then accept "$family" "$table" "$chain" ip daddr "$cluster"; fi
 done
-if legacy -S FORWARD | grep -q '^-P FORWARD DROP' && ! legacy -S FORWARD | grep -q trivet-pods; then
+if legacy_blocks INPUT; then legacy -I INPUT -s "$cluster" -m comment --comment trivet-pods -j ACCEPT; fi
+if legacy_blocks FORWARD; then
   for side in -s -d; do legacy -I FORWARD "$side" "$cluster" -m comment --comment trivet-pods -j ACCEPT; done
 fi

@@ -20,6 +20,8 @@ export function cniConfig(podCidr: string): string {
         type: 'bridge',
         bridge: 'cni0',
         isGateway: true,
+        // kubeadm reset leaves the bridge of an earlier cluster, with an address of another range: no pod would start.
+        forceAddress: true,
         // pod-routes masquerades: it must leave traffic between pods of different nodes alone.
         ipMasq: false,
         hairpinMode: true,
