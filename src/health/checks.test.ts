@@ -17,7 +17,7 @@ function healthyOutput(host: Host, fact: string): string {
       section('os-release', 'ID=debian\nVERSION_ID="13"\nVERSION_CODENAME=trixie') +
       section('machine', 'x86_64') +
       section('init', 'systemd') +
-      section('programs', [...runtimePrograms, 'kubelet', 'kubeadm', 'kubectl', 'keepalived'].join('\n')),
+      section('programs', [...runtimePrograms, 'kubelet', 'kubeadm', 'kubectl', 'etcdctl', 'keepalived'].join('\n')),
     'host-clock': '1795246310.637730544',
     'host-capacity':
       section('processors', '2') + section('memory', 'MemTotal: 4000000 kB') + section('disks', '99000000000 50000000000 / /'),

@@ -21,6 +21,10 @@ nameserver fe80::1%eth0
 Iface	Destination	Gateway 	Flags	RefCnt	Use	Metric	Mask		MTU	Window	IRTT
 eth0	00000000	010200C0	0003	0	0	0	00000000	0	0	0
 eth0	000200C0	00000000	0001	0	0	0	00FFFFFF	0	0	0
+tun0	0000640A	0100080A	0003	0	0	0	0000FFFF	0	0	0
+
+==section other-kubernetes
+k3s
 
 ==section kubelet-flags
 /etc/default/kubelet:--container-runtime
@@ -36,6 +40,8 @@ eth0	000200C0	00000000	0001	0	0	0	00FFFFFF	0	0	0
     trustedSources: ['192.0.2.0/24', '10.244.0.0/16'],
     nameServers: ['127.0.0.53', 'fe80::1'],
     gateways: ['192.0.2.1'],
+    routes: [{ network: '10.100.0.0', prefixLength: 16, via: '10.8.0.1', interface: 'tun0' }],
+    otherKubernetes: ['k3s'],
     kubeletFlags: [{ file: '/etc/default/kubelet', flag: 'container-runtime' }],
     swapAtBoot: ['/etc/fstab'],
     unusable: [{ path: '/opt', reason: 'noexec' }],
@@ -44,7 +50,12 @@ eth0	000200C0	00000000	0001	0	0	0	00FFFFFF	0	0	0
 
 test('hostSettings: this computer; an empty resolv.conf is known to have no server', async () => {
   const own = hostSettings('').parse(await runLocal(hostSettings('').argv));
-  expect(own).toMatchObject({ nameServers: expect.any(Array), unusable: [] });
+  expect(own).toMatchObject({ nameServers: expect.any(Array), otherKubernetes: [], unusable: [] });
   expect(hostSettings('/dev/null').parse(await runLocal(hostSettings('/dev/null').argv)).nameServers).toEqual([]);
   expect(hostSettings('').parse({ code: 0, stdout: '', stderr: '' }).nameServers).toBeUndefined();
+});
+
+test('hostSettings: names a resolv.conf that does not exist', async () => {
+  const missing = async (path: string) => hostSettings(path).parse(await runLocal(hostSettings(path).argv)).missingResolvConf;
+  expect([await missing('/dev/null'), await missing('/nowhere/resolv.conf')]).toEqual([undefined, '/nowhere/resolv.conf']);
 });

@@ -3,8 +3,10 @@
 import type { Fact } from '../../model/fact.ts';
 import { type FlagInFile, flagsInFiles, kubeletFlagFiles } from '../kubelet/removed-flags.ts';
 import { nameServersIn, resolvConfPath } from './name-servers.ts';
+import { littleEndian } from './network.ts';
+import { otherKubernetesUnits } from './other-kubernetes.ts';
 import { lines, readSections, sections } from './sections.ts';
-import { formatIpv4 } from './subnet.ts';
+import { formatIpv4, type Subnet } from './subnet.ts';
 import { swapAtBoot } from './swap.ts';
 
 export interface HostSettings {
@@ -14,8 +16,14 @@ export interface HostSettings {
   readonly trustedSources: readonly string[];
   /** Those that pods get; undefined: unknown. */
   readonly nameServers: readonly string[] | undefined;
+  /** The file from which the kubelet takes them, if it does not exist. */
+  readonly missingResolvConf: string | undefined;
   /** Of the default routes. */
   readonly gateways: readonly string[];
+  /** Networks behind other gateways, such as those of a VPN. */
+  readonly routes: readonly (Subnet & { readonly via: string; readonly interface: string })[];
+  /** Units of other distributions of Kubernetes that run, or start at boot. */
+  readonly otherKubernetes: readonly string[];
   /** Flags for the kubelet from an earlier installation. */
   readonly kubeletFlags: readonly FlagInFile[];
   /** What turns swap on at boot: /etc/fstab, units, zram. */
@@ -40,7 +48,9 @@ export function hostSettings(resolvConf: string): Fact<HostSettings> {
       firewalls: activeFirewalls,
       trusted: 'systemctl -q is-active firewalld && firewall-cmd --zone=trusted --list-sources',
       'resolv-conf': `echo '# known'; cat "$(${resolvConfPath(resolvConf)})"`,
+      'missing-resolv-conf': `file=$(${resolvConfPath(resolvConf)}); [ -e "$file" ] || echo "$file"`,
       routes: 'cat /proc/net/route',
+      'other-kubernetes': otherKubernetesUnits,
       'kubelet-flags': flagsInFiles(kubeletFlagFiles),
       swap: swapAtBoot,
       unusable: `for directory in ${writable.join(' ')}; do [ ! -e $directory ] || [ -w $directory ] || echo "$directory read-only"; done
@@ -51,13 +61,17 @@ done; [ -e /dev/kmsg ] || echo '/dev/kmsg missing'`,
     parse: ({ stdout }) => {
       const section = readSections(stdout);
       const resolv = section('resolv-conf');
+      const routes = lines(section('routes')).flatMap(routeByGateway);
       return {
         firewalls: lines(section('firewalls')),
         trustedSources: section('trusted')
           .split(/\s+/)
           .filter((source) => source !== ''),
         nameServers: resolv === '' ? undefined : nameServersIn(resolv),
-        gateways: lines(section('routes')).flatMap(gateway),
+        missingResolvConf: section('missing-resolv-conf') || undefined,
+        gateways: routes.filter(({ network }) => network === '0.0.0.0').map(({ via }) => via),
+        routes: routes.filter(({ network }) => network !== '0.0.0.0'),
+        otherKubernetes: lines(section('other-kubernetes')),
         kubeletFlags: lines(section('kubelet-flags')).flatMap((line) => {
           const [, file, flag] = /^(\S+?):--(\S+)$/.exec(line) ?? [];
           return file === undefined || flag === undefined ? [] : [{ file, flag }];
@@ -73,8 +87,9 @@ done; [ -e /dev/kmsg ] || echo '/dev/kmsg missing'`,
 }
 
 /** Interface, destination, gateway and so on, in hexadecimal and little-endian. */
-function gateway(line: string): readonly string[] {
-  const [, destination, address = ''] = line.split(/\s+/);
-  if (destination !== '00000000' || !/^[0-9A-F]{8}$/.test(address) || address === '00000000') return [];
-  return [formatIpv4([6, 4, 2, 0].reduce((value, at) => value * 256 + Number.parseInt(address.slice(at, at + 2), 16), 0))];
+function routeByGateway(line: string): HostSettings['routes'] {
+  const [name = '', destination = '', gateway = '', , , , , mask = ''] = line.split(/\s+/);
+  if (!/^[0-9A-F]{8}$/.test(gateway) || gateway === '00000000') return [];
+  const prefixLength = littleEndian(mask).toString(2).replaceAll('0', '').length;
+  return [{ network: formatIpv4(littleEndian(destination)), prefixLength, via: formatIpv4(littleEndian(gateway)), interface: name }];
 }

@@ -92,6 +92,7 @@ function connectedSubnet(line: string): readonly (Subnet & { readonly interface:
   return [{ interface: name, network: formatIpv4(littleEndian(destination)), prefixLength }];
 }
 
-function littleEndian(hex: string): number {
+/** An address as /proc/net/route writes it. */
+export function littleEndian(hex: string): number {
   return [6, 4, 2, 0].reduce((value, at) => value * 256 + (Number.parseInt(hex.slice(at, at + 2), 16) || 0), 0);
 }

@@ -3,9 +3,14 @@
 const services = ['zramswap', 'zram-config', 'dphys-swapfile'];
 
 /** Shell command: prints the files and services that turn swap on at boot. A swap partition that systemd finds by its GPT type has none. */
-export const swapAtBoot = `grep -qsE '^[^#]+[[:space:]]swap[[:space:]]' /etc/fstab && echo /etc/fstab
-for file in /etc/systemd/zram-generator.conf /usr/lib/systemd/zram-generator.conf; do [ -s $file ] && echo $file && break; done
-ls /etc/systemd/system/*.swap; for unit in ${services.join(' ')}; do systemctl -q is-enabled $unit && echo $unit.service; done`;
+export const swapAtBoot = `grep -sE '^[^#]+[[:space:]]swap[[:space:]]' /etc/fstab | grep -qv noauto && echo /etc/fstab
+for file in /etc/systemd/zram-generator.conf /usr/lib/systemd/zram-generator.conf; do
+  [ -e $file ] || continue
+  grep -q '^[[]zram' $file && echo $file
+  break
+done
+for file in /etc/systemd/system/*.swap; do [ -f "$file" ] && systemctl -q is-enabled "\${file##*/}" && echo "$file"; done
+for unit in ${services.join(' ')}; do systemctl -q is-enabled $unit && echo $unit.service; done`;
 
 /** Returns one command line that turns swap off, now and at boot. `sources`: printed by swapAtBoot. */
 export function withoutSwap(sources: readonly string[]): string {

@@ -9,9 +9,9 @@ export interface FlagInFile {
 /** Files that survive a kubeadm reset. */
 export const kubeletFlagFiles = ['/etc/default/kubelet', '/etc/sysconfig/kubelet', '/etc/systemd/system/kubelet.service.d/*.conf'];
 
-/** Shell command: prints `FILE:--FLAG` for each flag in the files. */
+/** Shell command: prints `FILE:--FLAG` for each flag in the files, except in comments. */
 export function flagsInFiles(files: readonly string[]): string {
-  return `grep -HsoE -e '--[a-z][a-z-]+' ${files.join(' ')}`;
+  return `for file in ${files.join(' ')}; do grep -sv '^[[:space:]]*[#;]' "$file" | grep -HoE --label="$file" -e '--[a-z][a-z-]+'; done`;
 }
 
 /** Flags of cAdvisor that the kubelet had by mistake, until 1.37 (kubernetes/kubernetes #139870). */
@@ -23,7 +23,11 @@ const cadvisorFlags = [
 
 /** The minor version of Kubernetes in which the kubelet lost a flag. */
 const removedIn: Readonly<Record<string, number>> = {
+  'cadvisor-port': 12,
+  'allow-privileged': 15,
   'network-plugin': 24,
+  'network-plugin-mtu': 24,
+  'non-masquerade-cidr': 24,
   'cni-bin-dir': 24,
   'cni-conf-dir': 24,
   'cni-cache-dir': 24,
@@ -31,7 +35,9 @@ const removedIn: Readonly<Record<string, number>> = {
   'docker-endpoint': 24,
   'image-pull-progress-deadline': 24,
   'dynamic-config-dir': 24,
+  ...Object.fromEntries(['logtostderr', 'alsologtostderr', 'log-dir', 'log-file', 'stderrthreshold'].map((flag) => [flag, 26])),
   'container-runtime': 27,
+  'keep-terminated-pod-volumes': 31,
   'pod-infra-container-image': 35,
   ...Object.fromEntries(cadvisorFlags.map((flag) => [flag, 37])),
 };

@@ -46,3 +46,13 @@ test('addressRanges: a second network in the range of pods, as a new host brings
     },
   ]);
 });
+
+test('addressRanges: a route into a range is a warning, unless it is wider, or left from a pod network', () => {
+  const routed = (subnet: string, prefixLength: number, via: string) =>
+    addressRanges(healthySurvey({ m1: { settings: { ...settled, routes: [{ network: subnet, prefixLength, via, interface: 'eth0' }] } } }));
+  expect(routed('10.100.0.0', 16, '192.0.2.2')).toMatchObject([
+    { severity: 'warning', message: expect.stringMatching(/^the network behind its gateway 192.0.2.2 \(10.100.0.0\/16\) is in the range/) },
+  ]);
+  expect(routed('10.0.0.0', 8, '192.0.2.2')).toEqual([]);
+  expect(routed('10.244.1.0', 24, '192.0.2.12')).toEqual([]);
+});

@@ -1,13 +1,16 @@
 /** Preflight check: the ranges of pods and Services cover nothing that the hosts need. */
 
-import { ownSubnets } from '../../../components/host/network.ts';
+import { isVirtualInterface, ownSubnets } from '../../../components/host/network.ts';
 import { type Subnet, subnetContains } from '../../../components/host/subnet.ts';
-import type { Judge, Problem } from '../../../model/check.ts';
+import type { Judge, Problem, Severity } from '../../../model/check.ts';
+import type { Cluster } from '../../../model/cluster.ts';
 import { belongs, type Survey, type SurveyedHost } from '../survey.ts';
 
 interface Used extends Subnet {
   readonly host: string;
   readonly what: string;
+  /** Default: error. */
+  readonly severity?: Severity;
 }
 
 /** Company networks are often in 10.0.0.0/8, as are the defaults. */
@@ -15,6 +18,7 @@ export const addressRanges: Judge<Survey> = ({ cluster, hosts }) => {
   // The ranges of a running cluster cannot change.
   const exists = hosts.some(({ traces }) => belongs(cluster, traces));
   const used = hosts.filter(({ settings }) => settings !== undefined).flatMap(usedBy);
+  const routed = hosts.flatMap((surveyed) => routedBy(cluster, surveyed));
   const { podSubnet, serviceSubnet } = cluster.network;
   const ranges = [
     { key: 'serviceSubnet', of: 'Services', text: serviceSubnet, others: freeServices },
@@ -22,20 +26,19 @@ export const addressRanges: Judge<Survey> = ({ cluster, hosts }) => {
   ];
   return ranges.flatMap(({ key, of, text, others }) => {
     const range = parse(text);
-    const free = others.find((other) => !used.some((each) => overlap(parse(other), each)));
-    return used
-      .filter((each) => overlap(range, each))
-      .map(
-        ({ host, what }): Problem => ({
-          severity: 'error',
-          host,
-          check: 'address-ranges',
-          message: `${what} is in the range of ${of}, ${text}: packets to it would go to ${of}`,
-          remedy: exists
-            ? `give ${host} another network or name server: the range of a running cluster cannot change`
-            : `choose another range in the cluster file: spec.network: {${key}: ${free ?? 'a range that no host uses'}}`,
-        }),
-      );
+    const within = (outer: Subnet) => [...used.filter((each) => overlap(outer, each)), ...routed.filter((each) => isPartOf(outer, each))];
+    const free = others.find((other) => within(parse(other)).length === 0);
+    return within(range).map(
+      ({ host, what, severity = 'error' }): Problem => ({
+        severity,
+        host,
+        check: 'address-ranges',
+        message: `${what} is in the range of ${of}, ${text}: packets to it would go to ${of}`,
+        remedy: exists
+          ? `give ${host} another network or name server: the range of a running cluster cannot change`
+          : `choose another range in the cluster file: spec.network: {${key}: ${free ?? 'a range that no host uses'}}`,
+      }),
+    );
   });
 };
 
@@ -53,6 +56,24 @@ function usedBy({ host: { name: host }, network, settings }: SurveyedHost): read
       what: `the network of ${subnet.interface} (${subnet.network}/${subnet.prefixLength})`,
     })),
   ];
+}
+
+/** Only a warning: the route may be meant for the cluster's own range. Those through hosts of the cluster are left from a pod network. */
+function routedBy(cluster: Cluster, { host: { name: host }, settings }: SurveyedHost): readonly Used[] {
+  return (settings?.routes ?? [])
+    .filter((route) => !isVirtualInterface(route.interface) && !cluster.hosts.some(({ internalAddress }) => internalAddress === route.via))
+    .map(({ network, prefixLength, via }) => ({
+      network,
+      prefixLength,
+      host,
+      what: `the network behind its gateway ${via} (${network}/${prefixLength})`,
+      severity: 'warning',
+    }));
+}
+
+/** A wider route, such as one to all of 10.0.0.0/8, does not show which addresses are in use. */
+function isPartOf(range: Subnet, route: Subnet): boolean {
+  return route.prefixLength >= range.prefixLength && subnetContains(range, route.network);
 }
 
 function parse(text: string): Subnet {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { healthySurvey } from '../healthy-survey.ts';
+import { healthySurvey, settled } from '../healthy-survey.ts';
 import { leftovers } from './leftovers.ts';
 
 const none = { hasReceipt: false, clusterName: undefined, kubernetes: [], cni: [], caSha256: undefined, kubeletServer: undefined };
@@ -43,5 +43,12 @@ test('leftovers: if most control-plane nodes are of one other cluster, its name 
 test('leftovers: another pod network is an error of its own', () => {
   expect(leftovers(healthySurvey({ w1: { traces: { ...none, cni: ['/etc/cni/net.d/87-podman.conflist'] } } }))).toMatchObject([
     { check: 'leftover-pod-network' },
+  ]);
+});
+
+test('leftovers: k3s and its like are an error that names their own command for removal', () => {
+  const w1 = { settings: { ...settled, otherKubernetes: ['k3s-agent'] }, traces: { ...none, cni: ['/etc/cni/net.d/10-flannel.conflist'] } };
+  expect(leftovers(healthySurvey({ w1 }))).toMatchObject([
+    { severity: 'error', message: expect.stringContaining('k3s-agent.service'), remedy: expect.stringMatching(/k3s-agent-uninstall.sh$/) },
   ]);
 });

@@ -1,5 +1,6 @@
 /** Preflight check: a new host has no files of another or an earlier cluster. */
 
+import { removalOf } from '../../../components/host/other-kubernetes.ts';
 import type { Judge, Problem } from '../../../model/check.ts';
 import type { Cluster } from '../../../model/cluster.ts';
 import { majority } from '../../../model/quorum.ts';
@@ -11,7 +12,8 @@ export const leftovers: Judge<Survey> = (survey) => {
     .filter((surveyed) => !belongs(cluster, surveyed.traces) && !isByHand(survey, surveyed))
     .flatMap(
       (surveyed) =>
-        otherCluster(surveyed, survey) ?? (isNode(surveyed.host) ? (kubernetes(surveyed, cluster) ?? podNetwork(surveyed) ?? []) : []),
+        otherCluster(surveyed, survey) ??
+        (isNode(surveyed.host) ? (otherKubernetes(surveyed) ?? kubernetes(surveyed, cluster) ?? podNetwork(surveyed) ?? []) : []),
     );
 };
 
@@ -31,6 +33,21 @@ function otherCluster({ host, traces }: SurveyedHost, { cluster, hosts }: Survey
         ? `restore “name: ${clusterName}” in the cluster file, as a cluster cannot be renamed; only to replace that cluster and delete all its data: trivet reset, with that name in the file`
         : `if that cluster is no longer needed: trivet reset with the cluster file of ${clusterName}`,
       code: 'FOREIGN_CLUSTER',
+    },
+  ];
+}
+
+/** One that is stopped holds no port now, and takes those of this cluster at the next boot. */
+function otherKubernetes({ host, settings }: SurveyedHost): readonly Problem[] | undefined {
+  const [unit] = settings?.otherKubernetes ?? [];
+  if (unit === undefined) return undefined;
+  return [
+    {
+      severity: 'error',
+      host: host.name,
+      check: 'leftovers',
+      message: `the host has another Kubernetes: ${unit}.service runs, or starts at boot`,
+      remedy: `if that cluster and its data are no longer needed: ${removalOf(unit)}`,
     },
   ];
 }

@@ -24,3 +24,11 @@ test('nameServers: an offline cluster needs none; a single host without one is a
     { severity: 'error', host: 'm2', remedy: 'echo nameserver 192.0.2.53 >> /etc/resolv.conf' },
   ]);
 });
+
+test('nameServers: a missing resolv.conf is one error, on workers too', () => {
+  const missing = { settings: { ...settled, nameServers: [], missingResolvConf: '/etc/resolv.conf' } };
+  expect(nameServers(healthySurvey({ m1: missing, w1: missing }))).toMatchObject([
+    { severity: 'error', host: 'm1', message: expect.stringMatching(/^\/etc\/resolv.conf does not exist/) },
+    { severity: 'error', host: 'w1', remedy: expect.stringContaining('echo nameserver 192.0.2.53 > /etc/resolv.conf') },
+  ]);
+});

@@ -3,18 +3,21 @@
 import { dnsHosts } from '../../../components/addons/dns.ts';
 import { isOwnServer } from '../../../components/host/name-servers.ts';
 import type { Judge, Problem } from '../../../model/check.ts';
-import type { Survey } from '../survey.ts';
+import { isNode, type Survey } from '../survey.ts';
 
 /** Where no host has a name server, trivet lets CoreDNS forward nothing. */
 export const nameServers: Judge<Survey> = ({ cluster, hosts }) => {
   const serving = dnsHosts(cluster);
   const known = hosts.flatMap(({ host, settings }) =>
-    settings?.nameServers === undefined || !serving.includes(host) ? [] : [{ host: host.name, servers: settings.nameServers }],
+    settings?.nameServers === undefined || settings.missingResolvConf !== undefined || !serving.includes(host)
+      ? []
+      : [{ host: host.name, servers: settings.nameServers }],
   );
   const own = known.filter(({ servers }) => servers.some(isOwnServer));
   const without = known.filter(({ servers }) => servers.length === 0);
   const [example] = known.find(({ servers }) => servers.some((server) => !isOwnServer(server)))?.servers ?? [];
   return [
+    ...hosts.flatMap(({ host, settings }) => (isNode(host) ? missingFile(host.name, settings?.missingResolvConf, example) : [])),
     ...own.map(
       ({ host, servers }): Problem => ({
         severity: 'error',
@@ -39,3 +42,17 @@ export const nameServers: Judge<Survey> = ({ cluster, hosts }) => {
     }),
   ];
 };
+
+/** The kubelet reads the file for every pod, even for those of the control plane. */
+function missingFile(host: string, path: string | undefined, example = 'ADDRESS'): readonly Problem[] {
+  if (path === undefined) return [];
+  return [
+    {
+      severity: 'error',
+      host,
+      check: 'name-servers',
+      message: `${path} does not exist, or is a link to nothing: the kubelet would start no pod`,
+      remedy: `rm -f ${path}; echo nameserver ${example} > ${path}; in an offline cluster the file may be empty`,
+    },
+  ];
+}

@@ -52,6 +52,13 @@ test('programs: a new host with a release that is not in the bundle is an error'
   ).toMatchObject([{ severity: 'error', host: 'm1', message: expect.stringMatching(/^containerd, keepalived: .*bookworm\)$/) }]);
 });
 
+test('programs: without a bundle, control-plane nodes need etcdctl, which the packages of Kubernetes lack', () => {
+  const fromApt = [...runtimePrograms, 'kubelet', 'kubeadm', 'kubectl', 'keepalived'];
+  expect(programs(healthySurvey({ m2: having('m2', fromApt), w1: having('w1', fromApt) }))).toMatchObject([
+    { host: 'm2', message: expect.stringMatching(/^etcdctl: not installed/), remedy: expect.stringContaining('etcd-client') },
+  ]);
+});
+
 test('programs: without a bundle the kubelet must be installed too, keepalived on control-plane nodes only', () => {
   expect(programs(healthySurvey({ w1: having('w1', runtimePrograms) }))).toMatchObject([
     { host: 'w1', message: expect.stringMatching(/^kubelet, kubeadm, kubectl: /), remedy: expect.stringContaining('pkgs.k8s.io') },

@@ -3,7 +3,7 @@
 import { pluginFiles } from '../../../components/binaries/bundled-plugins.ts';
 import { getsBundled } from '../../../components/containerd/bundled-containerd.ts';
 import type { Judge, Problem } from '../../../model/check.ts';
-import { type Cluster, nodes } from '../../../model/cluster.ts';
+import { type Cluster, masters, nodes } from '../../../model/cluster.ts';
 import type { Survey, SurveyedHost } from '../survey.ts';
 
 export const programs: Judge<Survey> = ({ cluster, hosts }) =>
@@ -18,11 +18,13 @@ function withoutBundle(cluster: Cluster, surveyed: SurveyedHost): Found {
   const { os, programs: found } = surveyed.identity;
   const kubernetes = needsRuntime(cluster, surveyed) ? ['kubelet', 'kubeadm', 'kubectl'].filter((name) => !found.has(name)) : [];
   const packages = [...missingRuntime(cluster, surveyed), ...missingPackages(cluster, surveyed)];
-  const missing = [...kubernetes, ...packages];
+  const etcdctl = joinsEtcd(cluster, surveyed) && !found.has('etcdctl') ? ['etcdctl'] : [];
+  const missing = [...kubernetes, ...etcdctl, ...packages];
   if (missing.length === 0) return undefined;
   const commands = [
     ...(packages.length === 0 ? [] : [installCommand(os.id, packages)]),
     ...(kubernetes.length === 0 ? [] : [`${kubernetes.join(', ')} from https://pkgs.k8s.io`]),
+    ...etcdctl.map((name) => `${name} from https://etcd.io, or Debian’s package etcd-client`),
   ];
   return {
     message: `${missing.join(', ')}: not installed, and the cluster file names no bundle`,
@@ -54,6 +56,12 @@ function withBundle(cluster: Cluster, surveyed: SurveyedHost): Found {
 /** An adopted host has what it runs with, and gets only what the scheme needs. */
 function needsRuntime(cluster: Cluster, { host }: Pick<SurveyedHost, 'host'>): boolean {
   return host.adopted !== true && nodes(cluster).includes(host);
+}
+
+/** A join checks with etcdctl that the new member votes. */
+function joinsEtcd(cluster: Cluster, { host }: SurveyedHost): boolean {
+  const control = masters(cluster);
+  return cluster.etcd.name === 'stacked' && control.length > 1 && control.includes(host) && host.adopted !== true;
 }
 
 /** Debian's packages for what every node needs beside Kubernetes itself, and is not installed. */

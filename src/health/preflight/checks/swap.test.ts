@@ -23,3 +23,9 @@ test('swap: no problem if the kubelet’s failSwapOn is false', () => {
   const kubeadm = { ...testCluster.kubernetes.kubeadm, kubelet: { failSwapOn: false } };
   expect(swap(healthySurvey(swapping, { ...testCluster, kubernetes: { ...testCluster.kubernetes, kubeadm } }))).toEqual([]);
 });
+
+test('swap: a warning if only swapoff has turned it off', () => {
+  expect(swap(healthySurvey({ m1: { settings: { ...settled, swapAtBoot: ['/etc/fstab'] } } }))).toMatchObject([
+    { severity: 'warning', message: expect.stringContaining('returns at the next boot (/etc/fstab)') },
+  ]);
+});
