@@ -17,6 +17,13 @@ export async function becomeRoot(host: Host, password: Secret | undefined, tryRo
   if (withoutPassword.kind !== 'not-started' || withoutPassword.code === 255) return withoutPassword;
   if (/not found|No such file/.test(withoutPassword.stderr))
     throw sudoFailure(host, 'sudo is not installed', 'Install sudo on the host, or connect as root.');
+  if (/must have a tty/.test(withoutPassword.stderr)) {
+    throw sudoFailure(
+      host,
+      'sudo requires a terminal (requiretty)',
+      `Allow sudo without one (echo 'Defaults:${host.ssh.user} !requiretty' > /etc/sudoers.d/trivet-tty), or connect as root.`,
+    );
+  }
   if (password === undefined) {
     throw sudoFailure(
       host,

@@ -65,3 +65,10 @@ test('forLoginShell: fish and csh get a line without anything that they read dif
   const { status, stdout, stderr } = spawnSync('sh', ['-c', safe], { encoding: 'utf8' });
   expect(readOutcome(token, status ?? 255, stdout, stderr)).toMatchObject({ kind: 'finished', result: { code: 0, stdout: "it's\n!\n" } });
 });
+
+test('rootCommandLine: the umask, language and tool settings of the login do not apply', () => {
+  const script = 'umask; echo "$LC_ALL$KUBECONFIG$ETCDCTL_ENDPOINTS"';
+  const command = rootCommandLine({ token, root: 'root', script, timeoutSeconds: 20 });
+  const env = { ...process.env, LC_ALL: 'de_DE.UTF-8', KUBECONFIG: '/etc/rancher/k3s/k3s.yaml', ETCDCTL_ENDPOINTS: 'https://etcd:2379' };
+  expect(spawnSync('sh', ['-c', `umask 077; ${command}`], { env, encoding: 'utf8' }).stdout).toMatch(/;0022\nC\n$/);
+});

@@ -28,6 +28,12 @@ const path = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
  */
 const proxies = ['http', 'https', 'ftp', 'all', 'no'].flatMap((kind) => [`${kind}_proxy`, `${kind}_proxy`.toUpperCase()]).join(' ');
 
+/** An administrator's own settings would lead trivet's commands to another cluster, and etcdctl refuses a flag that a variable also sets. */
+const toolSettings = [
+  ...['KUBECONFIG', 'CONTAINERD_ADDRESS'],
+  ...['ENDPOINTS', 'CACERT', 'CERT', 'KEY', 'API'].map((name) => `ETCDCTL_${name}`),
+].join(' ');
+
 /**
  * Returns a command line that runs the script as root. `timeout` creates a process group that can be killed as a unit; its ID is in the
  * start marker. ssh's exit status 255 is ambiguous, so the script's exit status is also sent in a marker.
@@ -36,7 +42,7 @@ export function rootCommandLine({ token, root, script, timeoutSeconds }: RemoteS
   const lines = [
     // sudo reads the line with the password only if it needs one. It must not reach the command.
     ...(root === 'sudo-with-password' ? [`while IFS= read -r line; do [ "$line" = ${stdinMarker(token)} ] && break; done`] : []),
-    `LC_ALL=C PATH=${path}; export LC_ALL PATH; unset ${proxies}; umask 022; cd /`,
+    `LC_ALL=C PATH=${path}; export LC_ALL PATH; unset ${proxies} ${toolSettings}; umask 022; cd /`,
     `printf %s "${startMarker(token)}"`,
     `printf %s "${token}-start-$PPID;" >&2`,
     `(${script}\n)`,

@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest';
 import type { Host } from '../model/host.ts';
-import { formatSshCommand } from './ssh-argv.ts';
+import { formatSshCommand, masterArgv } from './ssh-argv.ts';
 import { isSessionRefused, sshFailure, wasDropped } from './ssh-failure.ts';
 
 const host: Host = {
@@ -90,4 +90,18 @@ test('wasDropped: sshd or a jump host admits too few logins at one time; not a r
     true,
   );
   expect(dropped('root@192.0.2.11: Permission denied (publickey).\r\n')).toBe(false);
+});
+
+test('sshFailure: the wording of Amazon Linux for another user', () => {
+  expect(sshFailure(host, 'Please login as the ec2-user user rather than root user.\n', 'ssh').message).toMatch(/log in as ec2-user$/);
+});
+
+test('sshFailure: a temporary directory with noexec is not a wrong password', () => {
+  const stderr =
+    'ssh_askpass: exec(/tmp/trivet-ssh-1-a/0.askpass): Permission denied\r\nanna@192.0.2.11: Permission denied (password).\r\n';
+  expect(sshFailure(host, stderr, 'ssh').remedy).toContain('TMPDIR');
+});
+
+test('masterArgv: offers only the key file, so that an agent with many keys causes no failure', () => {
+  expect(masterArgv({ host, prefix: [], socket: '/s', password: false, remote: 'true' })).toContain('IdentitiesOnly=yes');
 });

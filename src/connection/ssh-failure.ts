@@ -100,7 +100,7 @@ export function sshFailure(host: Host, stderr: string, sshCommand: string): Fail
 }
 
 /** Cloud images admit root's key only to say: Please login as the user "debian" rather than the user "root". */
-const otherUser = /Please log ?in as the user "?([\w.-]+)"? rather than/i;
+const otherUser = /Please log ?in as the (?:user )?"?([\w.-]+)"? (?:user )?rather than/i;
 
 export function asksForOtherUser(output: string): boolean {
   return otherUser.test(output);

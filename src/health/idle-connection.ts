@@ -33,5 +33,5 @@ export function idleConnection({ url, seconds }: { readonly url: string; readonl
 const script = `
 pem=/var/lib/kubelet/pki/kubelet-client-current.pem
 begun=$(date +%s)
-status=$(curl -s --http1.1 --no-keepalive -o /dev/null -w '%{http_code}' --connect-timeout 5 --max-time "$3" --cacert /etc/kubernetes/pki/ca.crt --cert $pem --key $pem "$1/api/v1/services?watch=1&timeoutSeconds=$2&fieldSelector=metadata.name%3Dtrivet-idle-check"); exit=$?
+status=$(curl -s --noproxy '*' --http1.1 --no-keepalive -o /dev/null -w '%{http_code}' --connect-timeout 5 --max-time "$3" --cacert /etc/kubernetes/pki/ca.crt --cert $pem --key $pem "$1/api/v1/services?watch=1&timeoutSeconds=$2&fieldSelector=metadata.name%3Dtrivet-idle-check"); exit=$?
 echo "exit=$exit status=$status seconds=$(($(date +%s) - begun))"`;

@@ -290,7 +290,9 @@ function askProgram(cluster: FakeCluster, machine: FakeMachine, atom: string): b
     if (atom.endsWith(`grep -q '"leader"'`)) return member !== undefined;
     if (atom.endsWith(`member list | grep -F 'https://${internalAddress}:2380' | grep -q ', false$'`)) return member?.learner === false;
   }
-  if (atom === `curl -sf -o /dev/null --max-time 3 --cacert /etc/kubernetes/pki/ca.crt https://${internalAddress}:6443/readyz`)
+  if (
+    atom === `curl -sf --noproxy '*' -o /dev/null --max-time 3 --cacert /etc/kubernetes/pki/ca.crt https://${internalAddress}:6443/readyz`
+  )
     return cluster.members.get(name)?.learner === false && machine.files.has('/etc/kubernetes/manifests/kube-apiserver.yaml');
   if (
     atom ===

@@ -1,5 +1,7 @@
 /** systemd units that make backups. The hosts take turns. */
 
+import { withoutProxies } from '../without-proxies.ts';
+
 export const backupTimerName = 'trivet-backup.timer';
 export const backupServiceName = 'trivet-backup.service';
 
@@ -12,6 +14,7 @@ StartLimitIntervalSec=0
 
 [Service]
 Type=oneshot
+${withoutProxies}
 ExecStart=${program} timer
 Restart=on-failure
 RestartSec=10min

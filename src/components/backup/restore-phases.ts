@@ -140,5 +140,5 @@ function readyArgv(cluster: Cluster, host: Host): readonly string[] {
   const url = `https://${host.internalAddress}:6443/readyz`;
   // The user's apiservers may refuse anonymous clients.
   if (isAdopted(cluster)) return ['sh', '-c', `${ownApiCurl} -f -o /dev/null ${ownApiserver}/readyz`, 'ready', host.internalAddress];
-  return ['curl', '-sf', '-o', '/dev/null', '--max-time', '3', '--cacert', '/etc/kubernetes/pki/ca.crt', url];
+  return ['curl', '-sf', '--noproxy', '*', '-o', '/dev/null', '--max-time', '3', '--cacert', '/etc/kubernetes/pki/ca.crt', url];
 }

@@ -6,6 +6,7 @@ import type { Phase } from '../../model/phase.ts';
 import type { Step } from '../../model/step.ts';
 import { renewalDocuments } from '../kubeadm/kubeadm-config.ts';
 import { undoScript } from '../undo.ts';
+import { withoutProxies } from '../without-proxies.ts';
 import { freshSeconds, renewalSchedule, renewingHosts } from './renewal-schedule.ts';
 import { type CertificateSet, metricsDirectory, renewalConfigPath, renewalScript } from './renewal-script.ts';
 
@@ -108,6 +109,7 @@ Description=trivet: renews the certificates of ${set === 'etcd' ? 'etcd' : 'the 
 
 [Service]
 Type=oneshot
+${withoutProxies}
 ExecStart=${programOf(set)} timer
 `;
 }

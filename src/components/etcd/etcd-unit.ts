@@ -1,5 +1,6 @@
 /** systemd unit of an external etcd member. */
 
+import { withoutProxies } from '../without-proxies.ts';
 import { etcdConfigPath, etcdDataDirectory, etcdUser } from './etcd-paths.ts';
 
 export function etcdServiceUnit(): string {
@@ -16,6 +17,7 @@ StartLimitIntervalSec=0
 Type=exec
 User=${etcdUser}
 Group=${etcdUser}
+${withoutProxies}
 ExecStart=/usr/local/bin/etcd --config-file=${etcdConfigPath}
 Restart=always
 # Only a member that was removed from the cluster ends with 0.

@@ -127,7 +127,7 @@ function hasRoleLabel(node: string): string {
 }
 
 function serving(address: string): string {
-  return `curl -sf -o /dev/null --max-time 3 --cacert /etc/kubernetes/pki/ca.crt https://${address}:6443/readyz`;
+  return `curl -sf --noproxy '*' -o /dev/null --max-time 3 --cacert /etc/kubernetes/pki/ca.crt https://${address}:6443/readyz`;
 }
 
 const joinHint = 'inspect the host: journalctl -u kubelet -n 50; tail /var/log/pods/kube-system_*/*/*.log';

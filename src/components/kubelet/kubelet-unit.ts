@@ -1,5 +1,6 @@
 /** systemd units of the kubelet. */
 
+import { withoutProxies } from '../without-proxies.ts';
 import { clientGoTimeouts } from './client-go-timeouts.ts';
 
 /** Restarts the kubelet at once, however often it crashes: with kubeadm's ten seconds every crash would be a failover. */
@@ -29,7 +30,7 @@ WantedBy=multi-user.target
 export function kubeletDropIn(): string {
   return `# Written by trivet.
 [Service]
-UnsetEnvironment=HTTP_PROXY HTTPS_PROXY http_proxy https_proxy
+${withoutProxies}
 ${clientGoTimeouts.map(({ name, value }) => `Environment=${name}=${value}`).join('\n')}
 Environment="KUBELET_KUBECONFIG_ARGS=--bootstrap-kubeconfig=/etc/kubernetes/bootstrap-kubelet.conf --kubeconfig=/etc/kubernetes/kubelet.conf"
 Environment="KUBELET_CONFIG_ARGS=--config=/var/lib/kubelet/config.yaml"

@@ -60,6 +60,8 @@ export const finish: Phase = {
         [
           'curl',
           '-sf',
+          '--noproxy',
+          '*',
           '-o',
           '/dev/null',
           '--max-time',
