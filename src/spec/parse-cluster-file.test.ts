@@ -305,3 +305,17 @@ test('parseClusterFile: the default version is the one of this release', () => {
   const result = parseClusterFile(replaced('version: v1.34.4, ', ''), options);
   expect(result).toMatchObject({ kind: 'ok', spec: { kubernetes: { version: defaultKubernetesVersion } } });
 });
+
+describe('parseClusterFile: names as real hosts have them', () => {
+  test.each([
+    ['VM_4_12', 'vm-4-12'],
+    ['101', '"101"'],
+  ])('the host name %s is refused, with %s instead', (name, suggestion) => {
+    const result = parseClusterFile(replaced('name: w1', `name: ${name}`), options);
+    expect(result.kind === 'ok' ? '' : result.problems.map(formatProblem).join()).toContain(suggestion);
+  });
+
+  test('a user of a directory service has an @', () => {
+    expect(problems(replaced('user: root', 'user: jane@corp.example'))).toEqual([]);
+  });
+});
