@@ -10,6 +10,7 @@ import { Failure } from '../model/failure.ts';
 import type { Host } from '../model/host.ts';
 import type { Operation } from '../model/operation.ts';
 import type { ClusterOptions } from './cluster-options.ts';
+import { fitTerminal } from './fit-terminal.ts';
 import { briefPlanText, planData, planText } from './plan-text.ts';
 import { isForPrograms, type OutputFormat, printResult } from './print-result.ts';
 import { confirm } from './prompt.ts';
@@ -178,7 +179,7 @@ export async function changeCluster(
           .finally(() => guard?.release());
         screen.close();
         const printed = await report(prepared, result, session);
-        if (printed !== undefined) await printResult(format, { data: printed.json, text: () => printed.text });
+        if (printed !== undefined) await printResult(format, { data: printed.json, text: () => fitTerminal(printed.text, process.stdout) });
       } finally {
         await lock.release();
       }

@@ -3,6 +3,7 @@
 import { explanations } from '../health/doctor/explanations.ts';
 import type { Problem } from '../model/check.ts';
 import { plural } from '../model/text.ts';
+import { withSameCauses } from './same-causes.ts';
 
 export interface Diagnosis {
   readonly cluster: string;
@@ -81,7 +82,7 @@ export function doctorExitCode(problems: readonly Problem[]): number {
 
 /** The same problem on several hosts is one finding. */
 function grouped(problems: readonly Problem[]): readonly (readonly Problem[])[] {
-  return [...Map.groupBy(problems, ({ check, message, remedy }) => `${check}\n${message}\n${remedy}`).values()];
+  return [...Map.groupBy(withSameCauses(problems), ({ check, message, remedy }) => `${check}\n${message}\n${remedy}`).values()];
 }
 
 /** Explains a check only once: each apiserver is a finding of its own. */

@@ -9,6 +9,7 @@ import type { Host } from '../model/host.ts';
 /** Returns the first reachable control-plane node with a complete installation. Throws KUBERNETES_UNREACHABLE if there is none. */
 export async function findControlPlaneNode(cluster: ClusterSpec, connect: Connect): Promise<Host> {
   const findings: string[] = [];
+  const remedies: (string | undefined)[] = [];
   for (const master of masters(cluster)) {
     try {
       const result = await (await connect(master)).run(kubernetesState.argv);
@@ -17,10 +18,13 @@ export async function findControlPlaneNode(cluster: ClusterSpec, connect: Connec
     } catch (error) {
       if (!(error instanceof Failure)) throw error;
       findings.push(`${master.name}: ${error.message}`);
+      remedies.push(error.remedy);
     }
   }
+  // If no host lets trivet in, `up` cannot help.
+  const [login] = remedies.length === findings.length ? remedies : [];
   throw new Failure('KUBERNETES_UNREACHABLE', 'no control-plane node of the cluster can be reached', {
     findings,
-    remedy: 'run trivet up to create or complete the cluster; trivet status shows the hosts',
+    remedy: login ?? 'run trivet up to create or complete the cluster; trivet status shows the hosts',
   });
 }

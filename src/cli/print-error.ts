@@ -1,9 +1,14 @@
 /** Prints errors with the next command to run. Only defects of trivet have a stack trace. */
 
 import { Failure, messageOf } from '../model/failure.ts';
+import { fitTerminal } from './fit-terminal.ts';
+import { groupedFindings } from './same-causes.ts';
 
 /** Writes to standard error and returns the exit code: 2 for wrong usage, 130 after Ctrl-C, otherwise 1. */
-export function printError(error: unknown, write: (text: string) => void = (text) => process.stderr.write(text)): number {
+export function printError(
+  error: unknown,
+  write: (text: string) => void = (text) => process.stderr.write(fitTerminal(text, process.stderr)),
+): number {
   if (!(error instanceof Failure)) {
     write(`\nerror INTERNAL: ${error instanceof Error ? (error.stack ?? error.message) : String(error)}\n`);
     write('This is a defect in trivet: please report it with the lines above.\n');
@@ -25,8 +30,8 @@ export function describeFailure(failure: Failure): string {
   const where = failure.host === undefined ? '' : ` on ${failure.host}`;
   return [
     `error ${failure.code}${where}: ${failure.message}`,
-    ...failure.findings.map((finding) => indent(finding)),
-    ...(failure.remedy === undefined ? [] : [`next: ${failure.remedy}`]),
+    ...groupedFindings(failure.findings).map((finding) => indent(finding)),
+    ...(failure.remedy === undefined ? [] : [`next: ${failure.remedy.replace(/^Try: /, '')}`]),
     ...(failure.log === undefined ? [] : [`log:  ${failure.log}`]),
   ].join('\n');
 }

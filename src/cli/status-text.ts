@@ -4,6 +4,7 @@ import type { ClusterStatus, HostStatus } from '../health/cluster-status.ts';
 import type { Problem } from '../model/check.ts';
 import { serves } from '../model/serves.ts';
 import { alignColumns } from '../model/text.ts';
+import { withSameCauses } from './same-causes.ts';
 
 /** `wide`: with the versions on each host. */
 export function statusText(status: ClusterStatus, { wide = false } = {}): string {
@@ -19,7 +20,7 @@ ${certificatesLine(status)}${leadersLine(status)}${warnings.length === 0 ? '' : 
 
 /** Two lines each: the problem with its hosts, and what to do. */
 export function problemLines(problems: readonly Problem[]): string {
-  const alike = [...Map.groupBy(problems, ({ message, remedy }) => `${message}\n${remedy}`).values()];
+  const alike = [...Map.groupBy(withSameCauses(problems), ({ message, remedy }) => `${message}\n${remedy}`).values()];
   return alike
     .flatMap((group) =>
       group.slice(0, 1).map(({ message, remedy }) => ({ hosts: group.flatMap(({ host }) => host ?? []), message, remedy })),

@@ -125,7 +125,9 @@ export function refuseUnknownPhases(operation: Operation, given: readonly (strin
   const names = phaseNames(operation);
   const unknown = given.find((phase) => phase !== undefined && !names.includes(phase));
   if (unknown !== undefined) {
-    throw new Failure('USAGE', `${operation.name} has no phase ${unknown}`, { remedy: `Its phases are: ${names.join(', ')}.` });
+    throw new Failure('USAGE', `${operation.name} has no phase ${unknown}`, {
+      remedy: `Its phases are: ${[...new Set(names)].join(', ')}.`,
+    });
   }
 }
 

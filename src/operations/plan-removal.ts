@@ -17,6 +17,7 @@ import type { MembershipChange } from '../model/membership.ts';
 import { expiredOnControlPlane } from './expired-on-control-plane.ts';
 import { refuseRunningHosts } from './refuse-running-hosts.ts';
 import { refuseSilentBalancers } from './refuse-silent-balancers.ts';
+import { refuseUnreachableCluster } from './refuse-unreachable-cluster.ts';
 import { refuseWrongMachines } from './refuse-wrong-machines.ts';
 import { lastControlPlane, lastMember, lostRemedy, newVoters, safeMembership } from './safe-membership.ts';
 
@@ -47,6 +48,7 @@ export async function planRemoval(cluster: Cluster, request: RemovalRequest, rea
   const others = cluster.hosts.filter((host) => !listed.includes(host));
   const reach = new Map(await Promise.all(cluster.hosts.map(async (host) => [host, await reaches(host, read)] as const)));
   const skipped = others.filter((host) => !reach.get(host));
+  if (![...reach.values()].includes(true)) await refuseUnreachableCluster(cluster, read);
   const moving = await isMoving(
     masters(cluster).filter((host) => reach.get(host)),
     read,

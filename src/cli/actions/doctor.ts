@@ -7,6 +7,7 @@ import { runChecks } from '../../model/check.ts';
 import { fix } from '../../operations/fix.ts';
 import { changeCluster, type RunOptions } from '../change-cluster.ts';
 import { type Diagnosis, doctorExitCode, doctorJson, doctorText, lastingAfter } from '../doctor-text.ts';
+import { fitTerminal } from '../fit-terminal.ts';
 import { printResult } from '../print-result.ts';
 import { type Session, withCluster } from '../with-cluster.ts';
 
@@ -18,7 +19,7 @@ export async function doctor({ fix: fixes = false, ...options }: DoctorOptions):
   if (fixes) return fixCluster(options);
   await withCluster(options, { bundle: false, finds: true, everyHost: true }, async (session) => {
     const found = await diagnose(session);
-    await printResult(options.output, { data: doctorJson(found), text: () => doctorText(found) });
+    await printResult(options.output, { data: doctorJson(found), text: () => fitTerminal(doctorText(found), process.stdout) });
     process.exitCode = doctorExitCode(found.problems);
   });
 }

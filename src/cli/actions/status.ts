@@ -1,6 +1,7 @@
 /** Implements trivet status: hosts, nodes, etcd members and quorum, endpoint, leaders. */
 
 import type { ClusterOptions } from '../cluster-options.ts';
+import { fitTerminal } from '../fit-terminal.ts';
 import { type OutputFormat, printResult } from '../print-result.ts';
 import { withCluster } from '../with-cluster.ts';
 
@@ -11,7 +12,7 @@ export async function status(options: ClusterOptions & { readonly output?: Outpu
     const found = await readStatus(cluster, connect);
     await printResult(options.output, {
       data: found,
-      text: () => statusText(found),
+      text: () => fitTerminal(statusText(found), process.stdout),
       wide: () => statusText(found, { wide: true }),
       names: () => found.machines.map(({ name }) => name),
     });

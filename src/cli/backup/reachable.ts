@@ -1,6 +1,7 @@
 /** Finds the hosts that a command on backups can use. */
 
 import { factReader } from '../../engine/fact-reader.ts';
+import { combineFailures } from '../../engine/failures.ts';
 import { type Cluster, masters } from '../../model/cluster.ts';
 import type { Fact } from '../../model/fact.ts';
 import { type Failure, isUnreachable } from '../../model/failure.ts';
@@ -22,8 +23,9 @@ export async function fromControlPlane<T>({ cluster, connect, signal }: Session,
       }
     }),
   );
-  const [first] = failures;
-  if (found.size === 0 && first !== undefined) throw first;
+  const names = masters(cluster).map(({ name }) => name);
+  const all = combineFailures(failures.toSorted((one, other) => names.indexOf(one.host ?? '') - names.indexOf(other.host ?? '')));
+  if (found.size === 0 && all !== undefined) throw all;
   // In the cluster file's order, whichever answered first.
   return new Map(masters(cluster).flatMap((host) => [...found].filter(([one]) => one === host)));
 }

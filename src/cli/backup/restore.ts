@@ -9,6 +9,7 @@ import type { Restore } from '../../components/backup/restore-steps.ts';
 import { factReader } from '../../engine/fact-reader.ts';
 import { type Cluster, masters } from '../../model/cluster.ts';
 import type { Host } from '../../model/host.ts';
+import { refuseUnreachableCluster } from '../../operations/refuse-unreachable-cluster.ts';
 import { judgeRestore, type RestoreDecision, restoreId, stateOfSurvey, unfinishedRestore } from '../../operations/restore/judge-restore.ts';
 import { lossSince } from '../../operations/restore/loss-since.ts';
 import { type RestoreSurvey, surveyRestore } from '../../operations/restore/survey-restore.ts';
@@ -62,6 +63,7 @@ async function choose(name: string | undefined, options: RestoreOptions, session
   emit({ kind: 'progress', task: 'survey', message: 'reading the state of all hosts', usualSeconds: 2 });
   const read = factReader({ connect, signal, mode: 'apply' });
   const survey = await surveyRestore(session.cluster, read);
+  if ([...survey.hosts.values()].every((facts) => facts === undefined)) await refuseUnreachableCluster(session.cluster, read);
   const unfinished = unfinishedRestore(survey, wanted);
   const { backup, stored } =
     file === undefined ? await findBackup(session, survey, wanted ?? unfinished?.backup) : { backup: file, stored: [] };

@@ -29,7 +29,7 @@ async function execute(request: CareRequest): Promise<number> {
   switch (request.kind) {
     case 'help': {
       const { careHelp } = await import('./help-text.ts');
-      process.stdout.write(careHelp(process.stdout.columns));
+      process.stdout.write(careHelp(Number(process.env.COLUMNS) || process.stdout.columns || undefined));
       return 0;
     }
     case 'print-unit': {

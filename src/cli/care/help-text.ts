@@ -17,10 +17,17 @@ export const careExample = `trivet care --vs 10.103.97.2:6443 --rs 192.168.0.2:6
 export function careHelp(columns = 132): string {
   const width = Math.max(...flagGroups.flatMap(({ flags }) => flags.map((flag) => written(flag).length)));
   const groups = flagGroups.map(({ title, flags }) => {
-    const lines = flags.map((flag) => `  ${written(flag).padEnd(width)}  ${hanging(flag.help, columns - width - 4, width + 4)}`);
+    const lines = flags.map((flag) =>
+      // Beside the flags, a narrow terminal has room for only a few words.
+      columns - width < 40
+        ? `  ${written(flag)}\n${' '.repeat(10)}${hanging(flag.help, columns - 10, 10)}`
+        : `  ${written(flag).padEnd(width)}  ${hanging(flag.help, columns - width - 4, width + 4)}`,
+    );
     return `${title}:\n${lines.join('\n')}`;
   });
-  return `${[`Usage: ${careUsage.join('\n       ')}`, careDescription, ...groups, `Example:\n  ${careExample}`].join('\n\n')}\n`;
+  const usage = careUsage.map((line) => hanging(line, columns - 9, 9)).join('\n       ');
+  const description = columns < 132 ? hanging(careDescription.replaceAll('\n', ' '), columns, 0) : careDescription;
+  return `${[`Usage: ${usage}`, description, ...groups, `Example:\n  ${careExample}`].join('\n\n')}\n`;
 }
 
 /** docs/reference/care-flags.md. */

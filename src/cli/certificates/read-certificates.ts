@@ -1,6 +1,7 @@
 /** Reads the certificates of all hosts that can be reached. */
 
 import { type HostCertificates, hostCertificates } from '../../components/certificates/host-certificates.ts';
+import { formatSshCommand } from '../../connection/ssh-argv.ts';
 import { factReader } from '../../engine/fact-reader.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import { Failure, isUnreachable } from '../../model/failure.ts';
@@ -13,7 +14,7 @@ export interface ClusterCertificates {
   readonly unreachable: readonly { readonly host: Host; readonly message: string }[];
 }
 
-/** Throws KUBERNETES if no host has certificates, and the failure of a host that rejects the login. */
+/** Throws KUBERNETES_UNREACHABLE if no host answers, KUBERNETES if no host has certificates, and the failure of a host that rejects the login. */
 export async function readCertificates(cluster: Cluster, session: Pick<Session, 'connect' | 'signal'>): Promise<ClusterCertificates> {
   const read = factReader({ ...session, mode: 'apply' });
   const hosts = new Map<string, HostCertificates>();
@@ -31,6 +32,13 @@ export async function readCertificates(cluster: Cluster, session: Pick<Session, 
   for (const { host, seen, message } of found) {
     if (seen === undefined) unreachable.push({ host, message });
     else if (seen.certificates.length > 0) hosts.set(host.name, seen);
+  }
+  const [first] = unreachable;
+  if (first !== undefined && unreachable.length === cluster.hosts.length) {
+    throw new Failure('KUBERNETES_UNREACHABLE', 'no host of the cluster can be reached', {
+      findings: unreachable.map(({ host, message }) => `${host.name}: ${message}`),
+      remedy: formatSshCommand(first.host),
+    });
   }
   if (hosts.size === 0) {
     throw new Failure('KUBERNETES', 'no host of this cluster has certificates', {

@@ -10,6 +10,7 @@ import { Failure } from '../../model/failure.ts';
 import type { ClusterOptions } from '../cluster-options.ts';
 import { type OutputFormat, printResult } from '../print-result.ts';
 import { withCluster } from '../with-cluster.ts';
+import { wrap } from '../wrap.ts';
 import { victimsText } from './drill-plan-text.ts';
 import { drillEnvironment } from './drill-session.ts';
 
@@ -33,7 +34,7 @@ export async function drillList(options: ListOptions): Promise<void> {
   const listed = (await listFound(options)) ?? drills.map((drill) => listedDrill(drill));
   await printResult(options.output, {
     data: { drills: listed },
-    text: () => listText(listed),
+    text: () => listText(listed, process.stdout.columns || undefined),
     names: () => listed.map(({ name }) => name),
   });
 }
@@ -97,20 +98,23 @@ function listedDrill({ name, group, summary, expects, holdSeconds, refutes }: Dr
   };
 }
 
-/** Lists drills by group, in their usual order. Ends with a newline. */
-export function listText(listed: readonly ListedDrill[]): string {
+/** Lists drills by group, in their usual order. Ends with a newline. `columns`: of the terminal; in a pipe, lines are not wrapped. */
+export function listText(listed: readonly ListedDrill[], columns = Number.POSITIVE_INFINITY): string {
   const width = Math.max(...listed.map(({ name }) => name.length));
-  const groups = [...Map.groupBy(listed, ({ group }) => group)].map(([group, own]) =>
-    [group, ...own.map((drill) => `  ${drill.name.padEnd(width)}  ${drill.summary}${hereText(drill, width)}`)].join('\n'),
-  );
+  // Beside the names, a narrow terminal has room for only a few words.
+  const beside = columns - width >= 60;
+  const indent = ' '.repeat(beside ? width + 4 : 6);
+  const entry = (drill: ListedDrill) => {
+    const lines = [drill.summary, ...hereLines(drill)].flatMap((text) => wrap(text, columns - indent.length));
+    return `  ${beside ? drill.name.padEnd(width + 2) : `${drill.name}\n${indent}`}${lines.join(`\n${indent}`)}`;
+  };
+  const groups = [...Map.groupBy(listed, ({ group }) => group)].map(([group, own]) => [group, ...own.map(entry)].join('\n'));
   return `${groups.join('\n')}\n`;
 }
 
-function hereText({ here: found, expects }: ListedDrill, width: number): string {
-  const below = `\n  ${' '.repeat(width)}  `;
-  const meant = expects === 'no-writes' ? `${below}stops all writes on purpose: requires --allow-downtime` : '';
+function hereLines({ here: found, expects }: ListedDrill): readonly string[] {
+  const meant = expects === 'no-writes' ? ['stops all writes on purpose: requires --allow-downtime'] : [];
   if (found === undefined) return meant;
-  if (!found.available) return `${below}not available: ${found.reason}`;
-  const where = found.victims.length === 0 ? found.because : `on ${victimsText(found.victims, found.because)}`;
-  return `${below}${where}${meant}`;
+  if (!found.available) return [`not available: ${found.reason}`];
+  return [found.victims.length === 0 ? found.because : `on ${victimsText(found.victims, found.because)}`, ...meant];
 }

@@ -56,7 +56,7 @@ test('care-flags.md lists every flag of trivet care', () => {
   expect(readFileSync(path, 'utf8')).toBe(careReference());
 });
 
-test('careHelp fits a terminal with 100 columns, except its introduction', () => {
-  const lines = careHelp(100).split('\n').slice(8, -3);
-  expect(Math.max(...lines.map((line) => line.length))).toBeLessThanOrEqual(100);
+test.each([60, 80, 100])('careHelp fits a terminal with %i columns, except its example', (columns) => {
+  const lines = careHelp(columns).split('\n').slice(0, -3);
+  expect(Math.max(...lines.map((line) => line.length))).toBeLessThanOrEqual(columns);
 });
