@@ -9,10 +9,11 @@ import { problemsFailure, type SpecResult } from '../spec/problem.ts';
 import type { SpecFlags } from '../spec/spec-flags.ts';
 import { defaultKubernetesVersion } from '../versions/versions.ts';
 import { addParagraph } from './help/help-text.ts';
+import { addKeptClusterOption } from './kept-cluster-option.ts';
 
 export interface ClusterOptions {
   readonly file?: string;
-  /** Name of a cluster that `up` has kept on this computer. Only for commands that find a cluster. */
+  /** Name of a cluster that `up` has kept on this computer. */
   readonly cluster?: string;
   readonly allowEven?: boolean;
   readonly master?: readonly string[];
@@ -91,11 +92,7 @@ export function addClusterOptions(command: Command, use: ClusterUse = 'replace-f
   const hidden = use !== 'creates' && use !== 'creates-file';
   const file = new Option('-f, --file <file>', 'cluster file; - reads standard input (default: cluster.yaml)');
   command.addOption(file.hideHelp(use === 'creates-file'));
-  if (use === 'finds') {
-    command.addOption(
-      new Option('--cluster <name>', 'a cluster that trivet up has set up from this computer').conflicts(['file', 'master']),
-    );
-  }
+  if (use !== 'creates-file') addKeptClusterOption(command, { joins: use === 'joins', finds: use === 'finds' });
   command.addOption(new Option('--allow-even', 'allow an even number of control-plane nodes').hideHelp(hidden));
   for (const [group, flags, description] of options) {
     const heading =

@@ -2,10 +2,12 @@
 
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { addClusterOptions, addConnectionOptions } from './cluster-options.ts';
+import { addKeptClusterOption } from './kept-cluster-option.ts';
 
 /** For `define` of the files in commands/, which do not load this module. */
 export const flags = {
   cluster: addClusterOptions,
+  kept: addKeptClusterOption,
   connection: addConnectionOptions,
   run: addRunOptions,
   drains: addDrainTimeout,

@@ -1,9 +1,9 @@
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { clusterFile, specOf } from '../../test/fake-host/rehearsal.ts';
-import { forgetOnThisComputer, keepOnThisComputer, keptFile } from './kept-clusters.ts';
+import { forgetOnThisComputer, keepOnThisComputer, keepOrigin, keptFile, originOf } from './kept-clusters.ts';
 
 const before = process.env.XDG_STATE_HOME;
 let state = '';
@@ -33,4 +33,19 @@ test('the only kept cluster file is used, until reset', async () => {
   await expect(keptFile('../clusters/two')).rejects.toMatchObject({ message: 'trivet knows no cluster ../clusters/two' });
   await forgetOnThisComputer({ name: 'two' });
   expect(await keptFile()).toMatch(/one\.yaml$/);
+});
+
+test('originOf: the operator’s own file, as long as it describes that cluster', async () => {
+  const text = clusterFile({ masters: 3, workers: 1, name: 'one' });
+  const own = join(state, 'own.yaml');
+  writeFileSync(own, text);
+  await keepOnThisComputer(specOf(text));
+  const kept = (await keptFile()) ?? '';
+  expect(await originOf(kept)).toBe(kept);
+  await keepOrigin(specOf(text), own);
+  expect(await originOf(kept)).toBe(own);
+  writeFileSync(own, text.replaceAll('192.0.2.', '198.51.100.'));
+  expect(await originOf(kept)).toBe(kept);
+  rmSync(own);
+  expect(await originOf(kept)).toBe(kept);
 });

@@ -1,7 +1,7 @@
-/** Copies of cluster files on this computer: after `up`, commands that only read work in every directory. */
+/** Copies of cluster files on this computer: after `up`, commands work in every directory. */
 
-import { mkdir, readdir, rm, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { join, resolve } from 'node:path';
 import { stateDirectory } from '../local/directories.ts';
 import type { ClusterSpec } from '../model/cluster.ts';
 import { Failure } from '../model/failure.ts';
@@ -16,8 +16,31 @@ export async function keepOnThisComputer(spec: ClusterSpec): Promise<void> {
   await writeFile(join(directory(), `${spec.name}.yaml`), renderClusterFile(spec), { mode: 0o600 });
 }
 
+/** Records the operator's own file. undefined: there is none, as the cluster was described by flags. */
+export async function keepOrigin({ name, lab }: ClusterSpec, file: string | undefined): Promise<void> {
+  if (lab !== undefined) return;
+  const record = join(directory(), `${name}.origin`);
+  await (file === undefined ? rm(record, { force: true }) : writeFile(record, resolve(file), { mode: 0o600 }));
+}
+
+/**
+ * The operator's own file, as commands such as `join` must not leave it out of date. The copy if
+ * that file is gone, or describes another cluster now. `kept`: from keptFile().
+ */
+export async function originOf(kept: string): Promise<string> {
+  const origin = await readFile(kept.replace(/\.yaml$/, '.origin'), 'utf8').catch(() => undefined);
+  if (origin === undefined) return kept;
+  const { readSpec } = await import('../spec/read-spec.ts');
+  const [own, copy] = await Promise.all([origin, kept].map((file) => readSpec(file, { allowEven: true }).catch(() => undefined)));
+  if (own === undefined) return kept;
+  // A file with a mistake is still the one to correct.
+  if (own.kind !== 'ok' || copy?.kind !== 'ok') return origin;
+  const sharesHosts = own.spec.hosts.some(({ address }) => copy.spec.hosts.some((host) => host.address === address));
+  return own.spec.name === copy.spec.name && sharesHosts ? origin : kept;
+}
+
 export async function forgetOnThisComputer({ name }: Pick<ClusterSpec, 'name'>): Promise<void> {
-  await rm(join(directory(), `${name}.yaml`), { force: true });
+  for (const suffix of ['yaml', 'origin']) await rm(join(directory(), `${name}.${suffix}`), { force: true });
 }
 
 /** The names of the clusters whose files are kept. */
@@ -36,6 +59,6 @@ export async function keptFile(cluster?: string): Promise<string | undefined> {
     cluster === undefined ? 'there is no cluster.yaml here, and trivet knows several clusters' : `trivet knows no cluster ${cluster}`;
   throw new Failure('CLUSTER_FILE_MISSING', what, {
     findings: names,
-    remedy: `${names.length === 0 ? '' : 'name one of these with --cluster NAME, '}a cluster file with -f FILE, or a control-plane node with --master IP`,
+    remedy: `name ${names.length === 0 ? '' : 'one of these with --cluster NAME, '}a cluster file with -f FILE, or a control-plane node with --master IP`,
   });
 }

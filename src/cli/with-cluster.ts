@@ -13,7 +13,7 @@ import { bindCluster } from './bind-cluster.ts';
 import { type ClusterOptions, readClusterSpec } from './cluster-options.ts';
 import { enterLab, sshAccess } from './enter-lab.ts';
 import { findCluster } from './find-cluster.ts';
-import { keptFile } from './kept-clusters.ts';
+import { keptFile, originOf } from './kept-clusters.ts';
 import { askSecret } from './prompt.ts';
 
 export interface Session {
@@ -53,7 +53,8 @@ export async function withCluster<T>(options: ClusterOptions, needs: SessionNeed
   const finds = needs.finds === true && options.master !== undefined;
   // Two of three control-plane nodes may be named.
   const searches = needs.finds && !finds && options.file === undefined && !existsSync('cluster.yaml');
-  const kept = searches || options.cluster !== undefined ? await keptFile(options.cluster) : undefined;
+  const kept =
+    searches || options.cluster !== undefined ? await keptFile(options.cluster).then((file) => file && originOf(file)) : undefined;
   if (kept !== undefined) process.stderr.write(`using ${kept}\n`);
   const chosen = kept === undefined ? options : { ...options, file: kept };
   const given = await readClusterSpec(finds ? { ...options, allowEven: true } : chosen, (message) => finds || warnings.push(message));
