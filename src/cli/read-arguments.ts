@@ -24,11 +24,12 @@ export function readArguments(program: Command, given: readonly string[]): Argum
   const names = program.commands.map((command) => command.name());
   const takesAValue = (flag: string) =>
     program.commands.some((command) => [flag, ownFlags.get(flag)?.[0] ?? ''].some((each) => optionOf(command, each)?.required === true));
-  const [first = '', ...rest] = commandFirst(given, [...names, ...equivalents.keys()], takesAValue);
+  const [first = '', ...rest] = helpAsFlag(commandFirst(given, [...names, ...equivalents.keys()], takesAValue), names);
   const words = given.length === 0 ? [] : [names.includes(first) ? first : (equivalents.get(first) ?? first), ...rest];
   const args: string[] = [];
   let command = program;
   let named = false;
+  let hasMasters = false;
   let refused: Failure | undefined;
   for (let index = 0; index < words.length; index += 1) {
     const word = words[index] ?? '';
@@ -41,7 +42,10 @@ export function readArguments(program: Command, given: readonly string[]): Argum
       // The first word that is no subcommand is an argument, and so are all others.
       if (sub === undefined) named = true;
       else command = sub;
-      args.push(word);
+      // In `init A B C --worker D E`, E is a worker too, not a fourth control-plane node.
+      const isWorker: boolean = command.name() === 'init' && hasMasters && (args.at(-2) === '--node' || /^--node=/.test(args.at(-1) ?? ''));
+      args.push(...(isWorker ? ['--node', word] : [word]));
+      hasMasters ||= sub === undefined && !args.some((arg) => arg.startsWith('--node'));
       continue;
     }
     const [flag = '', value] = word.startsWith('--') ? split(word) : [word];
@@ -52,6 +56,7 @@ export function readArguments(program: Command, given: readonly string[]): Argum
     }
     const [name = flag, ...more] = own ?? [flag];
     args.push(value === undefined ? name : `${name}=${value}`, ...more);
+    hasMasters ||= name === '--master';
     const takesValue = optionOf(command, name)?.required === true && value === undefined && more.length === 0;
     const next = words[index + 1];
     if (takesValue && next !== undefined) {
@@ -67,8 +72,16 @@ export function readArguments(program: Command, given: readonly string[]): Argum
 function commandFirst(args: readonly string[], commands: readonly string[], takesValue: (flag: string) => boolean): readonly string[] {
   const [first = ''] = args;
   if (!first.startsWith('-') || ['-h', '--help', '-V', '--version'].includes(first)) return args;
-  const at = args.findIndex((word, index) => commands.includes(word) && !takesValue(args[index - 1] ?? ''));
+  const at = args.findIndex((word, index) => !word.startsWith('-') && commands.includes(word) && !takesValue(args[index - 1] ?? ''));
   return at < 0 ? args : [...args.slice(at, at + 1), ...args.slice(0, at), ...args.slice(at + 1)];
+}
+
+/** `trivet help drill run` → `trivet drill run --help`, which knows synonyms and subcommands. Other topics are for `explain`. */
+function helpAsFlag(args: readonly string[], commands: readonly string[]): readonly string[] {
+  const [first, topic, ...rest] = args;
+  if (first !== 'help' || topic === undefined || topic === 'help' || topic.startsWith('-')) return args;
+  if (commands.includes(topic) || equivalents.has(topic)) return [topic, ...rest, '--help'];
+  return /^(exit-codes$|spec\b|[A-Z_]+$)/.test(topic) ? ['explain', topic] : [topic];
 }
 
 function translated(command: Command, flag: string): readonly string[] | undefined {

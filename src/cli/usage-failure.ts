@@ -15,6 +15,10 @@ export function usageFailure({ message }: CommanderError, command: Command): Fai
   const text = message.replace(/^error: /, '').replace(/\n\(Did you mean (.+)\?\)$/, '; did you mean $1?');
   const format = /--output <format>' argument '(\w+)'/.exec(text)?.[1] ?? '';
   const path = commandPath(command);
+  // By spelling, the nearest command is push, which does the opposite.
+  if (path === 'bundle' && text.startsWith("unknown command 'pull'")) {
+    return new Failure('USAGE', 'unknown command pull', { remedy: 'trivet bundle create' });
+  }
   const [example] = examplesOf(command);
   const usage = `trivet${path === '' ? '' : ` ${path}`} --help shows the usage${example === undefined ? '' : `; for example: ${example}`}`;
   return new Failure('USAGE', text, { remedy: new Map(Object.entries(formats)).get(format) ?? usage });
