@@ -2,26 +2,26 @@
 
 import { type Cluster, isNodeLocal, masters } from '../model/cluster.ts';
 
-/** The first line completes the report of `up`; the others describe the next steps. */
-export function endpointLines(cluster: Cluster): readonly string[] {
+/** The first line completes the report of `up`; the others describe the next steps. `kubectl`: replaces the hint at trivet kubeconfig. */
+export function endpointLines(cluster: Cluster, kubectl?: readonly string[]): readonly string[] {
   const { address, port } = cluster.endpoint;
   const url = `https://${address}:${port}`;
   const access = (contexts = '') =>
-    `next: trivet kubeconfig gives kubectl access${contexts}; trivet status shows the health of the cluster`;
+    kubectl ?? [`next: trivet kubeconfig gives kubectl access${contexts}; trivet status shows the health of the cluster`];
   const client = access();
   const own = 'after adding or removing a control-plane node, update your load balancer: trivet never changes it';
   const outside = `from outside it is at each control-plane node: ${directEndpoints(cluster).join(', ')}`;
   const owner = masters(cluster).find(({ internalAddress }) => internalAddress === address);
   switch (cluster.scheme.address.kind) {
     case 'one-host':
-      return [`the API is at ${url}`, client];
+      return [`the API is at ${url}`, ...client];
     case 'user':
-      if (owner !== undefined) return [`the API is at ${url}, the address of ${owner.name}`, client];
+      if (owner !== undefined) return [`the API is at ${url}, the address of ${owner.name}`, ...client];
       return isNodeLocal(cluster)
-        ? [`on each node the API is at ${url}, your own load balancer`, outside, client, own]
-        : [`the API is at ${url}, your own load balancer`, client, own];
+        ? [`on each node the API is at ${url}, your own load balancer`, outside, ...client, own]
+        : [`the API is at ${url}, your own load balancer`, ...client, own];
     case 'every-node':
-      return [`on each node the API is at ${url}`, outside, access(' (a context for each control-plane node)')];
+      return [`on each node the API is at ${url}`, outside, ...access(' (a context for each control-plane node)')];
   }
 }
 

@@ -40,7 +40,10 @@ test('offerBundle: -y accepts the existing bundle, and the cluster file names it
 test('offerBundle: without a terminal or for hosts with another system, the refusal stands and the file is unchanged', async () => {
   created();
   const before = readFileSync(file, 'utf8');
-  await expect(offerBundle(refusal, wanted, { file })).rejects.toBe(refusal);
+  await expect(offerBundle(refusal, wanted, { file })).rejects.toMatchObject({
+    code: 'BUNDLE_MISSING',
+    remedy: 'trivet up -y gets a bundle for Debian hosts; or create one',
+  });
   await expect(offerBundle(refusal, { ...wanted, releases: [] }, { file, yes: true })).rejects.toBe(refusal);
   expect(readFileSync(file, 'utf8')).toBe(before);
 });

@@ -46,7 +46,7 @@ export async function offerBundle(refusal: Failure, wanted: WantedBundle, option
   const offer =
     present === undefined ? await newBundle(refusal, wanted) : { question: `Use the bundle ${path}?`, create: async () => undefined };
   if (!options.yes) {
-    if (process.stdin.isTTY !== true) throw refusal;
+    if (process.stdin.isTTY !== true) throw withOffer(refusal, 'trivet up -y');
     process.stderr.write('The hosts lack programs, and no bundle is named to install them from.\n');
     if (!(await confirm(offer.question))) throw refusal;
   }
@@ -57,6 +57,12 @@ export async function offerBundle(refusal: Failure, wanted: WantedBundle, option
   if (written) process.stderr.write(`${file} names the bundle ${path}\n`);
   else if (options.master === undefined) process.stderr.write(`now set spec.bundle to ${path} in ${file}\n`);
   return path;
+}
+
+/** The refusal of a command that cannot offer a bundle, with the one that does. */
+export function withOffer(refusal: Failure, command: string): Failure {
+  const { code, message, findings, remedy } = refusal;
+  return new Failure(code, message, { findings, remedy: `${command} gets a bundle for Debian hosts; or ${remedy}`, cause: refusal });
 }
 
 /** Throws CLUSTER_FILE if the file contradicts a bundle. undefined: there is no file, or it cannot be edited. */

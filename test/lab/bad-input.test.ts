@@ -84,7 +84,7 @@ describe('flags', () => {
   );
 
   test('--passwd is accepted with a warning that other users can read it, and is not printed', async () => {
-    const result = await trivet(['init', ...version, '--master', '192.0.2.11', '--passwd', 'hunter2']);
+    const result = await trivet(['init', ...version, '--master', '192.0.2.11', '--passwd', 'hunter2', '-o', '-']);
     expect(result.code).toBe(0);
     expect(result.stderr).toMatch(/warning: --passwd: all users of this computer can see the password/);
     expect(result.stdout).toContain('kind: Cluster');

@@ -47,7 +47,7 @@ const commands = readmeCommands(readFileSync(join(packageRoot(), 'README.md'), '
 
 test('the README covers creation, use and reset of a cluster', () => {
   expect(commands.map((command) => command.split(' ').slice(0, 2).join(' '))).toEqual(
-    expect.arrayContaining(['./trivet init', './trivet up', './trivet kubeconfig', 'kubectl get', './trivet reset']),
+    expect.arrayContaining(['./trivet init', './trivet up', 'kubectl get', './trivet reset']),
   );
 });
 
@@ -81,6 +81,7 @@ async function runCommand(command: string): Promise<void> {
     const good = command.includes(' drill run ') ? [0, 3] : command.includes(' doctor') ? [0, 4] : [0];
     expect(good, `${result.stdout}\n${result.stderr}`).toContain(result.code);
     if (command === 'kubectl get nodes') expect(result.stdout.match(/ Ready /g)).toHaveLength(4);
+    if (command === './trivet reset') expect(readFileSync(join(home, '.kube', 'config'), 'utf8')).not.toContain('client-key-data');
     return true;
   };
   // A cluster of five minutes on shared cores may be ill for a moment, and these commands must say so.

@@ -118,6 +118,13 @@ test('killed at every stage and continued, in the end by another operator who ha
 
 /** With another host name, and without the state of earlier runs. */
 function onAnotherComputer(...args: readonly string[]): Promise<RunResult> {
-  const elsewhere = ['unshare', '--uts', 'sh', '-c', 'hostname another && XDG_STATE_HOME=$0 exec "$@"', join(directory, 'another')];
+  const elsewhere = [
+    'unshare',
+    '--uts',
+    'sh',
+    '-c',
+    'hostname another && XDG_STATE_HOME=$0 KUBECONFIG=$0/kubeconfig exec "$@"',
+    join(directory, 'another'),
+  ];
   return runInLab(name, [...elsewhere, join(packageRoot(), 'trivet'), ...args], { timeoutSeconds: 400 });
 }

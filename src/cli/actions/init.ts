@@ -1,6 +1,6 @@
 /** Implements trivet init: creates a cluster file from flags. Never writes an invalid file, and never overwrites one. */
 
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { Failure } from '../../model/failure.ts';
 import { type ClusterOptions, readClusterSpec } from '../cluster-options.ts';
 import { writeNewFile } from '../write-new-file.ts';
@@ -13,13 +13,15 @@ export interface InitOptions extends ClusterOptions {
   readonly from?: string;
 }
 
+const usual = 'cluster.yaml';
+
 /** `addresses`: more control-plane nodes, beside those of --master. */
 export async function init(addresses: readonly string[], { output, full = false, from, ...given }: InitOptions): Promise<void> {
   const options = addresses.length === 0 ? given : { ...given, master: [...addresses, ...(given.master ?? [])] };
-  const usual = process.stdout.isTTY ? 'cluster.yaml' : '-';
   if (from !== undefined) {
     const { initFrom } = await import('./init-from.ts');
-    return initFrom(from, { ...options, output: output ?? usual, full });
+    await initFrom(from, { ...options, output: output ?? usual, full });
+    return printIfRedirected(output);
   }
   const [first = ''] = addresses;
   if (/[a-z/]/i.test(first) && existsSync(first)) {
@@ -38,13 +40,20 @@ export async function init(addresses: readonly string[], { output, full = false,
       remedy: `trivet init -o ${options.file} …`,
     });
   }
-  const warn = (message: string) => process.stderr.write(`warning: ${message}\n`);
+  const warnings: string[] = [];
   // Without hosts, validation reports what is missing.
   const flags = options.file === undefined ? { ...options, master: options.master ?? [] } : options;
-  const spec = await readClusterSpec(flags, warn);
+  const spec = await readClusterSpec(flags, (message) => warnings.push(message));
   if (spec.refusedIfNew !== undefined) throw spec.refusedIfNew;
-  if (options.passwd !== undefined) warn('the password is not stored: export TRIVET_PASSWD before you run trivet up');
+  if (options.passwd !== undefined) warnings.push('the password is not stored: export TRIVET_PASSWD before you run trivet up');
+  for (const message of warnings) process.stderr.write(`warning: ${message}\n`);
   await write(renderClusterFile(spec, { full }), output ?? usual);
+  printIfRedirected(output);
+}
+
+/** The next program in a pipe may expect the file; in CI, where the output is a pipe too, the next command expects cluster.yaml. */
+function printIfRedirected(output: string | undefined): void {
+  if (output === undefined && !process.stdout.isTTY) process.stdout.write(readFileSync(usual, 'utf8'));
 }
 
 async function write(text: string, target: string): Promise<void> {
@@ -53,5 +62,5 @@ async function write(text: string, target: string): Promise<void> {
     return;
   }
   await writeNewFile(text, target, '-o');
-  process.stderr.write(`created ${target}\nnext: trivet plan${target === 'cluster.yaml' ? '' : ` -f ${target}`}\n`);
+  process.stderr.write(`created ${target}\nnext: trivet up${target === usual ? '' : ` -f ${target}`}\n`);
 }

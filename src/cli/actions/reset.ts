@@ -12,6 +12,7 @@ import { resetWith } from '../../operations/reset.ts';
 import { fromControlPlane } from '../backup/reachable.ts';
 import { changeCluster, type RunOptions } from '../change-cluster.ts';
 import { forgetOnThisComputer } from '../kept-clusters.ts';
+import { type OwnContext, ownContexts, removeAccess } from '../kubeconfig/remove-access.ts';
 import type { Session } from '../with-cluster.ts';
 
 export interface ResetOptions extends RunOptions {
@@ -19,6 +20,7 @@ export interface ResetOptions extends RunOptions {
 }
 
 export async function reset(options: ResetOptions): Promise<void> {
+  let contexts: readonly OwnContext[] = [];
   await changeCluster(options, {
     command: 'reset',
     bundle: false,
@@ -26,6 +28,8 @@ export async function reset(options: ResetOptions): Promise<void> {
       const { moving, balancers, warnings } = await unlistedHosts(cluster, factReader({ connect, signal, mode: 'apply' }));
       refuseAdopted(cluster, { moving });
       for (const message of warnings) emit({ kind: 'warning', message });
+      // Afterwards, the hosts no longer have the CA by which the contexts are recognised.
+      contexts = await ownContexts({ cluster, connect }, process.env);
       const operation = resetWith(balancers);
       const all: Operation = options.deleteBackups ? { ...operation, stages: [...operation.stages, parallel(deletedBackups)] } : operation;
       const names = [...cluster.hosts, ...balancers].map((host) => host.name).join(', ');
@@ -36,11 +40,12 @@ export async function reset(options: ResetOptions): Promise<void> {
     },
     report: async ({ cluster }, { changed, seconds }, session) => {
       await forgetOnThisComputer(cluster);
+      const access = (await removeAccess(contexts)).map((line) => `  ${line}\n`).join('');
       const backups = await keptBackups(session);
       const kept =
         backups.length === 0 ? '' : `  kept the backups in ${backupDirectory} on ${backups.join(', ')}: trivet reset --delete-backups\n`;
       return {
-        text: `${cluster.name}: ${changed === 0 ? 'there was nothing to remove' : 'removed, and nothing is left'} (${seconds.toFixed(1)} s)\n${kept}`,
+        text: `${cluster.name}: ${changed === 0 ? 'there was nothing to remove' : 'removed, and nothing is left'} (${seconds.toFixed(1)} s)\n${access}${kept}`,
         json: { cluster: cluster.name, changed, seconds, backups },
       };
     },

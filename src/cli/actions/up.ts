@@ -13,8 +13,10 @@ import { type Returning, returningHosts } from '../../operations/returning-hosts
 import { membershipAfterUp } from '../../operations/safe-membership.ts';
 import { up as operation } from '../../operations/up.ts';
 import { changeCluster, type Prepared, type Report, type RunOptions } from '../change-cluster.ts';
+import { clusterFileOf } from '../edit-cluster-file.ts';
 import { directEndpoints, endpointLines } from '../endpoint-lines.ts';
-import { keepOnThisComputer } from '../kept-clusters.ts';
+import { keepOnThisComputer, keepOrigin } from '../kept-clusters.ts';
+import { addAccess, type KubectlAccess } from '../kubeconfig/kubectl-access.ts';
 import { quorumText } from '../quorum-text.ts';
 import { refuse, runPreflight } from '../run-preflight.ts';
 import { count } from '../run-view.ts';
@@ -25,6 +27,8 @@ export interface UpOptions extends RunOptions {
   readonly drainTimeout?: number;
   /** Moves the endpoint if the cluster file has another one. Default: refuses such a file. */
   readonly mayMoveEndpoint?: boolean;
+  /** Adds the cluster to the kubeconfig on this computer. Default false. */
+  readonly kubeconfig?: boolean;
 }
 
 /** Ends a run before its first change: a move does all that `up` does, in another order. */
@@ -32,6 +36,10 @@ const otherEndpoint = new Error('the cluster file has another endpoint');
 
 export async function up(options: UpOptions): Promise<void> {
   const left = await upOnce(options).catch(async (error: unknown) => {
+    if (options.dryRun && error instanceof Failure && error.code === 'BUNDLE_MISSING') {
+      const { withOffer } = await import('../offer-bundle.ts');
+      throw withOffer(error, 'trivet up');
+    }
     if (error !== otherEndpoint) throw error;
     const { runMove } = await import('../endpoint/run-move.ts');
     await runMove(options, {});
@@ -106,9 +114,11 @@ export async function upOnce(options: UpOptions): Promise<number> {
         question: `Apply these changes to ${count(reached.length, 'host')}?`,
       };
     },
-    report: async ({ cluster }, result, { logFile }) => {
+    report: async ({ cluster, ahead }, result, session) => {
       await keepOnThisComputer(cluster);
-      return report(cluster, result, logFile, twofold);
+      await keepOrigin(cluster, options.file === '-' ? undefined : clusterFileOf(options));
+      const kubectl = options.kubeconfig ? await addAccess({ ...session, cluster }, { isNew: ahead === false }, process.env) : undefined;
+      return report(cluster, result, session.logFile, twofold, kubectl);
     },
   });
   return later.length;
@@ -137,10 +147,16 @@ async function rejoin(
   };
 }
 
-function report(cluster: Cluster, { changed, seconds, skipped }: RunOperationResult, log: string, twofold: readonly string[]): Report {
+function report(
+  cluster: Cluster,
+  { changed, seconds, skipped }: RunOperationResult,
+  log: string,
+  twofold: readonly string[],
+  kubectl: KubectlAccess | undefined,
+): Report {
   const endpoint = `https://${cluster.endpoint.address}:${cluster.endpoint.port}`;
   const direct = isNodeLocal(cluster) ? { direct: directEndpoints(cluster) } : {};
-  const [where = '', ...how] = endpointLines(cluster);
+  const [where = '', ...how] = endpointLines(cluster, kubectl?.lines);
   const left = skipped.length === 0 ? [] : [`skipped: ${skipped.join(', ')} cannot be reached; run trivet up again when it is back`];
   const former =
     twofold.length === 0
@@ -149,6 +165,6 @@ function report(cluster: Cluster, { changed, seconds, skipped }: RunOperationRes
   const summary = `${cluster.name}: ${changed === 0 ? 'nothing to change' : count(changed, 'change')} in ${seconds.toFixed(1)} s; ${where}`;
   return {
     text: `${summary}\n${[...how, ...left, ...former].map((line) => `  ${line}\n`).join('')}`,
-    json: { cluster: cluster.name, changed, seconds, skipped, endpoint, ...direct, log },
+    json: { cluster: cluster.name, changed, seconds, skipped, endpoint, ...direct, kubeconfig: kubectl?.kubeconfig, log },
   };
 }

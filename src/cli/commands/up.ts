@@ -12,8 +12,10 @@ export const up: Subcommand = {
       .option('--dry-run', 'the same as plan')
       .option('--from <phase>', 'start at this phase (an unknown name lists all)')
       .option('--only <phase>', 'run only this phase')
+      .option('--no-kubeconfig', 'do not add the cluster to the kubeconfig on this computer')
       .action(async (options) => {
         const { upWithBundle } = await import('../actions/up.ts');
-        await upWithBundle({ ...options, mayMoveEndpoint: options.from === undefined && options.only === undefined });
+        const allPhases = options.from === undefined && options.only === undefined;
+        await upWithBundle({ ...options, mayMoveEndpoint: allPhases, kubeconfig: options.kubeconfig && options.only === undefined });
       }),
 };

@@ -20,16 +20,15 @@ export function rootHelp(width: number): string {
   const line = ({ name, summary }: Listed) =>
     `  ${name.padEnd(12)}${wrap(summary, Math.max(20, width - indent.length)).join(`\n${indent}`)}\n`;
   const groups = [...commandGroups].map(([group, commands]) => `${group}:\n${commands.map(line).join('')}`);
-  const end = 'trivet COMMAND --help shows flags and examples. Exit codes: trivet explain exit-codes';
   return `Highly available Kubernetes on your own servers.
 
 ${groups.join('\n')}
 Examples:
-  trivet init 192.0.2.11 192.0.2.12 192.0.2.13
+  trivet init 192.0.2.11 192.0.2.12 192.0.2.13${width < 68 ? ' \\\n   ' : ''} --worker 192.0.2.21
   trivet up
-  trivet kubeconfig
   kubectl get nodes
 
-${wrap(end, width).join('\n')}
+Flags and examples: trivet COMMAND --help
+Exit codes:         trivet explain exit-codes
 `;
 }

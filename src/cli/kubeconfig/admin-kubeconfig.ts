@@ -63,6 +63,11 @@ export function adminKubeconfig({ adminConf, context, serverName, servers, curre
   };
 }
 
+/** The cluster's CA in base64, as kubeconfigs have it. */
+export function authorityOf(adminConf: string): string {
+  return readAdminConf(adminConf).clusters[0].cluster['certificate-authority-data'];
+}
+
 const adminConfSchema = z.object({
   clusters: z.tuple([z.object({ cluster: z.object({ 'certificate-authority-data': z.string() }) })]),
   users: z.tuple([z.object({ user: z.unknown() })]),

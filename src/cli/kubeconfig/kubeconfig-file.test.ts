@@ -1,4 +1,15 @@
-import { existsSync, lstatSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  chownSync,
+  existsSync,
+  lstatSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { homedir, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
@@ -47,4 +58,16 @@ test('changeKubeconfig: refuses while another program holds the lock', async () 
   await expect(changeKubeconfig(path, () => 'new')).rejects.toMatchObject({ code: 'KUBECONFIG' });
   expect(existsSync(path)).toBe(false);
   expect(existsSync(`${path}.lock`)).toBe(true);
+});
+
+test('changeKubeconfig: replaces only a regular file', async () => {
+  await expect(changeKubeconfig(directory, () => 'new')).rejects.toMatchObject({ message: `${directory} is not a regular file` });
+});
+
+test.runIf(process.getuid?.() === 0)('changeKubeconfig: under sudo, the file keeps its owner', async () => {
+  const path = join(directory, 'config');
+  writeFileSync(path, 'old');
+  chownSync(path, 1000, 1000);
+  await changeKubeconfig(path, () => 'new');
+  expect(statSync(path)).toMatchObject({ uid: 1000, gid: 1000 });
 });

@@ -1,15 +1,21 @@
 /** The kubeconfig file that kubectl uses on this computer. */
 
 import { existsSync } from 'node:fs';
-import { chmod, mkdir, open, readFile, realpath, rename, rm } from 'node:fs/promises';
+import { chmod, mkdir, open, readFile, realpath, rename, rm, stat } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { Failure } from '../../model/failure.ts';
 
 /** As kubectl chooses it: the first file of $KUBECONFIG that exists, else its last, else ~/.kube/config. */
 export function kubeconfigPath(environment: Readonly<Record<string, string | undefined>>): string {
+  const files = kubeconfigPaths(environment);
+  return files.find((file) => existsSync(file)) ?? files.at(-1) ?? '';
+}
+
+/** All files that kubectl reads. Where names collide, the first file wins. */
+export function kubeconfigPaths(environment: Readonly<Record<string, string | undefined>>): readonly string[] {
   const files = (environment.KUBECONFIG ?? '').split(delimiter).filter((file) => file !== '');
-  return files.find((file) => existsSync(file)) ?? files.at(-1) ?? join(homedir(), '.kube', 'config');
+  return files.length === 0 ? [join(homedir(), '.kube', 'config')] : files;
 }
 
 /**
@@ -19,6 +25,11 @@ export function kubeconfigPath(environment: Readonly<Record<string, string | und
 export async function changeKubeconfig(path: string, change: (text: string) => string): Promise<void> {
   await mkdir(dirname(path), { recursive: true, mode: 0o700 });
   const file = existsSync(path) ? await realpath(path) : path;
+  const before = await stat(file).catch(() => undefined);
+  // With KUBECONFIG=/dev/null, root would replace the device.
+  if (before?.isFile() === false) {
+    throw new Failure('KUBECONFIG', `${path} is not a regular file`, { remedy: 'name another one: trivet kubeconfig --output FILE' });
+  }
   const unlock = await lock(file);
   const fresh = `${file}.trivet-${process.pid}`;
   try {
@@ -26,6 +37,8 @@ export async function changeKubeconfig(path: string, change: (text: string) => s
     const handle = await open(fresh, 'wx', 0o600);
     try {
       await handle.writeFile(text);
+      // Under sudo, the user must keep access to their own file.
+      if (before !== undefined && process.getuid?.() === 0) await handle.chown(before.uid, before.gid);
       await handle.sync();
     } finally {
       await handle.close();

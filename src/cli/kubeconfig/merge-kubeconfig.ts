@@ -1,14 +1,14 @@
-/** Adds a cluster to the kubeconfig of a user who has others. */
+/** Adds a cluster to the kubeconfig of a user who has others, and removes it. */
 
 import { type Document, isMap, isSeq, parseDocument, YAMLSeq } from 'yaml';
 import { Failure } from '../../model/failure.ts';
 import type { Kubeconfig } from './admin-kubeconfig.ts';
 
 /**
- * The text with the cluster's entries added, or replaced where they have the same names; its context becomes the current one.
- * Keeps comments, order and everything else. Throws KUBECONFIG without quoting the text if it is not a kubeconfig.
+ * The text with the cluster's entries added, or replaced where they have the same names; its context becomes the current one,
+ * unless `switches` is false. Keeps comments, order and everything else. Throws KUBECONFIG without quoting the text if it is not a kubeconfig.
  */
-export function mergeKubeconfig(text: string, own: Kubeconfig): string {
+export function mergeKubeconfig(text: string, own: Kubeconfig, { switches = true } = {}): string {
   const document = read(text);
   for (const key of ['clusters', 'contexts', 'users'] as const) {
     const list = listOf(document, key);
@@ -18,7 +18,7 @@ export function mergeKubeconfig(text: string, own: Kubeconfig): string {
       else list.items[place] = document.createNode(entry);
     }
   }
-  document.set('current-context', own['current-context']);
+  if (switches) document.set('current-context', own['current-context']);
   return document.toString({ lineWidth: 0 });
 }
 
@@ -44,15 +44,76 @@ export function freeContextName(text: string, name: string, make: (name: string)
   }
 }
 
-function namesOf(config: unknown, key: string): readonly unknown[] {
+export interface Context {
+  readonly name: string;
+  readonly cluster: string;
+  readonly user: string;
+  /** Of its cluster; empty if unknown. */
+  readonly server: string;
+  /** Of its cluster, in base64; empty if it is not inline. */
+  readonly ca: string;
+}
+
+export interface KubeconfigContents {
+  readonly contexts: readonly Context[];
+  /** Of clusters, contexts and users. */
+  readonly names: readonly unknown[];
+  /** undefined: not set. */
+  readonly current: string | undefined;
+}
+
+/** What kubectl sees in these files together. Throws KUBECONFIG. */
+export function kubeconfigContents(texts: readonly string[]): KubeconfigContents {
+  const configs = texts.map((text): unknown => read(text).toJS());
+  const clusters = configs.flatMap(clustersOf);
+  const contexts = configs.flatMap((config) => entriesOf(config, 'contexts'));
+  return {
+    contexts: contexts.map((entry) => {
+      const [cluster = '', user = ''] = ['cluster', 'user'].map((key) => textOf(field(field(entry, 'context'), key)));
+      const found = clusters.find(({ name }) => name === cluster);
+      return { name: textOf(field(entry, 'name')), cluster, user, server: textOf(found?.server), ca: textOf(found?.ca) };
+    }),
+    names: configs.flatMap((config) => ['clusters', 'contexts', 'users'].flatMap((key) => namesOf(config, key))),
+    current: configs.map((config) => textOf(field(config, 'current-context'))).find((name) => name !== ''),
+  };
+}
+
+/**
+ * The text without these contexts, and without their clusters and users unless other contexts use them. If one was current, none is
+ * afterwards: commands that were meant for it must not reach another cluster.
+ */
+export function withoutContexts(text: string, names: readonly string[]): string {
+  const document = read(text);
+  const { contexts, current = '' } = kubeconfigContents([text]);
+  const [gone, left] = [contexts.filter(({ name }) => names.includes(name)), contexts.filter(({ name }) => !names.includes(name))];
+  for (const [key, part] of [
+    ['clusters', 'cluster'],
+    ['contexts', 'name'],
+    ['users', 'user'],
+  ] as const) {
+    const isUnused = (name: unknown) => gone.some((context) => context[part] === name) && !left.some((context) => context[part] === name);
+    const list = listOf(document, key);
+    list.items = list.items.filter((item) => !(isMap(item) && isUnused(item.get('name'))));
+  }
+  if (names.includes(current)) document.set('current-context', '');
+  return document.toString({ lineWidth: 0 });
+}
+
+function textOf(value: unknown): string {
+  return typeof value === 'string' ? value : '';
+}
+
+function entriesOf(config: unknown, key: string): readonly unknown[] {
   const list = field(config, key);
-  return Array.isArray(list) ? list.map((entry: unknown) => field(entry, 'name')) : [];
+  return Array.isArray(list) ? list : [];
+}
+
+function namesOf(config: unknown, key: string): readonly unknown[] {
+  return entriesOf(config, key).map((entry) => field(entry, 'name'));
 }
 
 function clustersOf(config: unknown): readonly { readonly name: unknown; readonly server: unknown; readonly ca: unknown }[] {
-  const list = field(config, 'clusters');
-  if (!Array.isArray(list)) return [];
-  return list.map((entry: unknown) => {
+  return entriesOf(config, 'clusters').map((entry) => {
     const cluster = field(entry, 'cluster');
     return { name: field(entry, 'name'), server: field(cluster, 'server'), ca: field(cluster, 'certificate-authority-data') };
   });

@@ -89,11 +89,24 @@ describe.concurrent('a mistake in the cluster file', () => {
 
 describe.concurrent('a mistake on the command line', () => {
   test('the first command needs only addresses, and creates no file if one is wrong', async () => {
-    const { code, stdout } = await trivet.run(['init', 'root@192.0.2.11', '192.0.2.12-13', '--worker', '192.0.2.21']);
+    const { code, stdout } = await trivet.run(['init', 'root@192.0.2.11', '192.0.2.12-13', '--worker', '192.0.2.21', '-o', '-']);
     expect(code).toBe(0);
     expect(stdout.match(/name: [mw]\d/g)).toEqual(['name: m1', 'name: m2', 'name: m3', 'name: w1']);
     expect(await trivet.run(['init', '192.0.2.311', '-o', 'wrong.yaml'])).toMatchObject({ code: 1 });
     expect(existsSync(join(trivet.directory, 'wrong.yaml'))).toBe(false);
+  });
+
+  test('without a terminal, init creates the file too, and still feeds a pipe', async () => {
+    const shell = 'mkdir piped && cd piped && "$@" init 192.0.2.11-13 | "$@" render m3 --offline -f - >/dev/null && cat cluster.yaml';
+    expect(await trivet.run([], { shell })).toEqual({
+      code: 0,
+      stdout: expect.stringContaining('name: m3'),
+      stderr: 'created cluster.yaml\nnext: trivet up\n',
+    });
+  });
+
+  test('kubeconfig -o json writes no file of that name', async () => {
+    expect(await trivet.run(['kubeconfig', '-o', 'json'])).toMatchObject({ code: 2, stderr: expect.stringContaining('-o -') });
   });
 
   test('the help of init explains --worker, which its example uses', async () => {
@@ -129,7 +142,23 @@ describe.concurrent('a mistake on the command line', () => {
     expect(stdout).toContain('demo is unhealthy');
     expect((await trivet.run(['status', '--cluster', 'demo'])).stdout).toContain('demo is unhealthy');
     expect((await trivet.run(['status', '--cluster', 'other'])).stderr).toMatch(/knows no cluster other\n {2}demo\n/);
+    for (const line of ['plan', 'certs', 'reset --cluster demo --dry-run', 'up -y --cluster demo']) {
+      expect((await trivet.run(line.split(' '))).stderr, line).toMatch(/^using .*demo\.yaml\n[\s\S]*connection timed out/);
+    }
+    for (const line of ['reset', 'up -y', 'remove w1 -y']) {
+      expect((await trivet.run(line.split(' '))).stderr, line).toMatch(/does not guess the cluster\nnext: add --cluster demo/);
+    }
   });
+
+  test.each(everyVariant(['status', 'doctor', 'kubeconfig', 'certs', 'backup list', 'reset --dry-run', 'remove w1', 'restore']))(
+    '%s groups hosts that do not answer, and names the command to try',
+    async (line) => {
+      const { stdout, stderr } = await trivet.run([...line.split(' '), '-f', file('grouped.yaml', good)]);
+      expect(stdout + stderr).toMatch(
+        /m2, m3(, w1)?: (unreachable: )?cannot connect by SSH: connection timed out\n.*ssh root@192\.0\.2\.11\n/s,
+      );
+    },
+  );
 
   test('hosts that do not answer are listed together, with one command to try', async () => {
     const { stderr } = await trivet.run(['plan', '-f', file('off.yaml', good)]);
@@ -200,6 +229,14 @@ describe.concurrent('a mistake on the command line', () => {
     expect(piped.stdout).not.toContain('\u001B');
     const { stderr } = await trivet.run([], { shell: `yes | "$@" reset -f ${file('reset.yaml', good)}` });
     expect(stderr).toMatch(/there is no terminal; nothing was changed\nnext: run the command again with -y/);
+  });
+
+  test('a narrow terminal: errors and lists break between words', async () => {
+    const lines = ['schemes', 'drill list', `plan -f ${file('narrow.yaml', good.replace('kind', 'kynd'))}`, 'destroy'];
+    const shell = `script -qec "stty cols 60; ${lines.map((line) => `$* ${line}`).join('; ')}" /dev/null`;
+    const { stdout } = await trivet.run([], { shell });
+    expect(stdout).toContain('trivet reset deletes');
+    expect(stdout.split('\r\n').filter((line) => line.length > 60)).toEqual([]);
   });
 
   test('a terminal without a size', async () => {

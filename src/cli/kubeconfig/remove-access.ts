@@ -1,0 +1,61 @@
+/** Removes a deleted cluster from the kubeconfig on this computer. Failures here never fail `reset`. */
+
+import { readFile } from 'node:fs/promises';
+import { isAdopted, masters } from '../../model/cluster.ts';
+import { messageOf } from '../../model/failure.ts';
+import type { Session } from '../with-cluster.ts';
+import { authorityOf } from './admin-kubeconfig.ts';
+import { changeKubeconfig, kubeconfigPaths } from './kubeconfig-file.ts';
+import { type Environment, readAdminConf } from './kubectl-access.ts';
+import { kubeconfigContents, withoutContexts } from './merge-kubeconfig.ts';
+
+export interface OwnContext {
+  readonly path: string;
+  readonly name: string;
+}
+
+/** The contexts that trivet has written for this cluster. None for an adopted cluster, which keeps running. */
+export async function ownContexts(session: Pick<Session, 'cluster' | 'connect'>, environment: Environment): Promise<readonly OwnContext[]> {
+  const { cluster } = session;
+  if (isAdopted(cluster)) return [];
+  // The CA alone is not enough: a cluster that was restored onto other hosts has the same one.
+  const addresses = [cluster.endpoint.address, ...masters(cluster).flatMap(({ address, internalAddress }) => [address, internalAddress])];
+  const found = await Promise.all(
+    kubeconfigPaths(environment).map(async (path) => {
+      try {
+        const { contexts } = kubeconfigContents([await readFile(path, 'utf8')]);
+        const named = contexts.filter(({ name, cluster: same, user }) => name === same && user === `${name.replace(/@[^@]+$/, '')}-admin`);
+        const here = named.filter(({ server }) => addresses.some((address) => server.startsWith(`https://${address}:`)));
+        if (here.length === 0) return [];
+        const ca = authorityOf(await readAdminConf(session));
+        // By user, which includes the contexts of control-plane nodes that have left.
+        const own = named.filter((context) => context.ca === ca && here.some(({ user }) => user === context.user));
+        return own.map(({ name }) => ({ path, name }));
+      } catch {
+        return [];
+      }
+    }),
+  );
+  return found.flat();
+}
+
+/** Returns lines for the report. */
+export async function removeAccess(contexts: readonly OwnContext[]): Promise<readonly string[]> {
+  const lines: string[] = [];
+  for (const [path, group] of Map.groupBy(contexts, (context) => context.path)) {
+    const names = group.map(({ name }) => name);
+    const what = `the ${names.length === 1 ? 'context' : 'contexts'} ${names.join(', ')}`;
+    let hint = '';
+    try {
+      await changeKubeconfig(path, (text) => {
+        const { contexts: all, current = '' } = kubeconfigContents([text]);
+        if (names.includes(current) && all.length > names.length) hint = '; choose another one: kubectl config use-context NAME';
+        return withoutContexts(text, names);
+      });
+      lines.push(`removed ${what} from ${path}${hint}`);
+    } catch (error) {
+      lines.push(`warning: ${path} still has ${what}: ${messageOf(error)}`);
+    }
+  }
+  return lines;
+}
