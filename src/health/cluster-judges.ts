@@ -156,15 +156,18 @@ export const clusterJudges: Readonly<Record<string, Judge<Observed>>> = {
     });
   },
 
-  etcd: ({ cluster, members }) => {
+  etcd: ({ cluster, hosts, members }) => {
     const expected = cluster.etcd.members(cluster);
     const problem = (message: string, remedy: string): Problem => ({ severity: 'error', check: 'etcd', message, remedy });
     // memberProblems() reports a member that has never started.
     const named = members.filter(({ name }) => name !== '');
-    if (members.length === 0)
-      return [
-        problem(`etcd: no member answers (${expected} expected)`, 'start a majority of its hosts; if their data are lost: trivet restore'),
-      ];
+    if (members.length === 0) {
+      // A computer that reaches no host knows nothing about the data.
+      const remedy = [...hosts.values()].every((health) => typeof health === 'string')
+        ? 'make the hosts reachable first: the cluster itself may be healthy'
+        : 'start a majority of its hosts; if their data are lost: trivet restore';
+      return [problem(`etcd: no member answers (${expected} expected)`, remedy)];
+    }
     return [
       ...named.flatMap(({ name, healthy }) => (healthy ? [] : [problem(`etcd member ${name} does not answer`, `check etcd on ${name}`)])),
       ...named.flatMap(({ name, learner }) =>

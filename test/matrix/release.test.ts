@@ -55,7 +55,7 @@ async function expectWorking(): Promise<void> {
     '[ -e .ssh/id_ed25519 ] || { ssh-keygen -q -N "" -t ed25519 -f .ssh/id_ed25519 && cat .ssh/id_ed25519.pub >> .ssh/authorized_keys; }',
   );
   const planned = await on('cd "$(mktemp -d)" && trivet init 192.0.2.11 && { trivet plan 2>&1; true; }');
-  expect(planned).toMatch(/master-1: .*not installed/);
+  expect(planned).toMatch(/m1: .*not installed/);
 }
 
 test('install.sh installs a working trivet from the web server, and removes it', async () => {

@@ -6,6 +6,7 @@ import { runtimeIn } from '../../versions/container-runtime.ts';
 import { defaultKubernetesVersion } from '../../versions/versions.ts';
 import { interruptible } from '../interruptible.ts';
 import { printProgress, secondsSince } from '../print-progress.ts';
+import { type OutputFormat, printResult } from '../print-result.ts';
 
 export interface CreateFlags {
   readonly from?: string;
@@ -19,9 +20,14 @@ export interface CreateFlags {
   readonly containerd?: boolean;
 }
 
+export interface VerifyFlags {
+  readonly publicKey?: string;
+  readonly output?: OutputFormat;
+}
+
 export const bundleCreate = (flags: CreateFlags) => interruptible((signal) => create(flags, signal));
 export const bundleMerge = (paths: readonly string[], output: string) => interruptible((signal) => merge(paths, output, signal));
-export const bundleVerify = (path: string, publicKey: string | undefined) => interruptible((signal) => verify(path, publicKey, signal));
+export const bundleVerify = (path: string, flags: VerifyFlags) => interruptible((signal) => verify(path, flags, signal));
 export const bundleSign = (path: string, key: string) => interruptible((signal) => sign(path, key, signal));
 export const bundlePush = (registry: string, path: string | undefined) => interruptible((signal) => push(registry, path, signal));
 
@@ -57,14 +63,16 @@ async function merge(paths: readonly string[], output: string, signal: AbortSign
   process.stdout.write(`${output}\n`);
 }
 
-async function verify(path: string, publicKey: string | undefined, signal: AbortSignal): Promise<void> {
+async function verify(path: string, { publicKey, output }: VerifyFlags, signal: AbortSignal): Promise<void> {
   const { verifyBundle } = await import('../../bundle/verify-bundle.ts');
   const started = performance.now();
   const contents = await verifyBundle(path, { signal, ...(publicKey !== undefined && { trust: { publicKey } }) });
   const signed = publicKey === undefined ? '' : ', signed with this key';
-  process.stdout.write(
-    `${path}: complete${signed}: ${summary(contents)}, read in ${secondsSince(started)} s\ndigest: sha256:${contents.digest}\n`,
-  );
+  const digest = `sha256:${contents.digest}`;
+  await printResult(output, {
+    data: { path, digest, signatureVerified: publicKey !== undefined },
+    text: () => `${path}: complete${signed}: ${summary(contents)}, read in ${secondsSince(started)} s\ndigest: ${digest}\n`,
+  });
 }
 
 async function sign(path: string, key: string, signal: AbortSignal): Promise<void> {

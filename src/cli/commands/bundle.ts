@@ -55,13 +55,14 @@ const verify: Subcommand = {
   name: 'verify',
   summary: 'check every file of a bundle against its manifest, and print the digest of the bundle',
   examples: ['trivet bundle verify bundle.tar', 'trivet bundle verify /mnt/bundle'],
-  define: (command) =>
+  define: (command, flags) =>
     command
       .argument('<path>', 'a directory or a .tar')
       .option('--public-key <key>', 'also check the signature, with this public key of minisign')
-      .action(async (path: string, { publicKey }: { readonly publicKey?: string }) => {
+      .addOption(flags.output())
+      .action(async (path: string, options) => {
         const { bundleVerify } = await import('../actions/bundle.ts');
-        await bundleVerify(path, publicKey);
+        await bundleVerify(path, options);
       }),
 };
 

@@ -5,6 +5,7 @@ import { type Cluster, nodes } from '../../model/cluster.ts';
 import type { ReadFact } from '../../model/fact.ts';
 import { Failure } from '../../model/failure.ts';
 import type { Host } from '../../model/host.ts';
+import { refuseUnreachableCluster } from '../refuse-unreachable-cluster.ts';
 import { stateOf } from '../skipped-hosts.ts';
 
 /** Returns what is on each host. Throws PREFLIGHT if one cannot be reached: it could have the record of an upgrade that is under way. */
@@ -12,6 +13,7 @@ export async function refuseUnreachable({ hosts }: Cluster, read: ReadFact): Pro
   const states = await Promise.all(hosts.map(async (host) => [host, await stateOf(host, read)] as const));
   const silent = states.flatMap(([host, state]) => (state === 'unreachable' ? [host.name] : []));
   if (silent.length > 0) {
+    await refuseUnreachableCluster({ hosts }, read);
     throw new Failure('PREFLIGHT', `${silent.join(', ')} cannot be reached, and an upgrade needs every host`, {
       remedy: `start ${silent.length === 1 ? 'it' : 'them'}; if gone for good: trivet remove ${silent.join(' ')}. Then run the same command again`,
     });

@@ -209,6 +209,12 @@ describe('upgrade', () => {
     120_000,
   );
 
+  test('if no host answers, the error does not suggest removing them', async () => {
+    const { upgradeTo, powerOff, at } = await living();
+    for (const { name } of at(v135).hosts) powerOff(name);
+    await expect(upgradeTo(v135)).rejects.toMatchObject({ remedy: expect.not.stringContaining('trivet remove') });
+  });
+
   test('a control-plane node that dies halfway can be removed; the upgrade goes on without it', async () => {
     const { fake, upgradeTo, goBack, problems, powerOff, plan, run, at } = await living();
     fake.badSettings.add('drain m2');
