@@ -64,7 +64,7 @@ test('a bundle without one of the steps', async () => {
 });
 
 test('an expired certificate', async () => {
-  const config = '{apiVersion: kubeadm.k8s.io/v1beta4, kind: ClusterConfiguration, certificateValidityPeriod: 1s}';
+  const config = 'apiVersion: kubeadm.k8s.io/v1beta4\nkind: ClusterConfiguration\ncertificateValidityPeriod: 1s';
   await outputOf(
     name,
     'm1',
@@ -75,10 +75,10 @@ kubeadm certs renew front-proxy-client --config /root/short.yaml && sleep 2`,
   expectRefusal(result, 'PREFLIGHT', /m1.*front-proxy-client/, 'trivet certs renew');
 });
 
-test('a disk without room for the programs', async () => {
+test('a disk without room for the images', async () => {
   await outputOf(name, 'w1', 'mount -t tmpfs -o size=200m small /var/lib/containerd');
   const result = await upgrade().finally(() => outputOf(name, 'w1', 'umount -l /var/lib/containerd'));
-  expectRefusal(result, 'DISK_FULL', /w1: 0\.2 GB free on \/var\/lib\/containerd/, /free \d\.\d GB there/);
+  expectRefusal(result, 'PREFLIGHT', /w1: 0\.2 GB free on \/var\/lib\/containerd/, /free at least \d+ GB/);
 });
 
 test('a kubelet that would be too old', async () => {
