@@ -22,7 +22,7 @@ nodes=$(cut -d ' ' -f 1 hosts)
 for host in $nodes; do
   echo "$host: kubeadm upgrade $action, drain, kubelet"
   on "$host" "$link/kubeadm && kubeadm upgrade $action $accept"
-  again "$kubectl drain $host --ignore-daemonsets"
+  again "$kubectl drain $host --ignore-daemonsets --timeout=60s"
   on "$host" "$link/kubelet && $link/kubectl && systemctl daemon-reload && systemctl restart kubelet"
   again "$kubectl wait node/$host --timeout=60s '--for=jsonpath={.status.nodeInfo.kubeletVersion}=$2'"
   again "$kubectl uncordon $host && $kubectl wait node/$host --timeout=60s --for=condition=Ready"

@@ -8,6 +8,11 @@ import (
 )
 
 func main() {
+	// kubeadm upgrade checks the cluster with a Job that runs this, and waits for its end.
+	if len(os.Args) > 1 && os.Args[1] == "-v" {
+		os.Stdout.WriteString("pause, compiled by trivet\n")
+		return
+	}
 	signals := make(chan os.Signal, 16)
 	signal.Notify(signals, syscall.SIGINT, syscall.SIGTERM, syscall.SIGCHLD)
 	for received := range signals {
