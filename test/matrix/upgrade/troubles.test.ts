@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest';
 import { versionsToBuild } from '../../../src/versions/versions.ts';
-import { healthyStatus, outputOf, trivet, trivetOk, until } from '../../lab/on-lab.ts';
+import { healthyStatus, outputOf, trivet, trivetOk } from '../../lab/on-lab.ts';
 import { runKilledAfter } from '../../lab/parts/kill-often.ts';
 import { seededRandom } from '../../parts/seeded-random.ts';
 import { plantCrashingImage } from './crashing-image.ts';
@@ -63,9 +63,8 @@ test('a rollback repairs an apiserver that crashes only later', async () => {
 
 test('a rollback also takes back new controllers, kube-proxy and a new kubelet', { timeout: 20 * 60_000 }, async () => {
   await unnoticed('rolled back late', async () => {
-    expect(await runKilledAfter(name, upgrade, { phase: 'upgrade-kubelets', events: 2, delayMs: 0 })).toMatchObject({ killed: true });
-    // The step that was running completes on the host.
-    await until('m1 has the new kubelet', 60, async () => (await outputOf(name, 'm1', 'kubelet --version')).includes('v1.36.'));
+    expect(await runKilledAfter(name, upgrade, { phase: 'uncordon-nodes', events: 1, delayMs: 0 })).toMatchObject({ killed: true });
+    expect(await outputOf(name, 'm1', 'kubelet --version')).toContain('v1.36.');
     await trivetOk('upgrade', '--rollback', '-f', file, '-y');
   });
   await expectMinor('1.35');
