@@ -7,7 +7,7 @@ import type { ClusterSpec } from '../model/cluster.ts';
 import { Failure } from '../model/failure.ts';
 import { problemsFailure, type SpecResult } from '../spec/problem.ts';
 import type { SpecFlags } from '../spec/spec-flags.ts';
-import { defaultKubernetesVersion } from '../versions/versions.ts';
+import { defaultKubernetesVersion, versionsOfMinor } from '../versions/versions.ts';
 import { addParagraph } from './help/help-text.ts';
 import { addKeptClusterOption } from './kept-cluster-option.ts';
 
@@ -129,7 +129,10 @@ export async function readClusterSpec(options: ClusterOptions, warn: (message: s
   return { ...(await readClusterSpec({ ...options, allowEven: true }, warn)), refusedIfNew: failure };
 }
 
-async function read(options: ClusterOptions, warn: (message: string) => void): Promise<SpecResult> {
+async function read(given: ClusterOptions, warn: (message: string) => void): Promise<SpecResult> {
+  // --version takes a minor, as upgrade and bundle create do. Only the file must name the patch.
+  const newest = /^v?\d+\.\d+$/.test(given.version ?? '') ? versionsOfMinor(given.version ?? '') : undefined;
+  const options = newest === undefined ? given : { ...given, version: newest.kubernetes };
   const { file = 'cluster.yaml', allowEven = false } = options;
   const byFlags = options.master !== undefined || options.node !== undefined;
   if (byFlags && options.file !== undefined) {

@@ -100,6 +100,9 @@ describe.each(cases)('$name: $extras', ({ name, extras, variant, remedies, reloa
     await outputOf(name, 'm1', `${kubectl} apply -f - << 'END'\n${hello}END\n${kubectl} rollout status deployment/hello`);
     await untilPodsConnect(10);
     await onAll(intact);
+    // 4: only warnings.
+    const { code, stdout } = await trivet(['doctor', '-f', file]);
+    expect([0, 4], stdout).toContain(code);
   });
 
   test('also after the firewall and the network were reloaded', async () => {

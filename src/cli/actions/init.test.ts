@@ -23,6 +23,12 @@ test('init: creates the file, and never overwrites one', async () => {
   expect(await readFile(output, 'utf8')).toBe('mine');
 });
 
+test('init: --version takes a minor, and the file gets its patch', async () => {
+  const output = join(directory, 'cluster.yaml');
+  await init(['192.0.2.11'], { version: '1.36', output });
+  expect(await readFile(output, 'utf8')).toMatch(/version: v1\.36\.\d+\n/);
+});
+
 test('init: creates no file from flags with problems, and names the missing control-plane nodes', async () => {
   const output = join(directory, 'cluster.yaml');
   await expect(init([], { vip: '192.0.2.100', output })).rejects.toMatchObject({

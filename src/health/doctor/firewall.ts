@@ -93,10 +93,11 @@ export const firewallReload: Subject = {
       ),
 };
 
+/** Without the chains for IPv6, which Docker and ufw close too: the cluster uses IPv4. */
 function baseChains(text: string): readonly BaseChain[] {
   return text.split(/^chain /m).flatMap((part) => {
     const name = part.slice(0, part.indexOf('\n')).trim();
     const hook = /\bhook (\w+)/.exec(part)?.[1];
-    return hook === undefined ? [] : [{ name, hook, drops: /policy drop/.test(part), rules: part }];
+    return hook === undefined || name.startsWith('ip6 ') ? [] : [{ name, hook, drops: /policy drop/.test(part), rules: part }];
   });
 }

@@ -373,6 +373,10 @@ test('a firewall that accepts pods, VRRP that is accepted, a check by the pod ne
   expect(found(subjects['vrrp-filter'] ?? fail(), m1({ 'base-chains': inputChain('ip protocol 112 accept', 'drop') }))).toEqual([]);
 });
 
+test('a closed chain for IPv6, as Docker and ufw have it: no findings', () => {
+  expect(found(subjects.forwarding ?? fail(), w1({ 'base-chains': forwardChain('').replaceAll('ip filter', 'ip6 filter') }))).toEqual([]);
+});
+
 test('every check is explained: those of status in explanations.ts', () => {
   expect(doctorChecks.map(({ name }) => name).filter((name) => explanations[name] === undefined)).toEqual([]);
   for (const [name, { means, see }] of Object.entries(explanations))
