@@ -42,7 +42,7 @@ const instead = 'Cluster (instead of a file):';
 const connection = 'Connection:';
 
 const options: readonly (readonly [group: string, flags: string, description: string])[] = [
-  [instead, '--master <ip>', 'control-plane node; repeatable, also IP,IP or IP-IP or NAME=IP'],
+  [instead, '--master <ip>', 'control-plane node; repeatable, also IP,IP or IP-IP or NAME=IP or USER@IP:PORT'],
   [instead, '--node <ip>', 'worker; same format (alias: --worker)'],
   [instead, '--lb <ip>', 'load balancer host of the scheme external-pair; also IP,IP or NAME=IP'],
   [instead, '--scheme <name>', 'high-availability scheme; see trivet schemes'],
@@ -200,7 +200,7 @@ async function specFlags(given: ClusterOptions, warn: (message: string) => void)
   };
 }
 
-/** `--master root@192.0.2.11` → `--master 192.0.2.11 --user root`. Throws USAGE if hosts have different users: a cluster file can name them. */
+/** `--master root@192.0.2.11` → `--master 192.0.2.11 --user root`. Hosts with different users keep their own. */
 function withUser(options: ClusterOptions): ClusterOptions {
   const users = new Set<string>();
   const plain = (texts: readonly string[]) =>
@@ -215,10 +215,7 @@ function withUser(options: ClusterOptions): ClusterOptions {
   if (users.size === 0) return options;
   if (options.user !== undefined) users.add(options.user);
   const [user = '', other] = users;
-  if (other === undefined) return { ...options, ...hosts, user };
-  throw new Failure('USAGE', `the hosts have different SSH users: ${[...users].join(', ')}`, {
-    remedy: 'name one of them, and set ssh for the others in the cluster file',
-  });
+  return other === undefined ? { ...options, ...hosts, user } : options;
 }
 
 /** The bundle that `trivet bundle create` left in the cache for this version; undefined if there is none. */

@@ -18,6 +18,11 @@ test('joiningHosts: gives new hosts the next free names, and keeps their SSH por
   expect(larger.hosts.map(({ ssh }) => ssh.port)).toEqual([22, 22, 22, 22, 22, 22, 2222]);
 });
 
+test('joiningHosts: USER@ADDRESS sets the user of that host', () => {
+  const larger = specOf(withNewHosts(file, joiningHosts(hosts, { node: ['debian@192.0.2.22,me@corp@192.0.2.23:2222'] })) ?? '');
+  expect(larger.hosts.slice(-3).map(({ ssh }) => `${ssh.user}:${ssh.port}`)).toEqual(['root:22', 'debian:22', 'me@corp:2222']);
+});
+
 test('joiningHosts: an interrupted run has added them already', () => {
   expect(joiningHosts(hosts, { node: ['192.0.2.21', '192.0.2.22'] }).map(({ name }) => name)).toEqual(['w2']);
   expect(joiningHosts(hosts, { master: ['m3=192.0.2.13'] })).toEqual([]);

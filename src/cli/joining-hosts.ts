@@ -5,7 +5,7 @@ import type { Host } from '../model/host.ts';
 import type { NewHost } from '../spec/edit-hosts.ts';
 import { hostAddresses } from '../spec/host-addresses.ts';
 
-/** As in the flags: addresses, ranges, NAME=ADDRESS, ADDRESS:PORT. */
+/** As in the flags: addresses, ranges, NAME=ADDRESS, USER@ADDRESS:PORT. */
 export interface GivenHosts {
   readonly master?: readonly string[] | undefined;
   readonly node?: readonly string[] | undefined;
@@ -26,7 +26,7 @@ export function joiningHosts(listed: readonly Host[], { master = [], node = [], 
   if (given.length === 0) {
     throw new Failure('USAGE', 'no host is given', { remedy: 'trivet join --node 192.0.2.22, or --master for a control-plane node' });
   }
-  return given.flatMap(({ name, address, port, role }): readonly NewHost[] => {
+  return given.flatMap(({ name, address, user, port, role }): readonly NewHost[] => {
     const known = listed.find((host) => [host.address, host.internalAddress].includes(address));
     if (known !== undefined) {
       refuseOther(known, { name, address, role });
@@ -34,7 +34,7 @@ export function joiningHosts(listed: readonly Host[], { master = [], node = [], 
     }
     const own = name ?? freeName(role.charAt(0), names);
     names.add(own);
-    return [{ name: own, address, role, ...(port === undefined ? {} : { port }) }];
+    return [{ name: own, address, role, ...(user && { user }), ...(port === undefined ? {} : { port }) }];
   });
 }
 

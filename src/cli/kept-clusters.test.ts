@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { clusterFile, specOf } from '../../test/fake-host/rehearsal.ts';
-import { forgetOnThisComputer, keepOnThisComputer, keepOrigin, keptFile, originOf } from './kept-clusters.ts';
+import { forgetOnThisComputer, keepOnThisComputer, keepOrigin, keptFile, keptNames, originOf } from './kept-clusters.ts';
 
 const before = process.env.XDG_STATE_HOME;
 let state = '';
@@ -31,7 +31,7 @@ test('the only kept cluster file is used, until reset', async () => {
   });
   expect(await keptFile('two')).toMatch(/two\.yaml$/);
   await expect(keptFile('../clusters/two')).rejects.toMatchObject({ message: 'trivet knows no cluster ../clusters/two' });
-  await forgetOnThisComputer({ name: 'two' });
+  await forgetOnThisComputer({ ...one, name: 'two' });
   expect(await keptFile()).toMatch(/one\.yaml$/);
 });
 
@@ -48,4 +48,17 @@ test('originOf: the operator’s own file, as long as it describes that cluster'
   expect(await originOf(kept)).toBe(kept);
   rmSync(own);
   expect(await originOf(kept)).toBe(kept);
+});
+
+test('clusters with the same name on other hosts are kept side by side', async () => {
+  const text = clusterFile({ masters: 3, workers: 1, name: 'kubernetes' });
+  const [first, second] = [specOf(text), specOf(text.replaceAll('192.0.2.', '198.51.100.'))];
+  expect(await keepOnThisComputer(first)).toBe('kubernetes');
+  expect(await keepOnThisComputer(second)).toBe('kubernetes-2');
+  await forgetOnThisComputer({ ...first, lab: 'practice' });
+  expect(await keptNames()).toEqual(['kubernetes', 'kubernetes-2']);
+  await forgetOnThisComputer(first);
+  await forgetOnThisComputer(first);
+  expect(await keepOnThisComputer({ ...second, hosts: second.hosts.slice(0, 3) })).toBe('kubernetes-2');
+  expect(await keptNames()).toEqual(['kubernetes-2']);
 });

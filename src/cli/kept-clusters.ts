@@ -5,22 +5,46 @@ import { join, resolve } from 'node:path';
 import { stateDirectory } from '../local/directories.ts';
 import type { ClusterSpec } from '../model/cluster.ts';
 import { Failure } from '../model/failure.ts';
+import type { SpecResult } from '../spec/problem.ts';
 
 const directory = () => join(stateDirectory(), 'clusters');
 
-/** Contains the paths of keys, but no secrets. A lab has a cluster file of its own. */
-export async function keepOnThisComputer(spec: ClusterSpec): Promise<void> {
-  if (spec.lab !== undefined) return;
+/** Contains the paths of keys, but no secrets. A lab has a cluster file of its own. Returns the name for --cluster. */
+export async function keepOnThisComputer(spec: ClusterSpec): Promise<string> {
+  if (spec.lab !== undefined) return spec.name;
   const { renderClusterFile } = await import('../spec/render-cluster-file.ts');
   await mkdir(directory(), { recursive: true, mode: 0o700 });
-  await writeFile(join(directory(), `${spec.name}.yaml`), renderClusterFile(spec), { mode: 0o600 });
+  const name = await keptName(spec);
+  await writeFile(join(directory(), `${name}.yaml`), renderClusterFile(spec), { mode: 0o600 });
+  return name;
 }
 
 /** Records the operator's own file. undefined: there is none, as the cluster was described by flags. */
-export async function keepOrigin({ name, lab }: ClusterSpec, file: string | undefined): Promise<void> {
-  if (lab !== undefined) return;
-  const record = join(directory(), `${name}.origin`);
+export async function keepOrigin(spec: ClusterSpec, file: string | undefined): Promise<void> {
+  if (spec.lab !== undefined) return;
+  const record = join(directory(), `${await keptName(spec)}.origin`);
   await (file === undefined ? rm(record, { force: true }) : writeFile(record, resolve(file), { mode: 0o600 }));
+}
+
+/** Most clusters have the default name: the second one on other hosts is kept as `kubernetes-2`, like its context in the kubeconfig. */
+async function keptName(spec: ClusterSpec): Promise<string> {
+  const taken = await keptNames();
+  for (const name of taken.filter((each) => each === spec.name || each.replace(/-\d+$/, '') === spec.name)) {
+    const kept = await readKept(join(directory(), `${name}.yaml`));
+    if (kept?.kind === 'ok' ? isSameCluster(kept.spec, spec) : name === spec.name) return name;
+  }
+  let name = spec.name;
+  for (let number = 2; taken.includes(name); number += 1) name = `${spec.name}-${number}`;
+  return name;
+}
+
+function isSameCluster(one: ClusterSpec, other: ClusterSpec): boolean {
+  return one.name === other.name && one.hosts.some(({ address }) => other.hosts.some((host) => host.address === address));
+}
+
+async function readKept(file: string): Promise<SpecResult | undefined> {
+  const { readSpec } = await import('../spec/read-spec.ts');
+  return readSpec(file, { allowEven: true }).catch(() => undefined);
 }
 
 /**
@@ -30,16 +54,16 @@ export async function keepOrigin({ name, lab }: ClusterSpec, file: string | unde
 export async function originOf(kept: string): Promise<string> {
   const origin = await readFile(kept.replace(/\.yaml$/, '.origin'), 'utf8').catch(() => undefined);
   if (origin === undefined) return kept;
-  const { readSpec } = await import('../spec/read-spec.ts');
-  const [own, copy] = await Promise.all([origin, kept].map((file) => readSpec(file, { allowEven: true }).catch(() => undefined)));
+  const [own, copy] = await Promise.all([origin, kept].map(readKept));
   if (own === undefined) return kept;
   // A file with a mistake is still the one to correct.
   if (own.kind !== 'ok' || copy?.kind !== 'ok') return origin;
-  const sharesHosts = own.spec.hosts.some(({ address }) => copy.spec.hosts.some((host) => host.address === address));
-  return own.spec.name === copy.spec.name && sharesHosts ? origin : kept;
+  return isSameCluster(own.spec, copy.spec) ? origin : kept;
 }
 
-export async function forgetOnThisComputer({ name }: Pick<ClusterSpec, 'name'>): Promise<void> {
+export async function forgetOnThisComputer(spec: ClusterSpec): Promise<void> {
+  if (spec.lab !== undefined) return;
+  const name = await keptName(spec);
   for (const suffix of ['yaml', 'origin']) await rm(join(directory(), `${name}.${suffix}`), { force: true });
 }
 

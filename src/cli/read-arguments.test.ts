@@ -39,6 +39,7 @@ test.each([
   ['status -o json', 'json'],
   ['status --output=json', 'json'],
   ['status -oyaml', 'yaml'],
+  ['frobnicate -o json', 'json'],
   ['status -o wide', undefined],
   ['status -f json', undefined],
   ['kubeconfig -o json', undefined],

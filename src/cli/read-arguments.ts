@@ -102,7 +102,8 @@ function optionOf(command: Command, flag: string): Option | undefined {
 }
 
 function formatOf(command: Command, args: readonly string[]): 'json' | 'yaml' | undefined {
-  if (optionOf(command, '--output')?.argChoices?.includes('json') !== true) return undefined;
+  // Without a parent: the command is unknown.
+  if (command.parent !== null && optionOf(command, '--output')?.argChoices?.includes('json') !== true) return undefined;
   const values = args.map((word, index) =>
     /^(-o|--output)$/.test(args[index - 1] ?? '') ? word : (/^(?:-o|--output=)(.+)$/.exec(word)?.[1] ?? ''),
   );

@@ -10,7 +10,7 @@ import { statusText } from './status-text.ts';
 const cluster = bind(specOf(clusterFile({ masters: 1, workers: 1 })), undefined);
 
 /** Nothing runs on any host. `worker`: the files on w1. */
-async function statusWith(worker: Readonly<Record<string, string>> | 'off'): Promise<string> {
+async function statusWith(worker: Readonly<Record<string, string>> | 'off', width?: number): Promise<string> {
   const status = await readStatus(cluster, async (host) => {
     const files = host.name === 'w1' ? worker : {};
     if (files === 'off') throw new Failure('CONNECTION_TIMEOUT', 'timed out');
@@ -23,7 +23,7 @@ async function statusWith(worker: Readonly<Record<string, string>> | 'off'): Pro
       ],
     });
   });
-  return statusText(status);
+  return statusText(status, { width });
 }
 
 test('readStatus: suggests only up before the cluster is created', async () => {
@@ -33,4 +33,9 @@ test('readStatus: suggests only up before the cluster is created', async () => {
 test('readStatus: suggests restore while a host belongs to a cluster, or cannot be checked', async () => {
   expect(await statusWith({ '/etc/kubernetes/kubelet.conf': '' })).toContain('trivet restore');
   expect(await statusWith('off')).toContain('trivet restore');
+});
+
+test('statusText: leaves out columns that a narrow terminal would break', async () => {
+  expect(await statusWith({})).toMatch(/^HOST +ROLES +ADDRESS +NODE +KUBELET +CONTAINERD +APISERVER +BALANCER +ETCD\n/);
+  expect(await statusWith({}, 60)).toMatch(/^HOST +ROLES +ADDRESS +NODE +APISERVER +BALANCER +ETCD\n/);
 });

@@ -6,12 +6,15 @@ import { serves } from '../model/serves.ts';
 import { alignColumns } from '../model/text.ts';
 import { withSameCauses } from './same-causes.ts';
 
-/** `wide`: with the versions on each host. */
-export function statusText(status: ClusterStatus, { wide = false } = {}): string {
+/** `wide`: with the versions on each host. `width`: of the terminal, for which the table loses its least important columns. */
+export function statusText(
+  status: ClusterStatus,
+  { wide = false, width = Number.POSITIVE_INFINITY }: { wide?: boolean; width?: number | undefined } = {},
+): string {
   const { cluster, healthy, findings = [] } = status;
   const errors = findings.filter(({ severity }) => severity === 'error');
   const warnings = findings.filter(({ severity }) => severity === 'warning');
-  return `${table(status, wide ? [...columns, ...wideColumns] : columns)}
+  return `${wide ? table(status, [...columns, ...wideColumns]) : fittingTable(status, width)}
 
 endpoint  ${endpointLine(status)}
 etcd      ${etcdLine(status.etcd)}
@@ -73,6 +76,19 @@ function etcdCell({ name }: HostStatus, { etcd }: ClusterStatus): string {
   const member = etcd.members.find((candidate) => candidate.name === name);
   if (member === undefined) return '-';
   return !member.healthy ? 'down' : member.leader ? 'leader' : member.learner ? 'learner' : 'member';
+}
+
+/** What these columns show is also in the cluster file, or below the table if it is a problem. */
+const dispensable = ['CONTAINERD', 'KUBELET', 'ROLES', 'ADDRESS', 'ENDPOINT'];
+
+function fittingTable(status: ClusterStatus, width: number): string {
+  for (let dropped = 0; ; dropped += 1) {
+    const text = table(
+      status,
+      columns.filter(({ head }) => !dispensable.slice(0, dropped).includes(head)),
+    );
+    if (dropped === dispensable.length || text.split('\n').every((line) => line.length <= width)) return text;
+  }
 }
 
 function table(status: ClusterStatus, shown: readonly Column[]): string {

@@ -79,7 +79,7 @@ export interface NewHost extends HostAddress {
   readonly internalAddress?: string;
   /** Of its SSH server, if it is not that of the other hosts. */
   readonly port?: number;
-  /** The same for the SSH user; only together with the port. */
+  /** The same for the SSH user. */
   readonly user?: string;
 }
 
@@ -92,7 +92,11 @@ export function withNewHosts(text: string, hosts: readonly NewHost[]): string | 
   const added = hosts
     .map(({ name, address, internalAddress = address, role, port, user }) => {
       const internal = internalAddress === address ? '' : `, internalAddress: ${internalAddress}`;
-      const ssh = port === undefined ? '' : `, ssh: { ${user === undefined ? '' : `user: ${user}, `}port: ${port} }`;
+      const login = [
+        ...(user === undefined ? [] : [`user: ${JSON.stringify(user).replace(/^"([a-z_][\w-]*)"$/, '$1')}`]),
+        ...(port === undefined ? [] : [`port: ${port}`]),
+      ];
+      const ssh = login.length === 0 ? '' : `, ssh: { ${login.join(', ')} }`;
       return `${lines.indent}- { name: ${name}, address: ${address}${internal}, roles: [${role}]${ssh} }\n`;
     })
     .join('');

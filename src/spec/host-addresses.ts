@@ -6,6 +6,8 @@ export interface FlagHost {
   readonly address: string;
   /** Given as NAME=IP. */
   readonly name: string | undefined;
+  /** Given as USER@IP. */
+  readonly user?: string;
   /** Given as IP:PORT. */
   readonly port: number | undefined;
   /** What the operator typed. */
@@ -23,9 +25,11 @@ const expected = 'an address, a comma-separated list, or a range such as 192.0.2
 export function hostAddresses(text: string): HostAddresses {
   const hosts: FlagHost[] = [];
   for (const typed of text.split(',').map((part) => part.trim())) {
-    const [, name, rest = typed] = /^([^=]+)=(.*)$/.exec(typed) ?? [];
+    const [, name, login = typed] = /^([^=]+)=(.*)$/.exec(typed) ?? [];
+    const [, user, rest = login] = /^(.+)@([^@]*)$/.exec(login) ?? [];
     const [, address = rest, port] = /^([^:]*):(\d{1,5})$/.exec(rest) ?? [];
-    const add = (one: string) => hosts.push({ name, address: one, port: port === undefined ? undefined : Number(port), typed });
+    const add = (one: string) =>
+      hosts.push({ name, address: one, ...(user && { user }), port: port === undefined ? undefined : Number(port), typed });
     const range = /^([\d.]+)-([\d.]+)$/.exec(address);
     if (rest === '') return { kind: 'wrong', typed: text, message: 'an empty address', expected };
     if (range === null) {

@@ -108,11 +108,11 @@ function clusterData(flags: SpecFlags, hosts: readonly NamedHost[], kubeadm: Kub
       controlPlaneEndpoint: { ...kubeadm?.controlPlaneEndpoint, ...(flags.vip === undefined ? {} : { address: flags.vip }) },
       scheme: schemeOf(flags),
       network: kubeadm?.network,
-      hosts: hosts.map(({ name, address, role, port }) => ({
+      hosts: hosts.map(({ name, address, role, user, port }) => ({
         name,
         address,
         roles: [role],
-        ssh: port === undefined ? undefined : { port },
+        ssh: user === undefined && port === undefined ? undefined : { user, port },
       })),
     },
   };

@@ -85,13 +85,13 @@ function refuseIgnored(
   }
 }
 
-/** The hosts of the command line. connectionFlags reads the user before @. */
+/** The hosts of the command line. */
 function hostsOf({ master = [], node = [], lb = [] }: ClusterOptions): readonly ForeignHost[] {
   const of = (texts: readonly string[], role: Role) =>
     texts.flatMap((text) => {
-      const found = hostAddresses(text.replaceAll(/(^|[,=])[^@,=]+@/g, '$1'));
+      const found = hostAddresses(text);
       if (found.kind === 'wrong') throw new Failure('USAGE', `${found.typed}: ${found.message}`, { remedy: `write ${found.expected}` });
-      return found.hosts.map(({ address, name, port }): ForeignHost => ({ address, name, roles: [role], ssh: { port } }));
+      return found.hosts.map(({ address, name, user, port }): ForeignHost => ({ address, name, roles: [role], ssh: { user, port } }));
     });
   return [...of(master, 'master'), ...of(node, 'worker'), ...of(lb, 'lb')];
 }

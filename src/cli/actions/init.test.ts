@@ -2,6 +2,7 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { specOf } from '../../../test/fake-host/rehearsal.ts';
 import { init } from './init.ts';
 
 let directory = '';
@@ -21,6 +22,13 @@ test('init: creates the file, and never overwrites one', async () => {
   await writeFile(output, 'mine');
   await expect(init(['192.0.2.11'], { output })).rejects.toMatchObject({ code: 'USAGE', message: `${output} already exists` });
   expect(await readFile(output, 'utf8')).toBe('mine');
+});
+
+test('init: each host keeps its own user and port', async () => {
+  const output = join(directory, 'cluster.yaml');
+  await init(['admin@192.0.2.11', 'admin@192.0.2.12', 'admin@192.0.2.13:2222'], { node: ['db=debian@192.0.2.21'], output });
+  const logins = specOf(await readFile(output, 'utf8')).hosts.map(({ name, ssh }) => `${name} ${ssh.user}:${ssh.port}`);
+  expect(logins).toEqual(['m1 admin:22', 'm2 admin:22', 'm3 admin:2222', 'db debian:22']);
 });
 
 test('init: --version takes a minor, and the file gets its patch', async () => {

@@ -12,7 +12,7 @@ export async function status(options: ClusterOptions & { readonly output?: Outpu
     const found = await readStatus(cluster, connect);
     await printResult(options.output, {
       data: found,
-      text: () => fitTerminal(statusText(found), process.stdout),
+      text: () => fitTerminal(statusText(found, { width: process.stdout.columns || undefined }), process.stdout),
       wide: () => statusText(found, { wide: true }),
       names: () => found.machines.map(({ name }) => name),
     });

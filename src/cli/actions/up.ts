@@ -115,7 +115,9 @@ export async function upOnce(options: UpOptions): Promise<number> {
       };
     },
     report: async ({ cluster, ahead }, result, session) => {
-      await keepOnThisComputer(cluster);
+      const kept = await keepOnThisComputer(cluster);
+      if (kept !== cluster.name && ahead === false)
+        process.stderr.write(`this computer knows another cluster named ${cluster.name}; select this one with --cluster ${kept}\n`);
       await keepOrigin(cluster, options.file === '-' ? undefined : clusterFileOf(options));
       const kubectl = options.kubeconfig ? await addAccess({ ...session, cluster }, { isNew: ahead === false }, process.env) : undefined;
       return report(cluster, result, session.logFile, twofold, kubectl);
