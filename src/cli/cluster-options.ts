@@ -5,9 +5,10 @@ import { type Command, Option } from 'commander';
 import { sshDefaults } from '../connection/ssh-defaults.ts';
 import type { ClusterSpec } from '../model/cluster.ts';
 import { Failure } from '../model/failure.ts';
+import { firstUser } from '../spec/host-addresses.ts';
 import { problemsFailure, type SpecResult } from '../spec/problem.ts';
 import type { SpecFlags } from '../spec/spec-flags.ts';
-import { defaultKubernetesVersion, versionsOfMinor } from '../versions/versions.ts';
+import { defaultKubernetesVersion, versionsToBuild } from '../versions/versions.ts';
 import { addParagraph } from './help/help-text.ts';
 import { addKeptClusterOption } from './kept-cluster-option.ts';
 
@@ -115,7 +116,7 @@ export function addConnectionOptions(command: Command): Command {
 }
 
 /**
- * Returns the spec and reports warnings. Throws CLUSTER_FILE with all problems. An even number of members is refused only for a new cluster:
+ * Returns the spec and reports warnings. Throws CLUSTER_FILE, or USAGE for flags, with all problems. An even number of members is refused only for a new cluster:
  * an existing one passes through it while hosts come and go.
  */
 export async function readClusterSpec(options: ClusterOptions, warn: (message: string) => void): Promise<ClusterSpec> {
@@ -131,7 +132,7 @@ export async function readClusterSpec(options: ClusterOptions, warn: (message: s
 
 async function read(given: ClusterOptions, warn: (message: string) => void): Promise<SpecResult> {
   // --version takes a minor, as upgrade and bundle create do. Only the file must name the patch.
-  const newest = /^v?\d+\.\d+$/.test(given.version ?? '') ? versionsOfMinor(given.version ?? '') : undefined;
+  const newest = /^v?\d+\.\d+$/.test(given.version ?? '') ? versionsToBuild(given.version ?? '') : undefined;
   const options = newest === undefined ? given : { ...given, version: newest.kubernetes };
   const { file = 'cluster.yaml', allowEven = false } = options;
   const byFlags = options.master !== undefined || options.node !== undefined;
@@ -185,12 +186,12 @@ export async function connectionFlags(spec: ClusterSpec, options: ClusterOptions
   return overrideSpec(spec, flags, '', { directory: process.cwd(), home: homedir() });
 }
 
-async function specFlags(given: ClusterOptions, warn: (message: string) => void): Promise<SpecFlags> {
-  const options = withUser(given);
+async function specFlags(options: ClusterOptions, warn: (message: string) => void): Promise<SpecFlags> {
   const { master: masters = [], node: nodes = [], lb: lbs, passwd, askPasswd: passwdPrompt, pkgUrl, pkgSha256, ...rest } = options;
   const { file: _, allowEven: __, cluster: ___, ...flags } = rest;
   return {
     ...flags,
+    user: flags.user ?? firstUser(masters),
     masters,
     nodes,
     lbs,
@@ -198,24 +199,6 @@ async function specFlags(given: ClusterOptions, warn: (message: string) => void)
     passwdEnv: passwd === undefined ? flags.passwdEnv : hidePassword(passwd, warn),
     pkg: flags.pkg ?? (pkgUrl === undefined ? undefined : await fetched(pkgUrl, pkgSha256)),
   };
-}
-
-/** `--master root@192.0.2.11` → `--master 192.0.2.11 --user root`. Hosts with different users keep their own. */
-function withUser(options: ClusterOptions): ClusterOptions {
-  const users = new Set<string>();
-  const plain = (texts: readonly string[]) =>
-    texts.map((text) =>
-      text.replaceAll(/(^|[,=])([^@,=]+)@/g, (_, before: string, user: string) => {
-        users.add(user);
-        return before;
-      }),
-    );
-  const { master, node, lb } = options;
-  const hosts = { ...(master && { master: plain(master) }), ...(node && { node: plain(node) }), ...(lb && { lb: plain(lb) }) };
-  if (users.size === 0) return options;
-  if (options.user !== undefined) users.add(options.user);
-  const [user = '', other] = users;
-  return other === undefined ? { ...options, ...hosts, user } : options;
 }
 
 /** The bundle that `trivet bundle create` left in the cache for this version; undefined if there is none. */

@@ -2,6 +2,7 @@
 
 import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
+import { sshDefaults } from '../connection/ssh-defaults.ts';
 import { stateDirectory } from '../local/directories.ts';
 import type { ClusterSpec } from '../model/cluster.ts';
 import { Failure } from '../model/failure.ts';
@@ -15,7 +16,7 @@ export async function keepOnThisComputer(spec: ClusterSpec): Promise<string> {
   const { renderClusterFile } = await import('../spec/render-cluster-file.ts');
   await mkdir(directory(), { recursive: true, mode: 0o700 });
   const name = await keptName(spec);
-  await writeFile(join(directory(), `${name}.yaml`), renderClusterFile(spec), { mode: 0o600 });
+  await writeFile(join(directory(), `${name}.yaml`), renderClusterFile(spec, { sshDefaults: sshDefaults() }), { mode: 0o600 });
   return name;
 }
 

@@ -22,6 +22,7 @@ export const suggestions: Readonly<Record<string, string>> = {
   ...toEach('trivet lab up', 'local', 'sandbox'),
   demo: 'trivet lab up creates practice hosts on this computer; in a checkout, npm run demo also creates a cluster and cuts its power',
   etcd: 'trivet status shows the members of etcd; trivet backup now saves its data',
+  restart: 'trivet doctor --fix starts what has stopped; trivet up applies changes from the cluster file',
   update: 'trivet up applies changes from the cluster file',
   logs: 'each run writes a log to ~/.local/state/trivet/logs, and errors name it; trivet support collects them with the journals of the hosts',
 };
@@ -48,6 +49,7 @@ const details = 'trivet doctor explains problems; commands that change hosts wri
 /** What to do instead, for flags that no command has. */
 export const flagExplanations: Readonly<Record<string, string>> = {
   '-p': '--port NUMBER is the SSH port, --passwd-file FILE the SSH password',
+  '--password': '--ask-passwd asks for the SSH password, --passwd-file FILE reads it',
   ...toEach(details, '-v', '--debug', '--verbose'),
   ...toEach('progress goes to standard error: add 2>/dev/null', '-q', '--quiet'),
   '--force': 'checks cannot be skipped: the error names what to fix. -y only answers the question',

@@ -21,7 +21,9 @@ test.each([
   ['init a b c --worker d e', 'init a b c --node d --node e'],
   ['init --master a --worker=d e', 'init --master a --node=d --node e'],
   ['init --worker d a b c', 'init --node d a b c'],
-  ['init a --worker d --name x b c', 'init a --node d --name x b c'],
+  ['init --worker d e --master a b c', 'init --node d --node e --master a --master b --master c'],
+  ['init a --user x b c --lb d e', 'init a --user x b c --lb d --lb e'],
+  ['--version 1.36 init a', 'init --version 1.36 a'],
   ['--nonsense', '--nonsense'],
   ['apply --config=c.yaml --debug', 'up --file=c.yaml --verbose'],
   ['endpoint check --json', 'endpoint check --output json'],
@@ -32,6 +34,10 @@ test.each([
   // Here -o names a file.
   ['kubeconfig --json', 'kubeconfig --json'],
 ])('readArguments: %s → %s', (given, expected) => expect(read(given).args.join(' ')).toBe(expected));
+
+test('readArguments: refuses an address that may be a worker or a control-plane node', () => {
+  expect(read('init a --worker d --name x b c').refused?.message).toBe('the role of b is not clear');
+});
 
 test('readArguments: no words stay none', () => expect(read('').args).toEqual([]));
 

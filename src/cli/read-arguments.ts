@@ -2,6 +2,7 @@
 
 import type { Command, Option } from 'commander';
 import { Failure } from '../model/failure.ts';
+import { withRoles } from './host-arguments.ts';
 import { aliases, flagAliases, flagExplanations } from './other-tools.ts';
 import { isForPrograms } from './print-result.ts';
 
@@ -29,7 +30,6 @@ export function readArguments(program: Command, given: readonly string[]): Argum
   const args: string[] = [];
   let command = program;
   let named = false;
-  let hasMasters = false;
   let refused: Failure | undefined;
   for (let index = 0; index < words.length; index += 1) {
     const word = words[index] ?? '';
@@ -42,10 +42,7 @@ export function readArguments(program: Command, given: readonly string[]): Argum
       // The first word that is no subcommand is an argument, and so are all others.
       if (sub === undefined) named = true;
       else command = sub;
-      // In `init A B C --worker D E`, E is a worker too, not a fourth control-plane node.
-      const isWorker: boolean = command.name() === 'init' && hasMasters && (args.at(-2) === '--node' || /^--node=/.test(args.at(-1) ?? ''));
-      args.push(...(isWorker ? ['--node', word] : [word]));
-      hasMasters ||= sub === undefined && !args.some((arg) => arg.startsWith('--node'));
+      args.push(word);
       continue;
     }
     const [flag = '', value] = word.startsWith('--') ? split(word) : [word];
@@ -56,7 +53,6 @@ export function readArguments(program: Command, given: readonly string[]): Argum
     }
     const [name = flag, ...more] = own ?? [flag];
     args.push(value === undefined ? name : `${name}=${value}`, ...more);
-    hasMasters ||= name === '--master';
     const takesValue = optionOf(command, name)?.required === true && value === undefined && more.length === 0;
     const next = words[index + 1];
     if (takesValue && next !== undefined) {
@@ -65,13 +61,15 @@ export function readArguments(program: Command, given: readonly string[]): Argum
     }
   }
   const format = formatOf(command, args);
-  return { args, command, ...(format && { format }), ...(refused && { refused }) };
+  const hosts = command.name() === 'init' ? withRoles(args, (flag) => optionOf(command, flag)?.required === true) : { args };
+  return { command, ...(format && { format }), ...hosts, ...(refused && { refused }) };
 }
 
 /** `trivet -f FILE plan` → `trivet plan -f FILE`: flags of a command are accepted before it too. In `--user reset status`, reset is a value. */
 function commandFirst(args: readonly string[], commands: readonly string[], takesValue: (flag: string) => boolean): readonly string[] {
   const [first = ''] = args;
-  if (!first.startsWith('-') || ['-h', '--help', '-V', '--version'].includes(first)) return args;
+  const isOwn = ['-h', '--help', '-V'].includes(first) || (first === '--version' && !/^v?\d/.test(args[1] ?? ''));
+  if (!first.startsWith('-') || isOwn) return args;
   const at = args.findIndex((word, index) => !word.startsWith('-') && commands.includes(word) && !takesValue(args[index - 1] ?? ''));
   return at < 0 ? args : [...args.slice(at, at + 1), ...args.slice(0, at), ...args.slice(at + 1)];
 }

@@ -36,6 +36,6 @@ test('readStatus: suggests restore while a host belongs to a cluster, or cannot 
 });
 
 test('statusText: leaves out columns that a narrow terminal would break', async () => {
-  expect(await statusWith({})).toMatch(/^HOST +ROLES +ADDRESS +NODE +KUBELET +CONTAINERD +APISERVER +BALANCER +ETCD\n/);
-  expect(await statusWith({}, 60)).toMatch(/^HOST +ROLES +ADDRESS +NODE +APISERVER +BALANCER +ETCD\n/);
+  expect(await statusWith({})).toMatch(/^HOST +ROLES +ADDRESS +NODE +KUBELET +CONTAINERD +APISERVER +ETCD\n/);
+  expect(await statusWith({}, 60)).toMatch(/^HOST +ROLES +ADDRESS +NODE +KUBELET +APISERVER +ETCD\n/);
 });

@@ -25,7 +25,8 @@ export async function runCli(): Promise<void> {
   const { args, command, format, refused } = readArguments(program, process.argv.slice(2));
   try {
     if (refused !== undefined) throw refused;
-    await program.parseAsync(args, { from: 'user' });
+    if (args[0] === '--version' && format !== undefined) process.stdout.write(await formatted(format, { version }));
+    else await program.parseAsync(args, { from: 'user' });
   } catch (error) {
     // Help that was asked for, or that was printed because a subcommand is missing.
     if (error instanceof CommanderError && /^commander\.(help|version)/.test(error.code)) process.exitCode = error.exitCode === 0 ? 0 : 2;

@@ -2,6 +2,7 @@
 
 import type { Command, CommanderError } from 'commander';
 import { Failure } from '../model/failure.ts';
+import { quote } from '../model/quote.ts';
 import { commandPath } from './help/command-path.ts';
 import { examplesOf } from './help/examples.ts';
 
@@ -12,12 +13,20 @@ const formats: Readonly<Record<string, string>> = {
 };
 
 export function usageFailure({ message }: CommanderError, command: Command): Failure {
-  const text = message.replace(/^error: /, '').replace(/\n\(Did you mean (.+)\?\)$/, '; did you mean $1?');
+  const text = message
+    .replace(/^error: /, '')
+    .replace(/\n\(Did you mean (.+)\?\)$/, '; did you mean $1?')
+    // The value may be a password.
+    .replace(/^(unknown option '--[\w-]+)=.*'/s, "$1'");
   const format = /--output <format>' argument '(\w+)'/.exec(text)?.[1] ?? '';
   const path = commandPath(command);
   // By spelling, the nearest command is push, which does the opposite.
   if (path === 'bundle' && text.startsWith("unknown command 'pull'")) {
     return new Failure('USAGE', 'unknown command pull', { remedy: 'trivet bundle create' });
+  }
+  const [file = ''] = command.args;
+  if (text.startsWith('too many arguments') && /\.ya?ml$/.test(file) && command.options.some(({ short }) => short === '-f')) {
+    return new Failure('USAGE', 'a cluster file needs -f before it', { remedy: `trivet ${path} -f ${quote([file])}` });
   }
   const [example] = examplesOf(command);
   const usage = `trivet${path === '' ? '' : ` ${path}`} --help shows the usage${example === undefined ? '' : `; for example: ${example}`}`;

@@ -1,20 +1,25 @@
 /** Creates a file that must not exist yet. An empty one counts as missing: it is what a failed `> cluster.yaml` leaves. */
 
 import { existsSync, statSync } from 'node:fs';
-import { writeFile } from 'node:fs/promises';
+import { chmod, writeFile } from 'node:fs/promises';
+import { dirname } from 'node:path';
 import { Failure } from '../model/failure.ts';
 
-/** `flag`: the one that names the file, for the remedy. Throws USAGE if it exists. */
+/** `flag`: the one that names the file, for the remedy. Throws USAGE if it exists, or its directory does not. */
 export function refuseExisting(path: string, flag: '-f' | '-o'): void {
   if (path === '-') throw refusal('the file cannot be standard output here', flag);
   if (existsSync(path) && !isEmpty(path)) throw refusal(`${path} already exists`, flag);
+  if (!existsSync(dirname(path))) throw refusal(`${path} cannot be written: there is no directory ${dirname(path)}`, flag);
+  if (flag === '-o' && /^(json|yaml|wide|name)$/.test(path)) throw refusal(`here -o names a file, not a format such as ${path}`, flag);
 }
 
-/** Throws USAGE if it exists or cannot be written. */
-export async function writeNewFile(text: string, path: string, flag: '-f' | '-o'): Promise<void> {
+/** `mode`: default by the umask. Throws USAGE if it exists or cannot be written. */
+export async function writeNewFile(content: string | Uint8Array, path: string, flag: '-f' | '-o', mode?: number): Promise<void> {
   refuseExisting(path, flag);
   try {
-    await writeFile(path, text, { flag: existsSync(path) ? 'w' : 'wx' });
+    const exists = existsSync(path);
+    if (exists && mode !== undefined) await chmod(path, mode);
+    await writeFile(path, content, { flag: exists ? 'w' : 'wx', mode });
   } catch (cause) {
     throw refusal(`${path} cannot be written`, flag, cause);
   }

@@ -23,12 +23,17 @@ export function sshDefaults(file?: string): ((address: string) => SshDefaults) |
   // The first value counts: trivet's default comes last. ssh itself would use the operator's name on this computer.
   const includes = file === undefined ? ['~/.ssh/config', '/etc/ssh/ssh_config'] : [file];
   const config = `${includes.map((path) => `Include ${path}\n`).join('')}Host *\nUser root\n`;
+  const known = new Map<string, SshDefaults>();
   return (address) => {
+    const cached = known.get(address);
+    if (cached !== undefined) return cached;
     // Through a pipe of the shell: ssh cannot open the socket that Node would give it.
     const argv = ['-c', 'printf %s "$1" | ssh -G -F /dev/stdin -- "$2"', 'sh', config, address];
     const { stdout } = spawnSync('sh', argv, { encoding: 'utf8', timeout: 5000 });
     const value = (key: string) => new RegExp(`^${key} (.+)$`, 'm').exec(stdout ?? '')?.[1];
-    return { user: value('user') ?? 'root', port: Number(value('port') ?? 22) };
+    const found = { user: value('user') ?? 'root', port: Number(value('port') ?? 22) };
+    known.set(address, found);
+    return found;
   };
 }
 

@@ -1,5 +1,7 @@
 /** A problem in the data of a cluster file, which came from a file or from flags. */
 
+import { withoutPasswords } from './problem.ts';
+
 export type Path = readonly (string | number)[];
 
 export interface Finding {
@@ -34,7 +36,9 @@ export function describeValue(value: unknown): string {
   if (value === null) return 'nothing';
   if (Array.isArray(value)) return value.length === 0 ? 'an empty list' : 'a list';
   if (typeof value === 'object') return 'a map';
-  if (typeof value === 'string')
-    return value === '' ? 'an empty string' : JSON.stringify(value.length > 60 ? `${value.slice(0, 57)}…` : value);
+  if (typeof value === 'string') {
+    const shown = withoutPasswords(value);
+    return value === '' ? 'an empty string' : JSON.stringify(shown.length > 60 ? `${shown.slice(0, 57)}…` : shown);
+  }
   return `the ${typeof value} ${String(value)}`;
 }

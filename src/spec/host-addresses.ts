@@ -31,6 +31,15 @@ export function hostAddresses(text: string): HostAddresses {
     const add = (one: string) =>
       hosts.push({ name, address: one, ...(user && { user }), port: port === undefined ? undefined : Number(port), typed });
     const range = /^([\d.]+)-([\d.]+)$/.exec(address);
+    if (user?.includes(':')) {
+      const hidden = `${user.slice(0, user.indexOf(':'))}:***@${rest}`;
+      return {
+        kind: 'wrong',
+        typed: hidden,
+        message: 'a password does not belong here',
+        expected: 'USER@IP, and --ask-passwd or --passwd-file',
+      };
+    }
     if (rest === '') return { kind: 'wrong', typed: text, message: 'an empty address', expected };
     if (range === null) {
       add(address);
@@ -46,6 +55,12 @@ export function hostAddresses(text: string): HostAddresses {
     for (let value = first; value <= last; value += 1) add(formatIpv4(value));
   }
   return { kind: 'ok', hosts };
+}
+
+/** The user of the first host is also that of hosts without one: `admin@192.0.2.11 192.0.2.12`. undefined: it has none. */
+export function firstUser([first = '']: readonly string[] = []): string | undefined {
+  const found = hostAddresses(first);
+  return found.kind === 'ok' ? found.hosts[0]?.user : undefined;
 }
 
 /** The end of a range: an address, or its last number. */

@@ -319,3 +319,13 @@ describe('parseClusterFile: names as real hosts have them', () => {
     expect(problems(replaced('user: root', 'user: jane@corp.example'))).toEqual([]);
   });
 });
+
+test('parseClusterFile: recognises an inventory of Ansible, and prints none of its passwords', () => {
+  const result = parseClusterFile("m1 ansible_host=192.0.2.11 ansible_password='hunter two'\n[etcd]\nm1\n", {
+    path: 'hosts',
+    directory: '/',
+  });
+  const text = result.kind === 'problems' ? result.problems.map(formatProblem).join('\n') : '';
+  expect(text).toContain('trivet init --from hosts');
+  expect(text).not.toMatch(/hunter|two/);
+});

@@ -6,7 +6,7 @@ import type { SshDefaults } from './cluster-spec.ts';
 import { formatPath } from './finding.ts';
 import { type Problem, type SpecResult, withoutPasswords } from './problem.ts';
 import { readYaml, type Span } from './read-yaml.ts';
-import { otherTool } from './unsupported.ts';
+import { isAnsibleInventory, otherTool } from './unsupported.ts';
 import { validate } from './validate.ts';
 
 export interface ParseOptions {
@@ -25,6 +25,11 @@ export interface ParseOptions {
 /** Never throws, whatever the text. */
 export function parseClusterFile(text: string, options: ParseOptions): SpecResult {
   const toProblem = placer(text, options.path);
+  const ofOtherTool = (span: Span, message: string): SpecResult => {
+    const expected = `a cluster file; trivet init --from ${options.path === '<stdin>' ? '-' : options.path} creates one`;
+    return { kind: 'problems', problems: [toProblem(span, '', message, expected)] };
+  };
+  if (isAnsibleInventory(text)) return ofOtherTool({ start: 0, end: 0 }, 'an inventory of Ansible, as kubespray and kubeasz use');
   const { documents, problems: yamlProblems } = readYaml(text);
   const problems = yamlProblems.map((problem) => toProblem(problem, '', problem.message, ''));
   const [document, second] = documents;
@@ -34,11 +39,7 @@ export function parseClusterFile(text: string, options: ParseOptions): SpecResul
     return { kind: 'problems', problems };
   }
   const tool = otherTool(document.value);
-  if (tool !== undefined) {
-    const from = options.path === '<stdin>' ? '-' : options.path;
-    const expected = `a cluster file; trivet init --from ${from} creates one`;
-    return { kind: 'problems', problems: [toProblem(document.locate(['apiVersion'], 'value'), '', `a file of ${tool}`, expected)] };
-  }
+  if (tool !== undefined) return ofOtherTool(document.locate(['apiVersion'], 'value'), `a file of ${tool}`);
   if (second !== undefined) {
     problems.push(toProblem({ start: second.start, end: second.start }, '', 'a second document', 'one cluster in each file'));
   }

@@ -51,6 +51,8 @@ test.each([
   ['ssh: {user: a, password: hunter2, port: 22}', 'ssh: {user: a, password: *******, port: 22}'],
   ['ssh: {passwd: "hun,ter2", port: 22}', 'ssh: {passwd: **********, port: 22}'],
   ['"password": \'hunter2\'', '"password": *********'],
+  ['sudoPassword: hunter two', 'sudoPassword: **********'],
+  ["m1 ansible_password='a b' ansible_become_pass=cd", 'm1 ansible_password=***** ansible_become_pass=**'],
   ['password: { env: NAME }', 'password: { env: NAME }'],
 ])('withoutPasswords: %s', (line, expected) => {
   expect(withoutPasswords(line)).toBe(expected);

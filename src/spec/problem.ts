@@ -49,7 +49,7 @@ export function formatProblem(problem: Problem): string {
 export function withoutPasswords(line: string): string {
   // An unquoted value ends at a comma inside braces, else at the end of the line.
   const plain = line.includes('{') ? String.raw`[^\s{},"'][^,}]*` : String.raw`[^\s{"'].*`;
-  const pattern = new RegExp(String.raw`(\bpass\w*["']?\s*:\s*)("[^"]*"?|'[^']*'?|${plain})`, 'gi');
+  const pattern = new RegExp(String.raw`((?:pass\w*|secret|token)["']?\s*[:=]\s*)("[^"]*"?|'[^']*'?|${plain})`, 'gi');
   return line.replaceAll(pattern, (_, key: string, value: string) => key + '*'.repeat(value.length));
 }
 
@@ -58,7 +58,7 @@ function visible(text: string): string {
   return text.replaceAll(/\p{Cc}/gu, ' ');
 }
 
-/** One Failure for all problems: EVEN_MASTERS or EVEN_ETCD if there is no other kind, else CLUSTER_FILE. */
+/** One Failure for all problems: EVEN_MASTERS or EVEN_ETCD if there is no other kind, else CLUSTER_FILE, or USAGE for flags. */
 export function problemsFailure(problems: readonly Problem[]): Failure {
   const [first] = problems;
   const place = first === undefined || first.file === '' ? 'the command line' : first.file;
@@ -73,5 +73,6 @@ export function problemsFailure(problems: readonly Problem[]): Failure {
     return new Failure('EVEN_ETCD', `${place} has an even number of etcd members`, { remedy, findings });
   }
   const count = problems.length === 1 ? '1 problem' : `${problems.length} problems`;
-  return new Failure('CLUSTER_FILE', `${place} has ${count}`, { remedy: 'fix the errors above and run the command again', findings });
+  const code = problems.every(({ file }) => file === '') ? 'USAGE' : 'CLUSTER_FILE';
+  return new Failure(code, `${place} has ${count}`, { remedy: 'fix the errors above and run the command again', findings });
 }

@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { clusterFile, specOf } from '../../test/fake-host/rehearsal.ts';
 import { runsOf } from '../../test/parts/every-point.ts';
 import type { ClusterSpec, EtcdOptions, JsonObject } from '../model/cluster.ts';
 import type { Host, Role, Ssh } from '../model/host.ts';
@@ -188,4 +189,11 @@ spec:
     - { name: m3, address: 192.0.2.13, roles: [ master ] }
     - { name: w1, address: 192.0.2.21, roles: [ worker ] }
 `);
+});
+
+test('renderClusterFile: writes root and port 22 where ssh_config has other values', () => {
+  const spec = specOf(clusterFile({ masters: 1, workers: 0 }));
+  expect(renderClusterFile(spec)).not.toContain('root');
+  const text = renderClusterFile(spec, { sshDefaults: () => ({ user: 'debian', port: 2222 }) });
+  expect(text).toMatch(/user: root\n +port: 22\n/);
 });

@@ -5,6 +5,7 @@ import { Document, isMap, isPair, isScalar, isSeq, visit } from 'yaml';
 import type { ClusterSpec } from '../model/cluster.ts';
 import { schemeOf } from '../schemes/schemes.ts';
 import { clusterFileData, usualSsh } from './cluster-file-data.ts';
+import type { SshDefaults } from './cluster-spec.ts';
 import type { Path } from './finding.ts';
 import { descriptionAt } from './known-keys.ts';
 import { record, takeOut } from './record.ts';
@@ -15,15 +16,17 @@ export interface RenderOptions {
   readonly full?: boolean;
   /** Path or address of the JSON Schema, for editors. */
   readonly schema?: string;
+  /** Of this computer: `root` and port 22 are written where its ssh_config has other values. */
+  readonly sshDefaults?: SshDefaults | undefined;
 }
 
 /** Where editors find the JSON Schema of the format. */
 export const schemaComment = '# yaml-language-server: $schema=';
 
 /** Parsing the text gives the same spec again. */
-export function renderClusterFile(spec: ClusterSpec, { full = false, schema }: RenderOptions = {}): string {
+export function renderClusterFile(spec: ClusterSpec, { full = false, schema, sshDefaults }: RenderOptions = {}): string {
   const data = clusterFileData(spec, usualSsh(spec.hosts));
-  const document = new Document(full ? data : shortened(data, spec));
+  const document = new Document(full ? data : shortened(data, spec, sshDefaults));
   if (full) describe(document, data);
   const hosts = document.getIn(['spec', 'hosts']);
   for (const host of isSeq(hosts) ? hosts.items : []) {
@@ -53,8 +56,14 @@ export function exampleClusterFile(options?: RenderOptions): string {
 const anywhere = { directory: '/', home: '/', allowEven: true };
 
 /** Removes each setting that does not change the meaning of the file. */
-function shortened(data: Readonly<Record<string, unknown>>, spec: ClusterSpec): Readonly<Record<string, unknown>> {
-  const means = (candidate: unknown) => isDeepStrictEqual(plain(validate(candidate, anywhere).spec), plain(spec));
+function shortened(
+  data: Readonly<Record<string, unknown>>,
+  spec: ClusterSpec,
+  sshDefaults: SshDefaults | undefined,
+): Readonly<Record<string, unknown>> {
+  const contexts = sshDefaults === undefined ? [anywhere] : [anywhere, { ...anywhere, sshDefaults }];
+  const means = (candidate: unknown) =>
+    contexts.every((context) => isDeepStrictEqual(plain(validate(candidate, context).spec), plain(spec)));
   const oneWord = { ...data, spec: { ...record(data.spec), scheme: schemeOf(spec.schemeOptions).variant } };
   let short = means(oneWord) ? oneWord : data;
   for (const path of settings(data)) {

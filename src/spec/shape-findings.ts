@@ -64,7 +64,7 @@ function wrongValue(path: Path, value: unknown, expected: string): Finding {
   if (value === undefined) return { path, at: 'value', message: 'missing', expected };
   const unsupported = unsupportedValue(path, value);
   if (unsupported !== undefined) return { path, at: 'value', message: unsupported, expected: '' };
-  if (path.some((part) => /^pass/i.test(String(part))) && typeof value === 'string')
+  if (path.some((part) => /^pass/i.test(String(part))) && (typeof value === 'string' || typeof value === 'number'))
     return { path, at: 'value', message: 'a password does not belong in this file', expected };
   if (expected.startsWith('a version') && (typeof value === 'string' || typeof value === 'number')) {
     const minor = /^v?(\d+\.\d+)$/i.exec(`${value}`)?.[1];

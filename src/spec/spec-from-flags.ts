@@ -112,7 +112,7 @@ function clusterData(flags: SpecFlags, hosts: readonly NamedHost[], kubeadm: Kub
         name,
         address,
         roles: [role],
-        ssh: user === undefined && port === undefined ? undefined : { user, port },
+        ssh: user === undefined && port === undefined ? undefined : { ...(user && { user }), ...(port !== undefined && { port }) },
       })),
     },
   };

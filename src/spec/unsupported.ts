@@ -85,3 +85,8 @@ export function otherTool(data: unknown): string | undefined {
   const { apiVersion } = record(data);
   return typeof apiVersion === 'string' ? toolsByGroup.get(apiVersion.split('/')[0] ?? '') : undefined;
 }
+
+/** In INI or YAML format. */
+export function isAnsibleInventory(text: string): boolean {
+  return !/\bapiVersion\b/.test(text) && /^\[(all|etcd|kube[_-]\w+)(:\w+)?\]|\bansible_(host|user)\b/m.test(text);
+}

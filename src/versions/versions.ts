@@ -39,6 +39,13 @@ export function versionsToBuild(version: string): Versions {
   });
 }
 
+/** For a cluster file that is not compared with any host. Empty for the versions that trivet can build. */
+export function withoutBundleWarning(version: string): readonly string[] {
+  const known = knownVersions.map(({ kubernetes }) => kubernetes);
+  if (known.includes(version)) return [];
+  return [`trivet cannot create a bundle of Kubernetes ${version}, so the hosts must have it already; it can for ${known.join(', ')}`];
+}
+
 /** 3.6.17 → 3.6.17-0. The digit counts rebuilds of the official image. */
 export function etcdImageTag(etcd: string): string {
   return `${etcd}-0`;

@@ -63,10 +63,10 @@ describe('flags', () => {
   const three = [...two, '--master', '192.0.2.11'];
 
   test.each([
-    ['an invalid address', ['plan', '--master', '192.0.2.300'], 'CLUSTER_FILE', /--master 192\.0\.2\.300/],
+    ['an invalid address', ['plan', '--master', '192.0.2.300'], 'USAGE', /--master 192\.0\.2\.300/],
     ['two masters', ['plan', ...two, '--vip', '192.0.2.100'], 'EVEN_MASTERS', /the cluster stops when either one fails/],
-    ['a VIP that is a master', ['plan', ...three, '--vip', '192.0.2.12'], 'CLUSTER_FILE', /--vip: 192\.0\.2\.12 is the address of/],
-    ['Docker', ['plan', ...three, '--vip', '192.0.2.100', '--runtime', 'docker'], 'CLUSTER_FILE', /--runtime.*dockershim/],
+    ['a VIP that is a master', ['plan', ...three, '--vip', '192.0.2.12'], 'USAGE', /--vip: 192\.0\.2\.12 is the address of/],
+    ['Docker', ['plan', ...three, '--vip', '192.0.2.100', '--runtime', 'docker'], 'USAGE', /--runtime.*dockershim/],
     ['a file as well', ['plan', ...three, '-f', 'x.yaml'], 'USAGE', /cannot be combined/],
     ['a URL without its checksum', ['plan', ...three, '--pkg-url', 'http://192.0.2.9/b.tar'], 'USAGE', /--pkg-sha256/],
   ])('with %s are refused', async (_, args, code, words) => {

@@ -2,6 +2,7 @@
 
 import { lookup } from 'node:dns/promises';
 import { dirname, resolve } from 'node:path';
+import { sshDefaults } from '../../connection/ssh-defaults.ts';
 import { Failure } from '../../model/failure.ts';
 import { parseClusterFile } from '../../spec/parse-cluster-file.ts';
 import { problemsFailure } from '../../spec/problem.ts';
@@ -29,7 +30,7 @@ export async function adopt(targets: readonly string[], { file = 'cluster.yaml',
     const recovered = await recoveredCluster(session, options, dirname(resolve(file)));
     if (recovered !== undefined) return writeRecovered(recovered, file, output);
     const report = await surveyCluster(session, dirname(resolve(file)));
-    const text = renderClusterFile(report.spec);
+    const text = renderClusterFile(report.spec, { sshDefaults: sshDefaults() });
     const result = parseClusterFile(text, { path: file, directory: dirname(resolve(file)), allowEven: true });
     if (result.kind === 'problems') throw problemsFailure(result.problems);
     if (!isForPrograms(output)) process.stdout.write(`${adoptText(report)}\n`);
@@ -46,7 +47,7 @@ export async function adopt(targets: readonly string[], { file = 'cluster.yaml',
 }
 
 async function writeRecovered({ spec, notes }: RecoveredCluster, file: string, output: AdoptOptions['output']): Promise<void> {
-  await writeNewFile(renderClusterFile(spec), file, '-f');
+  await writeNewFile(renderClusterFile(spec, { sshDefaults: sshDefaults() }), file, '-f');
   await printResult(output, {
     data: { file, recovered: true, notes },
     text: () =>
@@ -58,19 +59,19 @@ async function writeRecovered({ spec, notes }: RecoveredCluster, file: string, o
 /** Flags for the hosts that were named: they must be addresses. */
 async function loginOf(targets: readonly string[], userFlag: string | undefined): Promise<Pick<ClusterOptions, 'master' | 'user'>> {
   const parts = targets.map((target) => {
-    const [, user, host = '', port] = /^(?:([^@]+)@)?([^@:]+)(?::(\d+))?$/.exec(target) ?? [];
+    const [, user, host = '', port] = /^(?:([^:]+)@)?([^@:]+)(?::(\d+))?$/.exec(target) ?? [];
     if (host === '') throw new Failure('USAGE', `${target} is not a host`, { remedy: 'trivet adopt root@192.0.2.11' });
     return { user, host, port };
   });
-  const users = new Set(parts.map(({ user }) => user ?? userFlag ?? 'root'));
+  const users = new Set(parts.map(({ user }) => user ?? userFlag ?? parts[0]?.user));
   const [user] = users;
-  if (users.size !== 1 || user === undefined) {
+  if (users.size !== 1) {
     throw new Failure('USAGE', 'the hosts have different SSH users', {
       remedy: 'name one of them, and set ssh for the others in the cluster file',
     });
   }
   const master = await Promise.all(parts.map(async ({ host, port }) => `${await addressOf(host)}${port === undefined ? '' : `:${port}`}`));
-  return { master, user };
+  return { master, ...(user && { user }) };
 }
 
 async function addressOf(host: string): Promise<string> {

@@ -3,11 +3,13 @@
 import { existsSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, resolve } from 'node:path';
+import { sshDefaults } from '../../connection/ssh-defaults.ts';
 import { Failure } from '../../model/failure.ts';
 import type { Role } from '../../model/host.ts';
+import { quote } from '../../model/quote.ts';
 import { schemeOf } from '../../schemes/schemes.ts';
 import { absolutePath } from '../../spec/cluster-spec.ts';
-import { hostAddresses } from '../../spec/host-addresses.ts';
+import { firstUser, hostAddresses } from '../../spec/host-addresses.ts';
 import type { ForeignHost, Note } from '../../spec/import/foreign-cluster.ts';
 import { type ImportedCluster, importCluster } from '../../spec/import/import-cluster.ts';
 import { readSource } from '../../spec/import/read-source.ts';
@@ -32,7 +34,21 @@ export async function initFrom(from: string, { output, full, ...options }: InitF
     throw new Failure('USAGE', '--from cannot be combined with --file', { remedy: `trivet init --from ${from} -o ${options.file}` });
   }
   if (output !== '-') refuseExisting(output, '-o');
-  const { name, version, scheme, vip, kubeadmConfig, interface: carrier, runtime, pkg, pkgUrl, ...others } = options;
+  const {
+    name,
+    version,
+    scheme,
+    vip,
+    kubeadmConfig,
+    interface: carrier,
+    runtime,
+    pkg,
+    pkgUrl,
+    master: _,
+    node: __,
+    lb: ___,
+    ...others
+  } = options;
   const refused = Object.entries({
     '--kubeadm-config': kubeadmConfig,
     '--interface': carrier,
@@ -58,7 +74,7 @@ export async function initFrom(from: string, { output, full, ...options }: InitF
   });
   refuseIgnored(imported, { '--name': name, '--vip': vip, '--scheme': scheme });
   const spec = await connectionFlags(imported.spec, others);
-  const text = `${heading(imported, from)}${renderClusterFile(spec, { full })}`;
+  const text = `${heading(imported, from)}${renderClusterFile(spec, { full, sshDefaults: sshDefaults() })}`;
   const result = parseClusterFile(text, { path: output, directory, allowEven: true });
   if (result.kind === 'problems') throw problemsFailure(result.problems);
   if (output === '-') {
@@ -68,7 +84,7 @@ export async function initFrom(from: string, { output, full, ...options }: InitF
   await writeNewFile(text, output, '-o');
   const lines = imported.notes.map((note) => `- ${noteText(note)}`);
   process.stderr.write(`${[`read ${imported.tool.name}'s ${plain(from)}`, ...lines, `created ${output}, with these notes`].join('\n')}\n`);
-  process.stderr.write(`${runningCluster(imported)}\nnext: trivet plan${output === 'cluster.yaml' ? '' : ` -f ${output}`}\n`);
+  process.stderr.write(`${runningCluster(imported)}\nnext: trivet plan${output === 'cluster.yaml' ? '' : ` -f ${quote([output])}`}\n`);
 }
 
 /** What does not fit is left out of another tool's cluster, with a note; a flag is not. */
@@ -91,7 +107,9 @@ function hostsOf({ master = [], node = [], lb = [] }: ClusterOptions): readonly 
     texts.flatMap((text) => {
       const found = hostAddresses(text);
       if (found.kind === 'wrong') throw new Failure('USAGE', `${found.typed}: ${found.message}`, { remedy: `write ${found.expected}` });
-      return found.hosts.map(({ address, name, user, port }): ForeignHost => ({ address, name, roles: [role], ssh: { user, port } }));
+      return found.hosts.map(
+        ({ address, name, user, port }): ForeignHost => ({ address, name, roles: [role], ssh: { user: user ?? firstUser(master), port } }),
+      );
     });
   return [...of(master, 'master'), ...of(node, 'worker'), ...of(lb, 'lb')];
 }
@@ -110,7 +128,7 @@ function heading(imported: ImportedCluster, from: string): string {
 function runningCluster({ tool, spec }: ImportedCluster): string {
   const master = spec.hosts.find(({ roles }) => roles.includes('master'));
   const then = tool.usesKubeadm
-    ? `If the cluster runs already: trivet adopt ${master?.ssh.user}@${master?.address}`
+    ? `If the cluster runs already: trivet adopt ${master?.ssh.user}@${master?.address}${master?.ssh.port === 22 ? '' : `:${master?.ssh.port}`}`
     : `trivet cannot take over a cluster that ${tool.name} has created, as that is not made with kubeadm.`;
   return `This file is for hosts without Kubernetes. ${then}`;
 }

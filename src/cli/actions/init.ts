@@ -1,7 +1,10 @@
 /** Implements trivet init: creates a cluster file from flags. Never writes an invalid file, and never overwrites one. */
 
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, fstatSync, readFileSync, statSync } from 'node:fs';
+import { sshDefaults } from '../../connection/ssh-defaults.ts';
 import { Failure } from '../../model/failure.ts';
+import { quote } from '../../model/quote.ts';
+import { withoutBundleWarning } from '../../versions/versions.ts';
 import { type ClusterOptions, readClusterSpec } from '../cluster-options.ts';
 import { writeNewFile } from '../write-new-file.ts';
 
@@ -46,14 +49,18 @@ export async function init(addresses: readonly string[], { output, full = false,
   const spec = await readClusterSpec(flags, (message) => warnings.push(message));
   if (spec.refusedIfNew !== undefined) throw spec.refusedIfNew;
   if (options.passwd !== undefined) warnings.push('the password is not stored: export TRIVET_PASSWD before you run trivet up');
+  warnings.push(...withoutBundleWarning(spec.kubernetes.version));
   for (const message of warnings) process.stderr.write(`warning: ${message}\n`);
-  await write(renderClusterFile(spec, { full }), output ?? usual);
+  await write(renderClusterFile(spec, { full, sshDefaults: sshDefaults() }), output ?? usual);
   printIfRedirected(output);
 }
 
 /** The next program in a pipe may expect the file; in CI, where the output is a pipe too, the next command expects cluster.yaml. */
 function printIfRedirected(output: string | undefined): void {
-  if (output === undefined && !process.stdout.isTTY) process.stdout.write(readFileSync(usual, 'utf8'));
+  if (output !== undefined || process.stdout.isTTY) return;
+  const [stdout, file] = [fstatSync(1), statSync(usual)];
+  // With `>> cluster.yaml`, the file would have its text twice.
+  if (stdout.dev !== file.dev || stdout.ino !== file.ino) process.stdout.write(readFileSync(usual, 'utf8'));
 }
 
 async function write(text: string, target: string): Promise<void> {
@@ -62,5 +69,5 @@ async function write(text: string, target: string): Promise<void> {
     return;
   }
   await writeNewFile(text, target, '-o');
-  process.stderr.write(`created ${target}\nnext: trivet up${target === usual ? '' : ` -f ${target}`}\n`);
+  process.stderr.write(`created ${target}\nnext: trivet up${target === usual ? '' : ` -f ${quote([target])}`}\n`);
 }

@@ -9,6 +9,7 @@ import type { Cluster } from '../../model/cluster.ts';
 import type { ReadFact } from '../../model/fact.ts';
 import { Failure } from '../../model/failure.ts';
 import { up } from '../../operations/up.ts';
+import { withoutBundleWarning } from '../../versions/versions.ts';
 import { bindCluster } from '../bind-cluster.ts';
 import { type ClusterOptions, readClusterSpec } from '../cluster-options.ts';
 import { readControlPlaneFiles } from '../control-plane-files.ts';
@@ -39,6 +40,8 @@ export async function render(hostName: string, options: RenderOptions): Promise<
 
 async function renderOffline(hostName: string, options: RenderOptions, why: string): Promise<void> {
   const spec = await readClusterSpec(options, (message) => process.stderr.write(`warning: ${message}\n`));
+  for (const message of spec.bundle === undefined ? withoutBundleWarning(spec.kubernetes.version) : [])
+    process.stderr.write(`warning: ${message}\n`);
   await show(hostName, options, await bindCluster({ ...spec, bundle: undefined }, () => undefined), undefined, why, spec.bundle);
 }
 

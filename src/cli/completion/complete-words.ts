@@ -1,5 +1,6 @@
 /** The words that can follow on a command line. */
 
+import { existsSync } from 'node:fs';
 import type { Command } from 'commander';
 import { commandPath } from '../help/command-path.ts';
 import { readArguments } from '../read-arguments.ts';
@@ -9,7 +10,7 @@ export interface Candidate {
   readonly description: string;
 }
 
-type Source = (file: string) => Promise<readonly Candidate[]>;
+type Source = (args: readonly string[]) => Promise<readonly Candidate[]>;
 
 /** For arguments, by the path of their command. */
 const argumentSources: Readonly<Record<string, Source>> = {
@@ -42,12 +43,10 @@ export async function completeWords(program: Command, words: readonly string[]):
   const previous = args.at(-1) ?? '';
   const option = command.options.find(({ short, long }) => previous === short || previous === long);
   const path = commandPath(command);
-  const fileAt = args.findIndex((word) => word === '-f' || word === '--file');
-  const file = fileAt < 0 ? 'cluster.yaml' : (args[fileAt + 1] ?? '');
   const all = async (): Promise<readonly Candidate[]> => {
     if (option?.required) {
       if (option.argChoices !== undefined) return option.argChoices.map((word) => ({ word, description: '' }));
-      return (await valueSources[option.long ?? '']?.(file)) ?? [];
+      return (await valueSources[option.long ?? '']?.(args)) ?? [];
     }
     const help = command.createHelp();
     if (current.startsWith('-')) {
@@ -56,15 +55,25 @@ export async function completeWords(program: Command, words: readonly string[]):
     const subcommands = help.visibleCommands(command);
     if (subcommands.length > 0) return subcommands.map((each) => ({ word: each.name(), description: each.description() }));
     const choices = command.registeredArguments[0]?.argChoices;
-    return choices?.map((word) => ({ word, description: '' })) ?? (await argumentSources[path]?.(file)) ?? [];
+    return choices?.map((word) => ({ word, description: '' })) ?? (await argumentSources[path]?.(args)) ?? [];
   };
   return (await all()).filter(({ word }) => word.startsWith(current));
 }
 
-async function hostNames(file: string): Promise<readonly Candidate[]> {
-  const { readSpec } = await import('../../spec/read-spec.ts');
-  const result = await readSpec(file, { allowEven: true });
-  return result.kind === 'ok' ? result.spec.hosts.map(({ name, address }) => ({ word: name, description: address })) : [];
+/** Of the cluster that the command would use; none if that is not clear. */
+async function hostNames(args: readonly string[]): Promise<readonly Candidate[]> {
+  const [{ readSpec }, { keptFile, originOf }] = await Promise.all([import('../../spec/read-spec.ts'), import('../kept-clusters.ts')]);
+  const words = args.flatMap((word) => /^(--[\w-]+)=(.*)$/.exec(word)?.slice(1) ?? [word]);
+  const after = (...flags: readonly string[]) => words.find((_, index) => flags.includes(words[index - 1] ?? ''));
+  const cluster = after('--cluster');
+  const named = after('-f', '--file') ?? (cluster === undefined && existsSync('cluster.yaml') ? 'cluster.yaml' : undefined);
+  try {
+    const file = named ?? (await keptFile(cluster).then((kept) => kept && originOf(kept)));
+    const result = file === undefined ? undefined : await readSpec(file, { allowEven: true });
+    return result?.kind === 'ok' ? result.spec.hosts.map(({ name, address }) => ({ word: name, description: address })) : [];
+  } catch {
+    return [];
+  }
 }
 
 async function clusterNames(): Promise<readonly Candidate[]> {

@@ -3,6 +3,7 @@
 import { explanations } from '../../health/doctor/explanations.ts';
 import { Failure } from '../../model/failure.ts';
 import { failureCodes } from '../../model/failure-codes.ts';
+import { everyScheme } from '../../schemes/schemes.ts';
 import { didYouMean } from '../../spec/did-you-mean.ts';
 import { type ExplainedKey, explainedKeys } from '../../spec/explain-key.ts';
 import { kubeadmFields } from '../../spec/kubeadm-fields.ts';
@@ -41,7 +42,10 @@ export function explanation(what: string | undefined): string {
   if (meaning !== undefined) return paragraph(`${/^\d/.test(code) ? `exit code ${code}` : code}: ${meaning}`);
   const unit = new Map(Object.entries(units)).get(/\.(service|timer)$/.test(what) ? what : `${what}.service`);
   if (unit !== undefined) return unitText(what, unit);
-  const keys = keysNamed(what);
+  if (everyScheme.some(({ name, variant }) => what === name || what === variant)) {
+    return paragraph(`${what} is a value of spec.scheme. trivet schemes compares them all; docs/schemes.md helps you choose.`);
+  }
+  const keys = keysNamed(what === 'vip' ? 'controlPlaneEndpoint.address' : what);
   const [key] = keys;
   const finding = findings.get(what);
   const check = checks.get(what);

@@ -36,6 +36,11 @@ describe('redact removes', () => {
     ['a block of YAML', 'token: |-\n  hunter2\n  more\nuser: x', ['hunter2', 'more']],
     ['a password of the environment', 'TRIVET_PASSWORD=hunter2 trivet up', ['hunter2']],
     ['a password in an address', 'https://admin:hunter2@mirror.example.org/debian', ['hunter2']],
+    ['an argument of kubeadm', '- name: oidc-client-secret\n  value: hunter two\n- name: v', ['hunter', 'two']],
+    ['a variable of a pod in JSON', '{"name": "AWS_SECRET_ACCESS_KEY", "value": "hunter2"}', ['hunter2']],
+    ['one with its value first', '- value: hunter2\n  name: DB_PASSWORD', ['hunter2']],
+    ['one with several lines', '- name: DB_PASSWORD\n  value: |-\n    hunter2\n    more\n', ['hunter2', 'more']],
+    ['a variable of Ansible', 'm1 ansible_become_pass=hunter2', ['hunter2']],
     ['a key that encrypts etcd', 'keys:\n- name: key1\n  secret: c2VjcmV0IGlzIHNlY3VyZQ==', ['c2VjcmV0']],
   ])('%s', (_, text, secrets) => {
     const result = redact(text);

@@ -2,7 +2,10 @@
 
 const removed = '«removed»';
 
-const labels = 'password|passwd|passphrase|secret|token|api[-_]?key|private[-_]?key|certificate[-_]?key|client-key-data|key-data';
+const labels =
+  'password|passwd|passphrase|[-_]pass|secret|token|credentials?|(?:api|access|secret)[-_]?key|private[-_]?key|certificate[-_]?key|client-key-data|key-data';
+
+const secretName = `\\\\*["']?[\\w.-]*(?:${labels})[\\w.-]*\\\\*["']?`;
 
 /** In this order: the first ones contain what the later ones would cut to pieces. */
 const patterns: readonly (readonly [secret: RegExp, instead: string])[] = [
@@ -17,6 +20,15 @@ const patterns: readonly (readonly [secret: RegExp, instead: string])[] = [
   [/(:\/\/)[^\s/@"']+@/g, `$1${removed}@`],
   // A block of YAML: token: | and the lines below it.
   [new RegExp(`((?:${labels}):[ \\t]*[|>][-+\\d]*[ \\t]*\\r?\\n)(?:[ \\t]+[^\\r\\n]+(?:\\r?\\n|$))+`, 'gi'), `$1${removed}\n`],
+  // Arguments and environment variables in kubeadm's configuration and in pods: name: DB_PASSWORD, value: x. Lines below it belong to the value.
+  [
+    new RegExp(
+      `(\\bname\\\\*["']?:\\s*${secretName},?\\s*\\\\*["']?value\\\\*["']?:[ \\t]*)(?:[|>][-+\\d]*(?:\\r?\\n[ \\t]+[^\\s-][^\\r\\n]*)+|[^\\r\\n]+)`,
+      'gi',
+    ),
+    `$1${removed}`,
+  ],
+  [new RegExp(`(\\bvalue:[ \\t]*)[^\\r\\n]+?(?=,?\\s*name:\\s*${secretName})`, 'gi'), `$1${removed}`],
   // password: x, "token": "x", \"token\":\"x\" in a log of JSON, SSH_PASSWORD=x, --certificate-key x.
   [new RegExp(`((?:${labels})\\\\*["']?\\s*[:=]\\s*)(\\\\*["'])(?!\\2)[^\\r\\n]*?(?:\\2|(?=[\\r\\n]|$))`, 'gi'), `$1$2${removed}$2`],
   [new RegExp(`((?:${labels})\\\\*["']?\\s*[:=]\\s*)(?!\\\\*["'«])[^\\s,;}\\]]+`, 'gi'), `$1${removed}`],
@@ -42,10 +54,13 @@ export function redactData(data: unknown): Redacted {
   let count = 0;
   const text = JSON.stringify(
     data,
-    (key, value: unknown) => {
+    function (this: { readonly name?: unknown }, key, value: unknown) {
       if (typeof value !== 'string') return value;
       const result = redact(value);
-      const whole = result.removed === 0 && value !== '' && isLabel.test(key) ? { text: removed, removed: 1 } : result;
+      const whole =
+        result.removed === 0 && value !== '' && isLabel.test(key === 'value' ? String(this.name) : key)
+          ? { text: removed, removed: 1 }
+          : result;
       count += whole.removed;
       return whole.text;
     },

@@ -8,6 +8,7 @@ import { stateDirectory } from '../../local/directories.ts';
 import { runLocal } from '../../local/run-local.ts';
 import { masters } from '../../model/cluster.ts';
 import { Failure } from '../../model/failure.ts';
+import { quote } from '../../model/quote.ts';
 import { portableClusterFile } from '../../spec/portable-cluster-file.ts';
 import { diagnose } from '../actions/doctor.ts';
 import { size } from '../backup/backup-lines.ts';
@@ -39,7 +40,7 @@ export async function support({ output, ...options }: SupportOptions): Promise<v
   process.stdout.write(`${path}, ${size((await stat(path)).size)}:\n${contents(all)}`);
   process.stderr.write(
     `Keys, tokens and passwords were removed (${removed} places); names of hosts and pods, and addresses, were not.
-Nothing was sent anywhere. Read it before you pass it on: tar -xzf ${path}\n`,
+Nothing was sent anywhere. Read it before you pass it on: tar -xzf ${quote([path])}\n`,
   );
 }
 
@@ -59,6 +60,8 @@ async function readCluster(options: ClusterOptions): Promise<{ readonly name?: s
     });
   } catch (error) {
     if (!(error instanceof Failure) || ['INTERRUPTED', 'USAGE'].includes(error.code)) throw error;
+    // A wrong name: the archive would have the logs of other clusters.
+    if (error.code === 'CLUSTER_FILE_MISSING' && (options.cluster ?? options.file) !== undefined) throw error;
     const text = `${describeFailure(error)}\n`;
     process.stderr.write(`${text}The archive is made without the cluster.\n`);
     return { parts: [{ path: 'error.txt', about: 'why the cluster was not read', text }] };

@@ -149,12 +149,14 @@ function installFlags(items: readonly unknown[]) {
     .split(',')
     .filter((text) => text !== '');
   const known = ['--labels', '--taints', '--no-taints', '--enable-worker', '--debug'];
+  // Without their values, which may be flags of the kubelet with secrets.
+  const flags = items.flatMap((item) => /^--[\w-]+(?==|\s|$)/.exec(String(item).trim()) ?? []);
   const wrong = taints.some((text) => taintOf(text) === undefined);
   return {
     labels: labelsOf(after('--labels')),
     taints: taints.map(taintOf).filter((taint) => taint !== undefined),
     noTaints: words.includes('--no-taints') || words.includes('--no-taints=true'),
-    others: [...words.filter((word) => word.startsWith('--') && !known.includes(word)), ...(wrong ? ['--taints'] : [])],
+    others: [...flags.filter((flag) => !known.includes(flag)), ...(wrong ? ['--taints'] : [])],
   };
 }
 

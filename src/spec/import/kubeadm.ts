@@ -150,7 +150,7 @@ export function foreignEtcd(
 
 /**
  * Arguments that work on any host: without those that name a file, which may not exist there, and without feature gates, which change with each
- * version. Either would keep the component from starting.
+ * version. Either would keep the component from starting. Secrets are left out too, as others can read the new file.
  */
 export function safeArguments(component: string, items: readonly unknown[], notes: Note[]): readonly unknown[] {
   const parts = items.map((item) => ({ item, name: String(record(item).name), value: String(record(item).value ?? '') }));
@@ -168,7 +168,13 @@ export function safeArguments(component: string, items: readonly unknown[], note
       text: `check that this version of Kubernetes has them, then add them to ${place}`,
     });
   }
-  return parts.filter((part) => !needsFile(part) && part.name !== 'feature-gates').map(({ item }) => item);
+  const secrets = parts.filter(
+    (part) => !needsFile(part) && (/(secret|password|token)$/i.test(part.name) || /:\/\/[^/@]+:[^/@]*@/.test(part.value)),
+  );
+  if (secrets.length > 0) {
+    notes.push({ settings: secrets.map(({ name }) => `${component} ${name}`), text: `secrets are not copied: add them to ${place}` });
+  }
+  return parts.filter((part) => !needsFile(part) && !secrets.includes(part) && part.name !== 'feature-gates').map(({ item }) => item);
 }
 
 /** Set by kubeadm or trivet; other values would break the node. */

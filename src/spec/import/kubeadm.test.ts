@@ -1,0 +1,14 @@
+import { expect, test } from 'vitest';
+import type { Note } from './foreign-cluster.ts';
+import { safeArguments } from './kubeadm.ts';
+
+test('safeArguments: leaves out secrets, and names them in a note', () => {
+  const notes: Note[] = [];
+  const kept = { name: 'oidc-client-id', value: 'kubernetes' };
+  const secrets = [
+    { name: 'oidc-client-secret', value: 'hunter2' },
+    { name: 'oidc-issuer-url', value: 'https://me:hunter2@idp.example.org' },
+  ];
+  expect(safeArguments('apiServer', [kept, ...secrets], notes)).toEqual([kept]);
+  expect(notes).toMatchObject([{ settings: ['apiServer oidc-client-secret', 'apiServer oidc-issuer-url'] }]);
+});
