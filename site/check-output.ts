@@ -20,7 +20,7 @@ export async function checkOutput(directory: string): Promise<readonly string[]>
     const references = html.matchAll(/<(\w+)(?: [^<>]*?)? (?:href|src)="([^"]*)"/g);
     return Array.from(references).flatMap(([, tag, written]) => {
       const target = unescaped(written);
-      if (/^([a-z]+:|\/\/)/i.test(target)) return tag === 'a' ? [] : [`${name}: <${tag}> loads ${target}`];
+      if (/^([a-z]+:|\/\/)/i.test(target)) return tag === 'a' || target.startsWith('data:') ? [] : [`${name}: <${tag}> loads ${target}`];
       if (target.startsWith('/')) return [`${name}: <${tag}> leads to ${target}, which depends on the address of the site`];
       const [file = '', anchor = ''] = target.split('#');
       const linked = file === '' ? path : resolve(dirname(path), decodeURI(file));

@@ -9,12 +9,16 @@ import { base, relocatable } from './relocatable.ts';
 const pages = join(import.meta.dirname, '../pages');
 const sidebar = (folder: string) => navigation(readFileSync(join(pages, folder, 'index.md'), 'utf8'), folder);
 
+/** Three legs. Without an icon, browsers ask for /favicon.ico, which is outside the site if that is below a path. */
+const icon = `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 16 16"><path d="M2 4h12M8 4v10M5 4 2 14M11 4l3 10" stroke="#3451b2" stroke-width="2"/></svg>`;
+
 export default {
   ...relocatable,
   base,
   srcDir: 'pages',
   outDir: '../dist/site',
   title: 'trivet',
+  head: [['link', { rel: 'icon', href: `data:image/svg+xml,${encodeURIComponent(icon)}` }]],
   description: 'Highly available Kubernetes on your own servers',
   locales: {
     root: { label: 'English', lang: 'en' },
