@@ -1,4 +1,4 @@
-/** Edits the Kubernetes version in the text of a cluster file. Everything else stays as it is, with its comments. */
+/** Edits spec.kubernetes, and the bundle of its version, in the text of a cluster file. Everything else stays as it is, with its comments. */
 
 import { isMap, isScalar, parseDocument } from 'yaml';
 import { withKey } from './edit-endpoint.ts';
@@ -6,7 +6,7 @@ import { record } from './record.ts';
 
 /** `bundle`: path of a bundle of that version. undefined: a program cannot edit the file safely. */
 export function withVersion(text: string, version: string, bundle: string | undefined): string | undefined {
-  const edited = withScalar(text, ['spec', 'kubernetes', 'version'], version) ?? withNewVersion(text, version);
+  const edited = withScalar(text, ['spec', 'kubernetes', 'version'], version) ?? withKubernetesKey(text, 'version', version);
   if (edited === undefined || bundle === undefined) return edited;
   const { bundle: present } = record(record(parseDocument(edited).toJS()).spec);
   if (typeof present !== 'object') return withScalar(edited, ['spec', 'bundle'], bundle) ?? withKey(edited, 'bundle', bundle);
@@ -24,16 +24,17 @@ function withScalar(text: string, path: readonly string[], value: string): strin
   return text.slice(0, start) + (/^[\w./-]+$/.test(value) ? value : JSON.stringify(value)) + text.slice(end);
 }
 
-/** The file had the default version, which may change with trivet. */
-function withNewVersion(text: string, version: string): string | undefined {
+/** Adds a key that the file lacks. `value`: words that need no quotes. undefined: it has the key, or a program cannot edit it safely. */
+export function withKubernetesKey(text: string, key: string, value: string | readonly string[]): string | undefined {
   const document = parseDocument(text);
   const kubernetes = document.errors.length > 0 ? undefined : document.getIn(['spec', 'kubernetes'], true);
-  if (!isMap(kubernetes)) return withKey(text, 'kubernetes', { version });
+  if (!isMap(kubernetes)) return withKey(text, 'kubernetes', { [key]: value });
   const [first] = kubernetes.items;
   const start = kubernetes.range?.[0];
-  if (start === undefined || first === undefined || !isScalar(first.key) || !first.key.range) return undefined;
-  if (kubernetes.flow) return `${text.slice(0, start)}{ version: ${version}, ${text.slice(first.key.range[0])}`;
+  if (kubernetes.has(key) || start === undefined || first === undefined || !isScalar(first.key) || !first.key.range) return undefined;
+  const pair = `${key}: ${typeof value === 'string' ? value : `[${value.join(', ')}]`}`;
+  if (kubernetes.flow) return `${text.slice(0, start)}{ ${pair}, ${text.slice(first.key.range[0])}`;
   const [begin] = first.key.range;
   const indent = text.slice(text.lastIndexOf('\n', begin - 1) + 1, begin);
-  return indent.trim() === '' ? `${text.slice(0, begin)}version: ${version}\n${indent}${text.slice(begin)}` : undefined;
+  return indent.trim() === '' ? `${text.slice(0, begin)}${pair}\n${indent}${text.slice(begin)}` : undefined;
 }

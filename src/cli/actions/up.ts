@@ -48,13 +48,19 @@ export async function up(options: UpOptions): Promise<void> {
   if (left > 0 && !options.dryRun) await renumberOthers(options, left);
 }
 
-/** `trivet up`. For a new cluster without a bundle, whose hosts lack programs, it offers to create one. */
+/** `trivet up`. For a new cluster without a bundle, whose hosts lack programs, it offers to create one; and it offers to accept cgroup v1. */
 export async function upWithBundle(options: UpOptions): Promise<void> {
   // Before any host is contacted. A run in which hosts rejoin has more phases than usual.
   const possible = phaseNames(withBackup(replace, []));
   const unknown = [options.from, options.only].filter((phase) => phase !== undefined && !possible.includes(phase));
   refuseUnknownPhases(operation, unknown);
-  await up(options).catch(async (error: unknown) => {
+  const accepting = up(options).catch(async (error: unknown) => {
+    if (!(error instanceof Failure) || error.code !== 'PREFLIGHT' || options.dryRun) throw error;
+    const { offerCgroupV1 } = await import('../offer-cgroup-v1.ts');
+    await offerCgroupV1(error, options);
+    await up(options);
+  });
+  await accepting.catch(async (error: unknown) => {
     if (!(error instanceof Failure) || error.code !== 'BUNDLE_MISSING' || options.dryRun) throw error;
     const { offerBundle, wantedBundle } = await import('../offer-bundle.ts');
     await up({ ...options, pkg: await offerBundle(error, await wantedBundle(options), options) });

@@ -1,0 +1,28 @@
+/** Offers to accept control groups of version 1, where nothing else keeps `up` from going on. */
+
+import type { Failure } from '../model/failure.ts';
+import { withKubernetesKey } from '../spec/edit-version.ts';
+import type { RunOptions } from './change-cluster.ts';
+import { clusterFileOf, planFileChange, writeFileChange } from './edit-cluster-file.ts';
+import { fitTerminal } from './fit-terminal.ts';
+import { confirm } from './prompt.ts';
+
+/**
+ * `refusal`: PREFLIGHT. Adds the setting to the cluster file if the operator agrees; otherwise throws the refusal. Only a person can agree: -y
+ * never turns a check off.
+ */
+export async function offerCgroupV1(refusal: Failure, options: RunOptions, ask = confirm): Promise<void> {
+  const checks = refusal.findings.map((finding) => finding.slice(0, finding.indexOf(':')));
+  // Missing programs come with the bundle, which is offered next.
+  const isAlone = checks.includes('cgroup-v1') && checks.every((check) => check === 'cgroup-v1' || check === 'programs');
+  const file = isAlone && !options.yes && options.file !== '-' && process.stdin.isTTY === true ? clusterFileOf(options) : undefined;
+  const edit = (text: string) => withKubernetesKey(text, 'ignorePreflightErrors', ['SystemVerification']);
+  const change = file === undefined ? undefined : await planFileChange(file, 'with cgroup v1 accepted', edit);
+  if (change === undefined) throw refusal;
+  const [finding = ''] = (refusal.findings[checks.indexOf('cgroup-v1')] ?? '').split(' Remedy: ');
+  const advice =
+    'It still works if the cluster file accepts it, but Kubernetes will drop it. For production, boot the hosts with systemd.unified_cgroup_hierarchy=1 instead.';
+  process.stderr.write(fitTerminal(`${finding}\n${advice}\n`, process.stderr));
+  if (!(await ask(`Accept cgroup v1 in ${file}?`)) || !(await writeFileChange(change))) throw refusal;
+  process.stderr.write(`added ignorePreflightErrors: [SystemVerification] to ${file}\n`);
+}
