@@ -45,7 +45,13 @@ function killed(operation: string, prepare: (round: number) => Promise<readonly 
   test(`${operation}, killed ${kills} times, continues each time and completes`, { timeout: 40 * 60_000 }, async () => {
     console.log(`seed: TRIVET_SEED=${seed}`);
     let round = 0;
-    await killOften({ cluster: name, kills, random: seededRandom(seed), prepare: () => prepare(round++) });
+    await killOften({
+      cluster: name,
+      kills,
+      random: seededRandom(seed),
+      prepare: () => prepare(round++),
+      startsOver: operation === 'restore',
+    });
     await healthy();
     expect(await vipHolders(name, masters)).toHaveLength(1);
   });

@@ -82,7 +82,7 @@ async function choose(name: string | undefined, options: RestoreOptions, session
     restoring: { ...decision, id: unfinished?.id ?? restoreId(survey, backup.manifest, Date.now()), backup, stored, ...loss },
     decision,
     unfinished,
-    agreedState: stateOfSurvey(survey),
+    agreedState: stateOfSurvey(survey, unfinished),
     objects: loss.objects,
   };
 }

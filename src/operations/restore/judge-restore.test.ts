@@ -311,6 +311,13 @@ describe('stateOfSurvey', () => {
     expect(state(installed(1700, true))).toBe(before);
   });
 
+  test('of an unfinished restore stays the same while its cluster starts, and differs once it has ended', () => {
+    const record: RestoreRecord = { id: '20261218T171003Z', backup: backup.name, members: ['m1', 'm2', 'm3'] };
+    const [down, started] = [survey(dead), survey({ ...dead, m1: installed(1500, true) }, true)];
+    expect(stateOfSurvey(started, record)).toBe(stateOfSurvey(down, record));
+    expect(stateOfSurvey(down)).not.toBe(stateOfSurvey(down, record));
+  });
+
   test('differs once another operator has repaired or restored the cluster, or has made a backup before a change', () => {
     expect(state(installed(1500), true)).not.toBe(before);
     const restored = { record: undefined, restored: '20261218T171003Z', kept: [] };

@@ -135,9 +135,11 @@ export function restoreId({ hosts }: RestoreSurvey, { revision }: BackupManifest
 
 /**
  * Identifies what the operator agreed to lose. Differs once another operator has repaired, restored or changed the cluster, which begins with
- * a backup. Ignores etcd's revision, which rises all the time in a cluster that works.
+ * a backup. Ignores etcd's revision, which rises all the time in a cluster that works. An `unfinished` restore has replaced data already, and its
+ * hosts change by themselves as etcd and the apiservers start: only its id counts.
  */
-export function stateOfSurvey({ hosts, hasQuorum }: RestoreSurvey): string {
+export function stateOfSurvey({ hosts, hasQuorum }: RestoreSurvey, unfinished?: RestoreRecord): string {
+  if (unfinished !== undefined) return `restore ${unfinished.id}`;
   const states = [...hosts].map(([{ name }, facts]) => {
     if (facts === undefined) return { name };
     const { etcd: _, disks: __, backups, ...lasting } = facts;

@@ -14,6 +14,8 @@ export interface KillOften {
   readonly random: () => number;
   /** Gives the command work to do, and returns its arguments. Called again if the command has completed before the last kill. */
   readonly prepare: () => Promise<readonly string[]>;
+  /** The command repeats its first steps, which would get nearly all kills: count only new ones. Default false. */
+  readonly startsOver?: boolean;
 }
 
 const logs = join(stateDirectory(), 'logs');
@@ -22,7 +24,7 @@ const logs = join(stateDirectory(), 'logs');
  * Spreads the kills over the planned steps, so that they cost few complete runs. The last run is not killed. Throws if a run fails by itself.
  * Each kill costs about 8 s.
  */
-export async function killOften({ cluster, kills, random, prepare }: KillOften): Promise<void> {
+export async function killOften({ cluster, kills, random, prepare, startsOver = false }: KillOften): Promise<void> {
   for (let made = 0; made < kills; ) {
     const args = await prepare();
     const planned = JSON.parse(await trivetOk(...args, '--dry-run', '-o', 'json')).steps.length;
@@ -34,7 +36,8 @@ export async function killOften({ cluster, kills, random, prepare }: KillOften):
       const events = planned === 0 ? 0 : Math.max(1, Math.round(share));
       // Some kills wait longer, to hit the few long steps, or a run without changes.
       const delayMs = Math.round(random() * (made % 4 === 0 || left === 0 ? 4000 : 400));
-      const run = await runKilledAfter(cluster, args, made < kills ? { events, delayMs } : undefined);
+      const ignored = startsOver && left > 0 ? [...begun] : [];
+      const run = await runKilledAfter(cluster, args, made < kills ? { events, delayMs, ignored } : undefined);
       for (const step of run.begun) begun.add(step);
       if (run.killed) made += 1;
       const what = run.killed ? `kill ${made}` : 'not killed';
@@ -63,11 +66,11 @@ interface KilledRun {
   readonly last: string;
 }
 
-/** Starts the command and kills it `delayMs` after its n-th step event, in `phase` if that is given; undefined: does not kill it. */
+/** Starts the command and kills it `delayMs` after its n-th step event, in `phase` if that is given, and not counting `ignored` steps; undefined: does not kill it. */
 export async function runKilledAfter(
   cluster: string,
   args: readonly string[],
-  kill: { readonly events: number; readonly delayMs: number; readonly phase?: string } | undefined,
+  kill: { readonly events: number; readonly delayMs: number; readonly phase?: string; readonly ignored?: readonly string[] } | undefined,
 ): Promise<KilledRun> {
   const before = new Set(await readdir(logs));
   let pid = 0;
@@ -85,7 +88,10 @@ export async function runKilledAfter(
       .filter((name) => name.startsWith(`${cluster}-`) && !before.has(name))
       .flatMap(stepEvents);
   if (kill !== undefined) {
-    const counted = () => seen().filter(({ phase }) => kill.phase === undefined || phase === kill.phase);
+    const counted = () =>
+      seen().filter(
+        ({ phase, host, step }) => (kill.phase === undefined || phase === kill.phase) && !kill.ignored?.includes(`${host} ${step}`),
+      );
     while (!ended && counted().length < kill.events) await delay(20);
     await delay(kill.delayMs);
     if (!ended) endNow(pid);
