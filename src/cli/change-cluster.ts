@@ -130,7 +130,13 @@ export async function changeCluster(
       explain();
       const plan = { steps: planned, skipped };
       if (options.dryRun) await printResult(format, { data: planData(plan), text: () => planText(plan) });
-      else process.stderr.write(briefPlanText(plan));
+      else
+        process.stderr.write(
+          briefPlanText(
+            plan,
+            prepared.operation.stages.flatMap(({ phases }) => phases),
+          ),
+        );
       if (options.dryRun && options.exitCode && planned.length > 0) process.exitCode = 2;
       if (options.dryRun || planned.length === 0) return prepared;
     } else explain();

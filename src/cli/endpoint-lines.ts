@@ -2,6 +2,8 @@
 
 import { type Cluster, isNodeLocal, masters } from '../model/cluster.ts';
 
+const noFailover = 'kubectl uses one of these: if it is down, run trivet kubeconfig. For one address that moves, see trivet schemes';
+
 /** The first line completes the report of `up`; the others describe the next steps. `kubectl`: replaces the hint at trivet kubeconfig. */
 export function endpointLines(cluster: Cluster, kubectl?: readonly string[]): readonly string[] {
   const { address, port } = cluster.endpoint;
@@ -21,7 +23,12 @@ export function endpointLines(cluster: Cluster, kubectl?: readonly string[]): re
         ? [`on each node the API is at ${url}, your own load balancer`, outside, ...client, own]
         : [`the API is at ${url}, your own load balancer`, ...client, own];
     case 'every-node':
-      return [`on each node the API is at ${url}`, outside, ...access(' (a context for each control-plane node)')];
+      return [
+        `on each node the API is at ${url}`,
+        outside,
+        ...(masters(cluster).length > 1 ? [noFailover] : []),
+        ...access(' (a context for each control-plane node)'),
+      ];
   }
 }
 

@@ -49,10 +49,10 @@ test('planData names the steps and shows no content', () => {
 test('briefPlanText sums up a long plan by phase', () => {
   const show = (many: number) => {
     const long = Array.from({ length: many }, (_, index) => step(index % 2 === 0 ? 'm1' : 'm2', `images/${index}`, `upload ${index}`));
-    return briefPlanText({ steps: long, skipped: ['m3'] });
+    return briefPlanText({ steps: long, skipped: ['m3'] }, [{ name: 'images', summary: 'import the images' }]);
   };
   expect(show(5)).toContain('  upload 4  [m1]\n5 steps on 2 hosts.\n');
   expect(show(30)).toBe(
-    '  images                 30 steps   m1, m2\n30 steps on 2 hosts, listed by --dry-run. More may follow from their results.\nSkipped, because they cannot be reached: m3.\n',
+    '  images              import the images\n30 steps on 2 hosts, listed by --dry-run. More may follow from their results.\nSkipped, because they cannot be reached: m3.\n',
   );
 });

@@ -1,5 +1,6 @@
 /** Describes planned steps: by phase and host for people, as a list for programs. */
 
+import type { Phase } from '../model/phase.ts';
 import type { Step } from '../model/step.ts';
 import { count } from './run-view.ts';
 
@@ -13,10 +14,10 @@ export function planText(plan: Plan): string {
   return `${stepsText(plan.steps)}${skippedText(plan)}`;
 }
 
-/** Before a question: a long plan is summed up by phase. */
-export function briefPlanText(plan: Plan): string {
+/** Before a question: a long plan is summed up by phase. `phases`: those of the operation. */
+export function briefPlanText(plan: Plan, phases: readonly PhaseSummary[]): string {
   const text = stepsText(plan.steps);
-  return `${text.split('\n').length > mostLines ? summary(plan.steps) : text}${skippedText(plan)}`;
+  return `${text.split('\n').length > mostLines ? summary(plan.steps, phases) : text}${skippedText(plan)}`;
 }
 
 /** For `-o json`. Long contents are left out: trivet render shows them. */
@@ -31,12 +32,16 @@ function skippedText({ skipped }: Plan): string {
 /** As many as fit on a small terminal, with the question. */
 const mostLines = 20;
 
-/** One line for each phase. */
-function summary(steps: readonly Step[]): string {
-  const phases = Map.groupBy(steps, ({ id }) => id.slice(0, id.indexOf('/')));
-  const lines = [...phases].map(
-    ([phase, some]) => `  ${phase.padEnd(22)} ${count(some.length, 'step').padEnd(10)} ${hostNames(some).join(', ')}\n`,
-  );
+type PhaseSummary = Pick<Phase, 'name' | 'summary'>;
+
+/** One line for each phase, with its hosts unless they are all. */
+function summary(steps: readonly Step[], phases: readonly PhaseSummary[]): string {
+  const all = hostNames(steps).length;
+  const lines = [...Map.groupBy(steps, ({ id }) => id.slice(0, id.indexOf('/')))].map(([phase, some]) => {
+    const hosts = hostNames(some);
+    const what = phases.find(({ name }) => name === phase)?.summary ?? count(some.length, 'step');
+    return `  ${phase.padEnd(19)} ${what}${hosts.length === all ? '' : `  [${hosts.join(', ')}]`}\n`;
+  });
   return `${lines.join('')}${total(steps)}, listed by --dry-run. More may follow from their results.\n`;
 }
 

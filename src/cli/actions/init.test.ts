@@ -37,6 +37,12 @@ test.each([
   expect(hosts.map(({ ssh }) => `${ssh.user}:${ssh.port}`).join(' ')).toBe(logins);
 });
 
+test('init: without workers, the control-plane nodes run pods too', async () => {
+  const output = join(directory, 'cluster.yaml');
+  await init(['192.0.2.11-13'], { output });
+  expect((await readFile(output, 'utf8')).match(/roles: \[ master, worker \]/g)).toHaveLength(3);
+});
+
 test('init: refuses a password before @ without printing it', async () => {
   const failure = await init(['root:hunter2@192.0.2.11'], { output: '-' }).catch((error: unknown) => error);
   expect(failure).toMatchObject({ findings: [expect.stringMatching(/^--master root:\*\*\*@192.0.2.11: a password does not belong/)] });

@@ -3,6 +3,7 @@
 import { existsSync, fstatSync, readFileSync, statSync } from 'node:fs';
 import { sshDefaults } from '../../connection/ssh-defaults.ts';
 import { Failure } from '../../model/failure.ts';
+import type { Host } from '../../model/host.ts';
 import { quote } from '../../model/quote.ts';
 import { withoutBundleWarning } from '../../versions/versions.ts';
 import { type ClusterOptions, readClusterSpec } from '../cluster-options.ts';
@@ -51,7 +52,12 @@ export async function init(addresses: readonly string[], { output, full = false,
   if (options.passwd !== undefined) warnings.push('the password is not stored: export TRIVET_PASSWD before you run trivet up');
   warnings.push(...withoutBundleWarning(spec.kubernetes.version));
   for (const message of warnings) process.stderr.write(`warning: ${message}\n`);
-  await write(renderClusterFile(spec, { full, sshDefaults: sshDefaults() }), output ?? usual);
+  const hasWorkers = options.file !== undefined || spec.hosts.some(({ roles }) => roles.includes('worker'));
+  if (!hasWorkers) process.stderr.write('there is no --worker, so the control-plane nodes get the role worker too, and run your pods\n');
+  const hosts = spec.hosts.map(
+    (host): Host => (hasWorkers || !host.roles.includes('master') ? host : { ...host, roles: [...host.roles, 'worker'] }),
+  );
+  await write(renderClusterFile({ ...spec, hosts }, { full, sshDefaults: sshDefaults() }), output ?? usual);
   printIfRedirected(output);
 }
 

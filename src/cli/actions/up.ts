@@ -170,9 +170,12 @@ function report(
     twofold.length === 0
       ? []
       : [`now remove the former address of ${twofold.join(', ')} from the host, its network configuration and your lines in /etc/hosts`];
+  const idle = cluster.hosts.some(({ roles, adopted }) => adopted || roles.includes('worker'))
+    ? []
+    : ['no host has the role worker, so your pods cannot run yet: trivet join --worker IP, or write roles: [master, worker]'];
   const summary = `${cluster.name}: ${changed === 0 ? 'nothing to change' : count(changed, 'change')} in ${seconds.toFixed(1)} s; ${where}`;
   return {
-    text: `${summary}\n${[...how, ...left, ...former].map((line) => `  ${line}\n`).join('')}`,
+    text: `${summary}\n${[...how, ...idle, ...left, ...former].map((line) => `  ${line}\n`).join('')}`,
     json: { cluster: cluster.name, changed, seconds, skipped, endpoint, ...direct, kubeconfig: kubectl?.kubeconfig, log },
   };
 }

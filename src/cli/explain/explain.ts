@@ -89,7 +89,7 @@ function keysNamed(what: string): readonly ExplainedKey[] {
   const path = what.replaceAll(/\[\d*\]/g, '');
   const all = explainedKeys();
   const exact = all.filter((key) => key.path === path || key.path === `spec.${path}`);
-  return exact.length > 0 ? exact : all.filter((key) => key.path.endsWith(`.${path}`));
+  return exact.length > 0 ? exact : all.filter((key) => key.path.endsWith(`.${path}`) || key.path.endsWith(`.${path}s`));
 }
 
 function keyText({ path, description, type, choices, required, ...key }: ExplainedKey): string {

@@ -23,6 +23,6 @@ export const etcdCertificates = part('certificates', {
 export const etcdMembers = part('members', { summary: 'external etcd: run the members', usualSeconds: 5 });
 
 export const etcdAccess = part('access', {
-  summary: 'watch the connections to etcd; check that an external etcd answers',
+  summary: 'watch and check the connections to etcd',
   usualSeconds: 3,
 });

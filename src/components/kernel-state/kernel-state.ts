@@ -31,7 +31,7 @@ export interface KernelState {
 
 export const kernelState: Phase = {
   name: 'kernel-state',
-  summary: 'restore routes, firewall tables and sysctls that other programs remove',
+  summary: 'keep routes, firewall tables and sysctls in place',
   usualSeconds: 1,
   // On adopted hosts, only the scheme may have such state.
   hosts: (cluster) =>

@@ -92,7 +92,7 @@ describe.concurrent('a mistake on the command line', () => {
     const { code, stdout } = await trivet.run(['init', 'root@192.0.2.11', '192.0.2.12-13', '--worker', '192.0.2.21', '-o', '-']);
     expect(code).toBe(0);
     expect(stdout.match(/name: [mw]\d/g)).toEqual(['name: m1', 'name: m2', 'name: m3', 'name: w1']);
-    expect(await trivet.run(['init', '192.0.2.311', '-o', 'wrong.yaml'])).toMatchObject({ code: 1 });
+    expect(await trivet.run(['init', '192.0.2.311', '-o', 'wrong.yaml'])).toMatchObject({ code: 2 });
     expect(existsSync(join(trivet.directory, 'wrong.yaml'))).toBe(false);
   });
 
