@@ -9,6 +9,7 @@ import { clusterFileOf, planFileChange, withFileChange } from '../edit-cluster-f
 import { findControlPlaneNode } from '../find-control-plane-node.ts';
 import { printedJoin } from '../join-command.ts';
 import { joiningHosts } from '../joining-hosts.ts';
+import { printResult } from '../print-result.ts';
 import { withCluster } from '../with-cluster.ts';
 import { up } from './up.ts';
 
@@ -26,7 +27,7 @@ export async function join({ master, node, print, ...options }: JoinOptions): Pr
   const change = await planFileChange(file, `with ${added.map(({ name }) => name).join(', ')}`, (text) => withNewHosts(text, added));
   if (change === undefined)
     throw new Failure('USAGE', `${file} cannot be edited`, { remedy: `add the hosts to ${file}, then run trivet up` });
-  await withFileChange(change, options.dryRun, (starts) => up({ ...options, starts }));
+  await withFileChange(change, options.dryRun, (starts) => up({ ...options, starts, joining: added.map(({ name }) => name) }));
   if (!options.dryRun) process.stderr.write(`added ${added.map(({ name }) => name).join(', ')} to ${file}\n`);
 }
 
@@ -36,6 +37,6 @@ async function printCommand(options: RunOptions, role: 'worker' | 'master'): Pro
     const master = await findControlPlaneNode(cluster, connect);
     const { command, notes } = await printedJoin(cluster, master, role, factReader({ connect, signal, mode: 'apply' }));
     process.stderr.write(notes);
-    process.stdout.write(`${command}\n`);
+    await printResult(options.output, { data: { command }, text: () => `${command}\n` });
   });
 }

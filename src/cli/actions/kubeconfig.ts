@@ -1,12 +1,13 @@
 /** Implements trivet kubeconfig: gives kubectl on this computer access to the cluster. */
 
+import { readFile } from 'node:fs/promises';
 import { stringify } from 'yaml';
 import { Failure } from '../../model/failure.ts';
 import type { ClusterOptions } from '../cluster-options.ts';
 import { findControlPlaneNode } from '../find-control-plane-node.ts';
 import { adminKubeconfig } from '../kubeconfig/admin-kubeconfig.ts';
 import { type Access, adminConfPath, clusterAccess } from '../kubeconfig/cluster-access.ts';
-import { changeKubeconfig, kubeconfigPath } from '../kubeconfig/kubeconfig-file.ts';
+import { changeKubeconfig, kubeconfigPath, kubeconfigPaths } from '../kubeconfig/kubeconfig-file.ts';
 import { freeContextName, mergeKubeconfig } from '../kubeconfig/merge-kubeconfig.ts';
 import { isForPrograms } from '../print-result.ts';
 import { withCluster } from '../with-cluster.ts';
@@ -37,9 +38,11 @@ export async function kubeconfig(options: KubeconfigOptions): Promise<void> {
       return;
     }
     const path = options.output ?? kubeconfigPath(process.env);
+    const read = options.output === undefined ? kubeconfigPaths(process.env) : [];
+    const others = await Promise.all(read.filter((other) => other !== path).map((other) => readFile(other, 'utf8').catch(() => '')));
     let current = wanted;
     await changeKubeconfig(path, (text) => {
-      const name = freeContextName(text, wanted, make);
+      const name = freeContextName(text, wanted, make, others);
       if (options.context !== undefined && name !== wanted) {
         throw new Failure('KUBECONFIG', `${path} uses the name ${wanted} for another cluster`, {
           remedy: `choose another one: trivet kubeconfig --context ${name}`,

@@ -27,6 +27,8 @@ export interface UpOptions extends RunOptions {
   readonly drainTimeout?: number;
   /** Moves the endpoint if the cluster file has another one. Default: refuses such a file. */
   readonly mayMoveEndpoint?: boolean;
+  /** Names of new hosts: they are not skipped if they cannot be reached. Default: none. */
+  readonly joining?: readonly string[];
   /** Adds the cluster to the kubeconfig on this computer. Default false. */
   readonly kubeconfig?: boolean;
 }
@@ -110,6 +112,9 @@ export async function upOnce(options: UpOptions): Promise<number> {
         // If the hosts cannot be read, preflight has named the reason.
         throw (await needsMove(session.cluster, read).catch(() => false)) ? otherEndpoint : error;
       });
+      // Throws the reason, such as a refused connection.
+      for (const host of checked.cluster.skipped ?? [])
+        if (options.joining?.includes(host.name)) await session.connect(host, session.signal);
       const reached = reachableHosts(checked.cluster, checked.cluster.hosts);
       const quorum = membershipAfterUp(checked.cluster, returning.members, []);
       return {

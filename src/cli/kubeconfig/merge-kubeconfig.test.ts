@@ -71,8 +71,16 @@ test.each(['token: [a', '- token: secret-content', 'clusters: secret-content'])(
 test('freeContextName: leaves the name to another cluster, keeps it for the same one', () => {
   expect(freeContextName(users, 'prod', make)).toBe('prod');
   expect(freeContextName(users, 'kubernetes', make)).toBe('kubernetes-2');
-  const recreated = users.replace('https://198.51.100.1:6443', 'https://192.0.2.100:6443');
-  expect(freeContextName(recreated, 'kubernetes', make)).toBe('kubernetes');
+  const sameAddress = users.replace('https://198.51.100.1:6443', 'https://192.0.2.100:6443');
+  expect(freeContextName(sameAddress, 'kubernetes', make)).toBe('kubernetes-2');
+  expect(freeContextName(mergeKubeconfig('', make('kubernetes')), 'kubernetes', make)).toBe('kubernetes');
+  expect(freeContextName('', 'kubernetes', make, [users])).toBe('kubernetes-2');
+});
+
+test('mergeKubeconfig: keeps the namespace of a context, and refuses another kind of file', () => {
+  const chosen = mergeKubeconfig('', make('prod')).replace(/^( +)user: prod-admin$/m, '$&\n$1namespace: shop');
+  expect(mergeKubeconfig(chosen, make('prod'))).toContain('namespace: shop');
+  expect(() => mergeKubeconfig('kind: Cluster\n', make('prod'))).toThrow('its kind is not Config');
 });
 
 test('freeContextName: leaves a name whose user belongs to another cluster, also if only the cluster names differ', () => {

@@ -6,7 +6,7 @@ import type { Kubeconfig } from './admin-kubeconfig.ts';
 
 /**
  * The text with the cluster's entries added, or replaced where they have the same names; its context becomes the current one,
- * unless `switches` is false. Keeps comments, order and everything else. Throws KUBECONFIG without quoting the text if it is not a kubeconfig.
+ * unless `switches` is false. Keeps comments, order, the namespaces of contexts and everything else. Throws KUBECONFIG without quoting the text if it is not a kubeconfig.
  */
 export function mergeKubeconfig(text: string, own: Kubeconfig, { switches = true } = {}): string {
   const document = read(text);
@@ -15,7 +15,11 @@ export function mergeKubeconfig(text: string, own: Kubeconfig, { switches = true
     for (const entry of own[key]) {
       const place = list.items.findIndex((item) => isMap(item) && item.get('name') === entry.name);
       if (place < 0) list.items.push(document.createNode(entry));
-      else list.items[place] = document.createNode(entry);
+      else {
+        const namespace = list.getIn([place, 'context', 'namespace']);
+        list.items[place] = document.createNode(entry);
+        if (namespace !== undefined) list.setIn([place, 'context', 'namespace'], namespace);
+      }
     }
   }
   if (switches) document.set('current-context', own['current-context']);
@@ -23,22 +27,18 @@ export function mergeKubeconfig(text: string, own: Kubeconfig, { switches = true
 }
 
 /**
- * A context name that no other cluster has: `name`, else `name-2`, `name-3`, … A cluster is the same one if it has the same CA or
- * the same server, as it may have been recreated.
+ * A context name that no other cluster has: `name`, else `name-2`, `name-3`, … A cluster is the same one only if it has the same CA:
+ * another network may have the same addresses. `others`: the other files that kubectl reads, whose names must not be hidden.
  */
-export function freeContextName(text: string, name: string, make: (name: string) => Kubeconfig): string {
-  const config: unknown = read(text).toJS();
-  const clusters = clustersOf(config);
-  const names = ['clusters', 'contexts', 'users'].flatMap((key) => namesOf(config, key));
+export function freeContextName(text: string, name: string, make: (name: string) => Kubeconfig, others: readonly string[] = []): string {
+  const clusters = [text, ...others].flatMap((each) => clustersOf(read(each).toJS()));
+  const { names } = kubeconfigContents([text, ...others]);
   for (let number = 1; ; number += 1) {
     const candidate = number === 1 ? name : `${name}-${number}`;
     const { clusters: own, contexts, users } = make(candidate);
     const taken = [...own, ...contexts, ...users].some(({ name: wanted }) => names.includes(wanted));
     const ours = clusters.some((known) =>
-      own.some(
-        ({ name: same, cluster }) =>
-          same === known.name && (cluster.server === known.server || cluster['certificate-authority-data'] === known.ca),
-      ),
+      own.some(({ name: same, cluster }) => same === known.name && cluster['certificate-authority-data'] === known.ca),
     );
     if (!taken || ours) return candidate;
   }
@@ -126,6 +126,8 @@ function field(value: unknown, key: string): unknown {
 function read(text: string): Document {
   const document = parseDocument(text.trim() === '' ? '{apiVersion: v1, kind: Config}' : text);
   if (document.errors.length > 0 || !isMap(document.contents)) throw notAKubeconfig('it is not a YAML map');
+  // With `-o cluster.yaml` instead of `-f`, the admin's key would end up in a file that people commit.
+  if (!['Config', '', undefined].some((kind) => kind === document.get('kind'))) throw notAKubeconfig('its kind is not Config');
   // Block style, as an empty document defaults to flow style.
   document.contents.flow = false;
   return document;
