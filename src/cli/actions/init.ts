@@ -53,7 +53,7 @@ export async function init(addresses: readonly string[], { output, full = false,
   warnings.push(...withoutBundleWarning(spec.kubernetes.version));
   for (const message of warnings) process.stderr.write(`warning: ${message}\n`);
   const hasWorkers = options.file !== undefined || spec.hosts.some(({ roles }) => roles.includes('worker'));
-  if (!hasWorkers) process.stderr.write('there is no --worker, so the control-plane nodes get the role worker too, and run your pods\n');
+  if (!hasWorkers) process.stderr.write('no --worker is given, so the control-plane nodes run your pods too\n');
   const hosts = spec.hosts.map(
     (host): Host => (hasWorkers || !host.roles.includes('master') ? host : { ...host, roles: [...host.roles, 'worker'] }),
   );

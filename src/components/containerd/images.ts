@@ -12,7 +12,7 @@ import { containerImages } from './container-images.ts';
 /** The first control-plane node comes first: its kubeadm init runs while the other hosts import their images. */
 export const foundersImages: Phase = {
   name: 'founders-images',
-  summary: 'import the container images on the first control-plane node',
+  summary: 'import the container images on the first node',
   usualSeconds: 5,
   hosts: masters,
   plan: async (input) => ((await founder(input.cluster, input.read)) === input.host ? importSteps(input, 'founders-images') : []),

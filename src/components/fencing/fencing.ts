@@ -16,7 +16,7 @@ const runtimeDirectory = 'trivet-fence';
 
 export const fencing: Phase = {
   name: 'fencing',
-  summary: 'hosts stop serving if they were removed while they were off',
+  summary: 'keep removed hosts out of service when they boot',
   usualSeconds: 1,
   hosts: (cluster) => [...masters(cluster), ...vipBalancers(cluster)],
   plan: async (input) => {

@@ -19,7 +19,7 @@ export const initConfigPath = '/var/lib/trivet/kubeadm-init.yaml';
 
 export const firstMaster: Phase = {
   name: 'first-master',
-  summary: 'the first control-plane node: certificates, etcd, apiserver',
+  summary: 'create the first control-plane node',
   usualSeconds: 20,
   hosts: masters,
   plan: async ({ cluster, host, read }) => {
