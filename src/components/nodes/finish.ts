@@ -12,7 +12,7 @@ import { removalSteps } from './removed-labels.ts';
 
 export const finish: Phase = {
   name: 'finish',
-  summary: 'labels and taints; wait for the nodes and the endpoint',
+  summary: 'labels and taints; wait for nodes and endpoint',
   usualSeconds: 10,
   hosts: masters,
   adopted: true,
