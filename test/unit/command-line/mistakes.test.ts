@@ -97,7 +97,8 @@ describe.concurrent('a mistake on the command line', () => {
   });
 
   test('without a terminal, init creates the file too, and still feeds a pipe', async () => {
-    const shell = 'mkdir piped && cd piped && "$@" init 192.0.2.11-13 --worker 192.0.2.21 | "$@" render m3 --offline -f - >/dev/null && cat cluster.yaml';
+    const shell =
+      'mkdir piped && cd piped && "$@" init 192.0.2.11-13 --worker 192.0.2.21 | "$@" render m3 --offline -f - >/dev/null && cat cluster.yaml';
     expect(await trivet.run([], { shell })).toEqual({
       code: 0,
       stdout: expect.stringContaining('name: m3'),
