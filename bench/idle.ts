@@ -1,4 +1,4 @@
-/** Measures `trivet up` without changes on four hosts, and the start of the program: `./trivet --version` against `node -e 0`. */
+/** Measures `trivet up` without changes and `trivet status` on four hosts, and the start of the program: `./trivet --help` against `node -e 0`. */
 
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -29,11 +29,14 @@ const restSeconds = 20;
 
 await interruptible(Number(values['limit-minutes']), async (signal) => {
   const on = await surroundings();
-  const version = await starts(Number(values.starts), signal);
+  const help = await starts(Number(values.starts), signal);
   const benchLab = await labWithCluster({ name: values.name, bundle: values.bundle }, signal);
   try {
     await delay(restSeconds * 1000, undefined, { signal });
-    const result = { on, up: await ups(benchLab.clusterFile, Number(values.runs), signal), version };
+    const up = await ups(benchLab.clusterFile, Number(values.runs), signal);
+    const status: number[] = [];
+    while (status.length < up.length) status.push((await trivetSucceeds(['status', '-f', benchLab.clusterFile], signal)).seconds);
+    const result = { on, up, status, help };
     await saveResult('idle', result, values.results);
     console.log(idleTable(result));
   } finally {
@@ -53,14 +56,14 @@ async function ups(clusterFile: string, count: number, signal: AbortSignal): Pro
 }
 
 /** Uses the same Node as ./trivet. Ignores the first start of each, which may bundle, and warms the page cache. */
-async function starts(count: number, signal: AbortSignal): Promise<Idle['version']> {
-  await trivetSucceeds(['--version'], signal);
+async function starts(count: number, signal: AbortSignal): Promise<Idle['help']> {
+  await trivetSucceeds(['--help'], signal);
   const node = (await readFile(join(packageRoot(), 'dist', '.node'), 'utf8')).trim();
   await timedRun([node, '-e', '0'], signal);
-  const version: Idle['version'] = { trivet: [], node: [] };
+  const help: Idle['help'] = { trivet: [], node: [] };
   for (let run = 0; run < count; run++) {
-    version.trivet.push((await timedRun([trivetProgram, '--version'], signal)).seconds);
-    version.node.push((await timedRun([node, '-e', '0'], signal)).seconds);
+    help.trivet.push((await timedRun([trivetProgram, '--help'], signal)).seconds);
+    help.node.push((await timedRun([node, '-e', '0'], signal)).seconds);
   }
-  return version;
+  return help;
 }

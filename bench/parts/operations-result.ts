@@ -28,7 +28,7 @@ export type Operations = z.infer<typeof operationsSchema>;
 const rows: Readonly<Record<(typeof readers)[number], { readonly name: string; readonly limit?: number }>> = {
   status: { name: '`trivet status`', limit: 1 },
   doctor: { name: '`trivet doctor`', limit: 3 },
-  up: { name: '`trivet up` with nothing to do', limit: 5 },
+  up: { name: '`trivet up` with nothing to do', limit: 3 },
   typed: { name: '`kubectl get nodes,pods -A` and `etcdctl endpoint status --cluster` by SSH' },
 };
 
