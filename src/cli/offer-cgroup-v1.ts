@@ -1,4 +1,4 @@
-/** Offers to accept control groups of version 1, where nothing else keeps `up` from going on. */
+/** Offers to accept control groups of version 1, if nothing else stops `up`. */
 
 import type { Failure } from '../model/failure.ts';
 import { withKubernetesKey } from '../spec/edit-version.ts';
@@ -21,7 +21,7 @@ export async function offerCgroupV1(refusal: Failure, options: RunOptions, ask =
   if (change === undefined) throw refusal;
   const [finding = ''] = (refusal.findings[checks.indexOf('cgroup-v1')] ?? '').split(' Remedy: ');
   const advice =
-    'Version 1 still works, but Kubernetes will drop it. If you accept it, this error and the other checks of the kernel become warnings. For production, boot the hosts with systemd.unified_cgroup_hierarchy=1 instead.';
+    'Version 1 still works, but Kubernetes will drop it. If you accept it, this error and kubeadm’s checks of the kernel become warnings. For production, boot the hosts with systemd.unified_cgroup_hierarchy=1 instead.';
   process.stderr.write(fitTerminal(`${finding}\n${advice}\n`, process.stderr));
   if (!(await ask(`Accept cgroup v1 in ${file}?`)) || !(await writeFileChange(change))) throw refusal;
   process.stderr.write(`added ignorePreflightErrors: [SystemVerification] to ${file}\n`);

@@ -22,7 +22,7 @@ export const suggestions: Readonly<Record<string, string>> = {
   ...toEach('trivet lab up', 'local', 'sandbox'),
   demo: 'trivet lab up creates practice hosts on this computer; in a checkout, npm run demo also creates a cluster and cuts its power',
   etcd: 'trivet status shows the members of etcd; trivet backup now saves its data',
-  restart: 'trivet doctor --fix starts what has stopped; trivet up applies changes from the cluster file',
+  restart: 'trivet doctor finds what has stopped; trivet up applies changes from the cluster file',
   update: 'trivet up applies changes from the cluster file',
   logs: 'each run writes a log to ~/.local/state/trivet/logs, and errors name it; trivet support collects them with the journals of the hosts',
 };
