@@ -17,6 +17,7 @@ import { emit, testBundle, until } from './on-lab.ts';
 import { foundByDiscovery } from './parts/care-discovery.ts';
 import { careAsStaticPod } from './parts/care-static-pod.ts';
 import { endLabAfterAll } from './parts/end-lab.ts';
+import { relaxedBudgets } from './parts/relaxed-budgets.ts';
 
 const lab = 'readmetest';
 const home = mkdtempSync(join(tmpdir(), 'trivet-readme-'));
@@ -72,7 +73,7 @@ for (const command of commands) {
 }
 
 async function runCommand(command: string): Promise<void> {
-  if (command.includes(' drill run ')) usePowerSwitches();
+  if (command.includes(' drill run ')) prepareDrill();
   const run = async () => {
     const result = await asNewUser(/^\.\/trivet (up|reset|drill run)\b/.test(command) ? `${command} -y` : command);
     if (command.startsWith('./trivet init ') && (await hasCgroupV1())) acceptCgroupV1();
@@ -89,10 +90,14 @@ async function runCommand(command: string): Promise<void> {
   else await run();
 }
 
-/** Without a power switch the drill isolates the host, whose programs then reconnect in a busy loop: too much for cores that all hosts share. */
-function usePowerSwitches(): void {
+/**
+ * Without a power switch the drill isolates the host, whose programs then reconnect in a busy loop: too much for cores that all hosts share.
+ * With the usual budgets, the verdict would depend on how long etcd's election happens to take on those cores.
+ */
+function prepareDrill(): void {
+  const drill = JSON.stringify({ budgets: relaxedBudgets });
   const file = join(home, 'cluster.yaml');
-  writeFileSync(file, readFileSync(file, 'utf8').replace(/^spec:\n/m, `spec:\n  lab: ${lab}\n`));
+  writeFileSync(file, readFileSync(file, 'utf8').replace(/^spec:\n/m, `spec:\n  lab: ${lab}\n  drill: ${drill}\n`));
 }
 
 /** The hosts of a lab share the control groups of this computer. */

@@ -12,6 +12,7 @@ import { findChromium } from '../../browser/chromium.ts';
 import { healthyStatus, onHost, outputOf, quick, trivet, trivetOk, until } from '../on-lab.ts';
 import { type Found, searchHost, statusWith } from './drill-credentials.ts';
 import { type DrillRow, drillRow, drillRows } from './drill-rows.ts';
+import { relaxedBudgets } from './relaxed-budgets.ts';
 import { watchDashboard } from './watch-dashboard.ts';
 
 export interface DrillSuite {
@@ -21,19 +22,7 @@ export interface DrillSuite {
   readonly cluster: () => { readonly lab: Lab; readonly file: string };
 }
 
-/**
- * Budgets in milliseconds for a small, shared computer. bench/ measures the speed; these tests only detect outages that must never happen.
- * Clients run outside the cluster and on the worker only, for the same reason.
- */
-const relaxedBudgets = Object.entries({
-  'new-connections': 10_000,
-  'linearizable-reads': 20_000,
-  writes: 20_000,
-  'reused-connection': 20_000,
-  watch: 30_000,
-  kubelet: 60_000,
-  recover: 300_000,
-}).flatMap(([name, ms]) => ['--budget', `${name}=${ms}`]);
+const budgetFlags = Object.entries(relaxedBudgets).flatMap(([name, ms]) => ['--budget', `${name}=${ms}`]);
 
 const recordings = join(stateDirectory(), 'recordings');
 
@@ -41,10 +30,11 @@ const recordings = join(stateDirectory(), 'recordings');
 export function drillSuite({ step, cluster }: DrillSuite): void {
   const lab = () => cluster().lab.name;
   const file = () => cluster().file;
-  const passes = (...args: readonly string[]) => passesWithin(relaxedBudgets, ...args);
+  const passes = (...args: readonly string[]) => passesWithin(budgetFlags, ...args);
   const passesWithin = async (budgets: readonly string[], ...args: readonly string[]) => {
     for (let left = 2; ; left -= 1) {
       await healthyStatus(file());
+      // Clients run outside the cluster and on the worker only, to spare the cores.
       const { stdout } = await trivet(['drill', 'run', '-f', file(), '-y', '-o', 'json', '--clients-on', 'w1', ...budgets, ...args]);
       const failure = failureOf(drillRow(stdout));
       if (failure === undefined) return;
@@ -106,9 +96,7 @@ export function drillSuite({ step, cluster }: DrillSuite): void {
   step('refuses the second of two drills at once', async () => {
     await healthyStatus(file());
     const runs = await Promise.all(
-      [1, 2].map(() =>
-        trivet(['drill', 'run', 'kubelet-killed', '-f', file(), '-y', '-o', 'json', '--clients-on', 'w1', ...relaxedBudgets]),
-      ),
+      [1, 2].map(() => trivet(['drill', 'run', 'kubelet-killed', '-f', file(), '-y', '-o', 'json', '--clients-on', 'w1', ...budgetFlags])),
     );
     const [other, ...more] = runs.filter(({ stdout }) => drillRows(stdout).some(({ result }) => result !== 'refused'));
     const refused = runs.find((run) => run !== other);
