@@ -114,7 +114,7 @@ export async function changeCluster(
     const prepared = await decide(session);
     const explain = () => {
       screen.pause();
-      if (!json && prepared.explanation !== undefined) process.stderr.write(prepared.explanation);
+      if (!json && prepared.explanation !== undefined) process.stderr.write(fitTerminal(prepared.explanation, process.stderr));
     };
     if (options.yes && !options.dryRun) {
       explain();
@@ -129,14 +129,11 @@ export async function changeCluster(
       const { planned, skipped } = await runOperation({ ...input(session, prepared), mode: 'plan' });
       explain();
       const plan = { steps: planned, skipped };
-      if (options.dryRun) await printResult(format, { data: planData(plan), text: () => planText(plan) });
-      else
-        process.stderr.write(
-          briefPlanText(
-            plan,
-            prepared.operation.stages.flatMap(({ phases }) => phases),
-          ),
-        );
+      if (options.dryRun) await printResult(format, { data: planData(plan), text: () => fitTerminal(planText(plan), process.stdout) });
+      else {
+        const phases = prepared.operation.stages.flatMap((stage) => stage.phases);
+        process.stderr.write(fitTerminal(briefPlanText(plan, phases), process.stderr));
+      }
       if (options.dryRun && options.exitCode && planned.length > 0) process.exitCode = 2;
       if (options.dryRun || planned.length === 0) return prepared;
     } else explain();

@@ -17,7 +17,9 @@ export interface FindClusterInput {
 /** Throws the first failure if none of the hosts can be reached. */
 export async function findCluster({ given, options, connect }: FindClusterInput): Promise<ClusterSpec> {
   const failures: unknown[] = [];
-  for (const host of masters(given)) {
+  for (const named of masters(given)) {
+    // Its name in the cluster is not known yet.
+    const host = { ...named, name: named.address };
     try {
       const found = foundCluster.parse(await (await connect(host)).run(foundCluster.argv, { timeoutSeconds: 20 }));
       const spec = await specOf(found, host, options);

@@ -34,3 +34,13 @@ test('joiningHosts: refuses the address of another host, which would join nothin
   expect(refused({ master: ['192.0.2.21'] })).toThrow('192.0.2.21 is the address of w1 (roles: worker)');
   expect(refused({})).toThrow('no host is given');
 });
+
+test('joiningHosts: refuses a name that is taken, and names the commands that keep it', () => {
+  expect(() => joiningHosts(hosts, { node: ['m1=192.0.2.22'] })).toThrow(
+    expect.objectContaining({
+      message: 'm1 is the name of 192.0.2.11 in the cluster file',
+      remedy: expect.stringContaining('trivet replace m1 192.0.2.22'),
+    }),
+  );
+  expect(() => joiningHosts(hosts, { node: ['db=192.0.2.22', 'db=192.0.2.23'] })).toThrow('two new hosts have the name db');
+});

@@ -14,7 +14,7 @@ export interface GivenHosts {
 
 /**
  * Hosts without a name get the next free one: m4, w2. Leaves out those that are in the file already: an interrupted run has written their lines.
- * Throws USAGE for an address that belongs to another host there.
+ * Throws USAGE for an address or a name that belongs to another host.
  */
 export function joiningHosts(listed: readonly Host[], { master = [], node = [], lb = [] }: GivenHosts): readonly NewHost[] {
   const names = new Set(listed.map(({ name }) => name));
@@ -24,7 +24,7 @@ export function joiningHosts(listed: readonly Host[], { master = [], node = [], 
     ...lb.flatMap((text) => parse(text, 'lb')),
   ];
   if (given.length === 0) {
-    throw new Failure('USAGE', 'no host is given', { remedy: 'trivet join --node 192.0.2.22, or --master for a control-plane node' });
+    throw new Failure('USAGE', 'no host is given', { remedy: 'trivet join --worker 192.0.2.22, or --master for a control-plane node' });
   }
   return given.flatMap(({ name, address, user, port, role }): readonly NewHost[] => {
     const known = listed.find((host) => [host.address, host.internalAddress].includes(address));
@@ -32,6 +32,7 @@ export function joiningHosts(listed: readonly Host[], { master = [], node = [], 
       refuseOther(known, { name, address, role });
       return [];
     }
+    if (name !== undefined && names.has(name)) throw nameTaken(listed, name, address);
     const own = name ?? freeName(role.charAt(0), names);
     names.add(own);
     return [{ name: own, address, role, ...(user && { user }), ...(port === undefined ? {} : { port }) }];
@@ -48,6 +49,15 @@ function freeName(letter: string, names: ReadonlySet<string>): string {
   let number = 1;
   while (names.has(`${letter}${number}`)) number += 1;
   return `${letter}${number}`;
+}
+
+function nameTaken(listed: readonly Host[], name: string, address: string): Failure {
+  const known = listed.find((host) => host.name === name);
+  if (known === undefined) return new Failure('USAGE', `two new hosts have the name ${name}`, { remedy: 'give each host its own name' });
+  return new Failure('USAGE', `${name} is the name of ${known.address} in the cluster file`, {
+    host: name,
+    remedy: `choose another name; if the new host takes its place: trivet replace ${name} ${address}; if ${name} has moved: trivet renumber ${name} ${address}`,
+  });
 }
 
 function refuseOther(

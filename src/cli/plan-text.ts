@@ -74,7 +74,7 @@ function stepsText(steps: readonly Step[]): string {
     const name = key.slice(0, key.indexOf('/'));
     if (name !== phase) lines.push(`${name}`);
     phase = name;
-    lines.push(`  ${title}  [${sorted(hosts).join(', ')}]`);
+    lines.push(`  ${title}  [${sorted([...new Set(hosts)]).join(', ')}]`);
   }
   return `${lines.join('\n')}\n${total(steps)}.\n`;
 }

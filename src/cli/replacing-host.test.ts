@@ -40,3 +40,15 @@ test('refuseWithoutLine: names the line or the flag that is missing', () => {
   );
   expect(refused(undefined)).toThrow(expect.objectContaining({ remedy: expect.stringContaining('add m4=192.0.2.14 to --master') }));
 });
+
+test('replacingHost: refuses the name or the address of a third host', () => {
+  expect(() => replacingHost(hosts, 'm3', 'm4=192.0.2.12')).toThrow('192.0.2.12 is the address of m2');
+  expect(() => replacingHost(hosts, 'm3', 'm2=192.0.2.14')).toThrow('m2 is the name of 192.0.2.12');
+  expect(replacingHost(hosts, 'm3', 'm4=192.0.2.13').address).toEqual({ name: 'm4', address: '192.0.2.13' });
+});
+
+test('replacingHost: names the host that an address belongs to', () => {
+  expect(() => replacingHost(hosts, '192.0.2.13', 'm4=192.0.2.14')).toThrow(
+    expect.objectContaining({ remedy: 'run it again with m3 instead of 192.0.2.13' }),
+  );
+});

@@ -2,6 +2,7 @@
 
 import { Failure } from '../model/failure.ts';
 import type { Host } from '../model/host.ts';
+import { unknownHost } from '../model/unknown-host.ts';
 import type { HostAddress } from '../spec/edit-hosts.ts';
 
 export interface ReplacingHost {
@@ -19,11 +20,7 @@ export function replacingHost(hosts: readonly Host[], old: string, by: string | 
   if (listed !== undefined) return { host: notAdopted(listed), address: undefined };
   const former = hosts.find(({ name }) => name === old);
   const [, name = old, address] = /^(?:([a-z0-9][a-z0-9.-]*)=)?(\d+\.\d+\.\d+\.\d+)$/.exec(by ?? '') ?? [];
-  if (former === undefined) {
-    throw new Failure('USAGE', `there is no host ${old} in the cluster file`, {
-      remedy: `its hosts are ${hosts.map((host) => host.name).join(', ')}`,
-    });
-  }
+  if (former === undefined) throw unknownHost(old, 'the cluster file', hosts);
   if (address === undefined) {
     throw new Failure('USAGE', `${by} is not a host`, {
       remedy: `the new host is a name in the cluster file, or NAME=ADDRESS: trivet replace ${old} m4=192.0.2.14`,
@@ -32,6 +29,7 @@ export function replacingHost(hosts: readonly Host[], old: string, by: string | 
   // After an interrupted run, its line may be there already.
   const same = hosts.find((host) => host.name === name && host.address === address);
   if (same !== undefined) return { host: same, address: undefined };
+  refuseTaken(hosts, former, { name, address });
   if (former.internalAddress !== former.address) {
     throw new Failure(
       'USAGE',
@@ -58,6 +56,23 @@ export function refuseWithoutLine(old: Host, by: HostAddress, file: string | und
           : `trivet cannot edit this file as it is written. ${withOwnLine(old.name, old, by)}`,
     },
   );
+}
+
+function refuseTaken(hosts: readonly Host[], former: Host, { name, address }: HostAddress): void {
+  const others = hosts.filter((host) => host !== former);
+  const owner = others.find((host) => [host.address, host.internalAddress].includes(address));
+  if (owner !== undefined) {
+    throw new Failure('USAGE', `${address} is the address of ${owner.name} in the cluster file`, {
+      host: owner.name,
+      remedy: `name the address of the new host; if no host takes the place of ${former.name}: trivet remove ${former.name}`,
+    });
+  }
+  const namesake = others.find((host) => host.name === name);
+  if (namesake === undefined) return;
+  throw new Failure('USAGE', `${name} is the name of ${namesake.address} in the cluster file`, {
+    host: name,
+    remedy: `choose another name for the new host, or keep the old one: trivet replace ${former.name} ${address}`,
+  });
 }
 
 function withOwnLine(old: string, { roles }: Host, { name, address }: HostAddress, internalAddress?: string): string {

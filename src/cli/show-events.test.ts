@@ -55,6 +55,12 @@ function simulate(columns: number, options: { rows?: number; verbose?: boolean }
   return { stream, screen, send };
 }
 
+test('breaks a long warning between words', () => {
+  const { stream, send } = simulate(60);
+  send({ kind: 'warning', message: 'control groups are version 1: the cluster file accepts that, but Kubernetes will drop it' });
+  expect(stream.screen()).toBe('! control groups are version 1: the cluster file accepts\n    that, but Kubernetes will drop it');
+});
+
 const phase = (state: 'started' | 'finished' | 'failed', more: Partial<Extract<EventBody, { kind: 'phase' }>> = {}) =>
   ({ kind: 'phase', state, phase: 'runtime', summary: 'install containerd', hosts: ['m1', 'm2'], usualSeconds: 20, ...more }) as const;
 const step = (host: string, state: 'started' | 'changed' | 'failed' | 'unchanged', title = 'install packages') =>

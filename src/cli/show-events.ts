@@ -5,6 +5,7 @@
 
 import { stripVTControlCharacters, styleText } from 'node:util';
 import type { Event } from '../model/event.ts';
+import { fitTerminal } from './fit-terminal.ts';
 import { liveRegion, type TerminalStream } from './live-region.ts';
 import { plainLines } from './plain-lines.ts';
 import { runView, type Tone, type ViewLine } from './run-view.ts';
@@ -60,7 +61,8 @@ function showLive({ stream, verbose, colours = process.env.NO_COLOR === undefine
     const frame = spinner[Math.floor((now() - start) / frameMilliseconds) % spinner.length] ?? '';
     const live = view.current(now(), rows);
     const text = (line: ViewLine) => lineText(line, { columns, colours, mark: line.tone === 'busy' ? frame : marks[line.tone] });
-    region.draw(above.map(text), live.map(text));
+    const whole = (line: ViewLine) => (isNeverCut(line) ? brokenLines(line, columns, colours) : [text(line)]);
+    region.draw(above.flatMap(whole), live.map(text));
     if (live.length === 0) stop();
     else timer ??= setInterval(() => draw([]), frameMilliseconds).unref();
   };
@@ -119,9 +121,24 @@ export function lineText(
   const characters = [...stripVTControlCharacters(line.text).replaceAll(/[\r\n\t]+/g, ' ')];
   const fits = characters.length + 2 + line.tail.length <= room;
   const tail = fits ? line.tail : line.tail.replace(/, usually.*/, '');
-  const text =
-    line.tone === 'bad' || line.tone === 'warning' ? characters.join('') : cut(characters, tail === '' ? room : room - 2 - tail.length);
+  const text = isNeverCut(line) ? characters.join('') : cut(characters, tail === '' ? room : room - 2 - tail.length);
   return `${indent}${colour(colourOf[line.tone], mark)} ${line.tone === 'quiet' ? colour('gray', text) : text}${tail === '' ? '' : `  ${colour('gray', tail)}`}`;
+}
+
+function isNeverCut({ tone }: ViewLine): boolean {
+  return tone === 'bad' || tone === 'warning';
+}
+
+/** The terminal would break a long line in the middle of a word. */
+function brokenLines(line: ViewLine, columns: number, colours: boolean): readonly string[] {
+  const lead = 2 * line.depth + 2;
+  const texts = fitTerminal(line.text.replaceAll(/[\r\n\t]+/g, ' '), { isTTY: true, columns: columns - 1 - lead }).split('\n');
+  return texts.map((text, index) =>
+    lineText(
+      { ...line, text, tail: index === texts.length - 1 ? line.tail : '' },
+      { columns, colours, mark: index === 0 ? marks[line.tone] : ' ' },
+    ),
+  );
 }
 
 function cut(characters: readonly string[], room: number): string {

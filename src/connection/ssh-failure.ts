@@ -11,6 +11,8 @@ interface Known {
   readonly cause: string;
   /** Default: the ssh command to try by hand. */
   readonly remedy?: string;
+  /** Shown before the ssh command. */
+  readonly advice?: string;
 }
 
 /** The first phrase that matches decides. Those of OpenSSH have been stable since version 7; the others are those of PAM and login shells. */
@@ -53,7 +55,12 @@ const known: readonly Known[] = [
     cause: 'it is booting or shutting down, and admits only root',
   },
   { phrase: /Too many authentication failures/, code: 'AUTHENTICATION', cause: 'ssh offered too many keys before the right one' },
-  { phrase: /Permission denied/, code: 'AUTHENTICATION', cause: 'it rejects the user, the key or the password' },
+  {
+    phrase: /Permission denied/,
+    code: 'AUTHENTICATION',
+    cause: 'it rejects the user, the key or the password',
+    advice: 'name the user, the key or the password (--user, --pk, --ask-passwd, or spec.ssh of the cluster file)',
+  },
   { phrase: /Could not resolve hostname/, code: 'CONNECTION_REFUSED', cause: 'its name cannot be resolved' },
   {
     phrase: /Connection timed out|Operation timed out|timed out during banner/,
@@ -61,7 +68,12 @@ const known: readonly Known[] = [
     cause: 'connection timed out',
   },
   { phrase: /No route to host|Network is unreachable|Host is down/, code: 'CONNECTION_TIMEOUT', cause: 'no route to host' },
-  { phrase: /Connection refused/, code: 'CONNECTION_REFUSED', cause: 'connection refused' },
+  {
+    phrase: /Connection refused/,
+    code: 'CONNECTION_REFUSED',
+    cause: 'connection refused',
+    advice: 'start sshd there, or name its port (--port, or spec.ssh.port of the cluster file)',
+  },
   {
     phrase: /Connection (closed|reset) by UNKNOWN port|stdio forwarding failed/,
     code: 'CONNECTION_REFUSED',
@@ -93,7 +105,7 @@ export function sshFailure(host: Host, stderr: string, sshCommand: string): Fail
   }
   return new Failure(code, `cannot connect to ${place}: ${cause}`, {
     host: host.name,
-    remedy: match?.remedy ?? `Try: ${sshCommand}`,
+    remedy: match?.remedy ?? `${match?.advice === undefined ? '' : `${match.advice}. `}Try: ${sshCommand}`,
     ...(output === '' ? {} : { findings: [`ssh: ${output}`] }),
     cause: stderr,
   });

@@ -14,6 +14,7 @@ import type { ReadFact } from '../model/fact.ts';
 import { Failure, isUnreachable } from '../model/failure.ts';
 import type { Host, Role } from '../model/host.ts';
 import type { MembershipChange } from '../model/membership.ts';
+import { unknownHost } from '../model/unknown-host.ts';
 import { expiredOnControlPlane } from './expired-on-control-plane.ts';
 import { refuseRunningHosts } from './refuse-running-hosts.ts';
 import { refuseSilentBalancers } from './refuse-silent-balancers.ts';
@@ -113,10 +114,7 @@ function unlisted(cluster: Cluster, { nodes: known, members }: LivingCluster, na
   const address = node?.internalAddress ?? (member === undefined ? undefined : new URL(member.clientUrl).hostname);
   const [first] = cluster.hosts;
   if (address === undefined || first === undefined) {
-    const all = new Set([...cluster.hosts, ...known, ...members].map((one) => one.name).filter((one) => one !== ''));
-    throw new Failure('USAGE', `there is no host ${name} in the cluster ${cluster.name}`, {
-      remedy: `its hosts are ${[...all].join(', ')}`,
-    });
+    throw unknownHost(name, `the cluster ${cluster.name}`, [...cluster.hosts, ...known, ...members]);
   }
   const hosted = cluster.etcd.name === 'hosted' && member !== undefined;
   const role: Role = node === undefined || controlPlaneLabel in node.labels ? 'master' : 'worker';

@@ -5,10 +5,11 @@ import { stringify } from 'yaml';
 import { Failure } from '../../model/failure.ts';
 import type { ClusterOptions } from '../cluster-options.ts';
 import { findControlPlaneNode } from '../find-control-plane-node.ts';
+import { fitTerminal } from '../fit-terminal.ts';
 import { adminKubeconfig } from '../kubeconfig/admin-kubeconfig.ts';
 import { type Access, adminConfPath, clusterAccess } from '../kubeconfig/cluster-access.ts';
 import { changeKubeconfig, kubeconfigPath, kubeconfigPaths } from '../kubeconfig/kubeconfig-file.ts';
-import { freeContextName, mergeKubeconfig } from '../kubeconfig/merge-kubeconfig.ts';
+import { freeContextName, kubeconfigContents, mergeKubeconfig } from '../kubeconfig/merge-kubeconfig.ts';
 import { isForPrograms } from '../print-result.ts';
 import { withCluster } from '../with-cluster.ts';
 
@@ -40,7 +41,7 @@ export async function kubeconfig(options: KubeconfigOptions): Promise<void> {
     const path = options.output ?? kubeconfigPath(process.env);
     const read = options.output === undefined ? kubeconfigPaths(process.env) : [];
     const others = await Promise.all(read.filter((other) => other !== path).map((other) => readFile(other, 'utf8').catch(() => '')));
-    let current = wanted;
+    let done = '';
     await changeKubeconfig(path, (text) => {
       const name = freeContextName(text, wanted, make, others);
       if (options.context !== undefined && name !== wanted) {
@@ -49,10 +50,13 @@ export async function kubeconfig(options: KubeconfigOptions): Promise<void> {
         });
       }
       const own = make(name);
-      current = own['current-context'];
+      const current = own['current-context'];
+      const verb = kubeconfigContents([text]).contexts.some((context) => context.name === current) ? 'updated' : 'added';
+      const why = name === wanted ? '' : `; the name ${wanted} belongs to another cluster`;
+      done = `${verb} the context ${current} and made it the current one${why}`;
       return mergeKubeconfig(text, own);
     });
-    process.stderr.write(`${path}: added the context ${current} and made it the current one\n${nextSteps(access)}`);
+    process.stderr.write(fitTerminal(`${path}: ${done}\n${nextSteps(access)}`, process.stderr));
   });
 }
 

@@ -6,10 +6,11 @@ import { refuseFormerEndpoint } from '../../operations/endpoint-move/refuse-form
 import { planRemoval } from '../../operations/plan-removal.ts';
 import { remove as operation, removeWhileMoving, withBackup } from '../../operations/remove.ts';
 import { withoutHosts } from '../../spec/edit-hosts.ts';
-import { changeCluster, type RunOptions } from '../change-cluster.ts';
+import { changeCluster, type Prepared, type RunOptions } from '../change-cluster.ts';
 import { clusterFileOf, type FileChange, planFileChange, writeFileChange } from '../edit-cluster-file.ts';
 import { quorumText } from '../quorum-text.ts';
 import { tracesOf } from '../run-preflight.ts';
+import type { Session } from '../with-cluster.ts';
 
 export interface RemoveOptions extends RunOptions {
   /** Seconds; 0: pods are not evicted. */
@@ -25,24 +26,11 @@ export async function remove(hosts: readonly string[], options: RemoveOptions): 
     command: 'remove',
     bundle: true,
     prepare: async (session) => {
-      const read = factReader({ ...session, mode: 'apply' });
-      const removal = await planRemoval(session.cluster, { names, drainSeconds: options.drainTimeout }, read);
-      const { cluster, leaving, quorum } = removal;
+      const removal = await prepareRemoval(session, names, options.drainTimeout);
       moving = removal.moving;
-      if (!moving) await refuseFormerEndpoint(cluster, read);
       change =
         file === undefined ? undefined : await planFileChange(file, `without ${names.join(' and ')}`, (text) => withoutHosts(text, names));
-      return {
-        operation: withBackup(
-          moving ? removeWhileMoving : operation,
-          leaving.map(({ host }) => host),
-        ),
-        cluster,
-        traces: await tracesOf(cluster, session, read),
-        explanation: `${leaving.map(leavingLine).join('')}${quorum === undefined ? '' : quorumText(quorum)}`,
-        question: `Remove ${names.join(' and ')} from the cluster ${cluster.name}?`,
-        shows: 'explanation',
-      };
+      return removal;
     },
     report: async ({ cluster }, { seconds, skipped }) => {
       const edited = change !== undefined && (await writeFileChange(change));
@@ -62,6 +50,29 @@ export async function remove(hosts: readonly string[], options: RemoveOptions): 
   });
 }
 
+/** `moving`: the endpoint is being moved. Throws as planRemoval() does. */
+export async function prepareRemoval(
+  session: Session,
+  names: readonly string[],
+  drainSeconds: number,
+): Promise<Prepared & { readonly moving: boolean }> {
+  const read = factReader({ ...session, mode: 'apply' });
+  const { cluster, leaving, quorum, moving } = await planRemoval(session.cluster, { names, drainSeconds }, read);
+  if (!moving) await refuseFormerEndpoint(cluster, read);
+  return {
+    operation: withBackup(
+      moving ? removeWhileMoving : operation,
+      leaving.map(({ host }) => host),
+    ),
+    cluster,
+    traces: await tracesOf(cluster, session, read),
+    explanation: `${leaving.map(leavingLine).join('')}${quorum === undefined ? '' : quorumText(quorum)}`,
+    question: `Remove ${names.join(' and ')} from the cluster ${cluster.name}?`,
+    shows: 'explanation',
+    moving,
+  };
+}
+
 export function linesNote(names: readonly string[], file: string | undefined, edited: boolean): readonly string[] {
   const [whose, were] = names.length === 1 ? ['its line', 'was'] : ['their lines', 'were'];
   return [edited ? `${whose} ${were} deleted from ${file}` : `now delete ${whose} from ${file ?? 'your command line'}`];
@@ -70,7 +81,7 @@ export function linesNote(names: readonly string[], file: string | undefined, ed
 /** Only nodes join by flags; other hosts need their lines in the cluster file. */
 export function returnNote(leaving: readonly Pick<LeavingHost, 'host'>[]): readonly string[] {
   const flags = leaving.flatMap(({ host: { roles, address } }) =>
-    roles.includes('master') ? [`--master ${address}`] : roles.includes('worker') ? [`--node ${address}`] : [],
+    roles.includes('master') ? [`--master ${address}`] : roles.includes('worker') ? [`--worker ${address}`] : [],
   );
   return flags.length === 0 ? [] : [`to add ${leaving.length === 1 ? 'it' : 'them'} again: trivet join ${flags.join(' ')}`];
 }

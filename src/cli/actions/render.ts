@@ -8,6 +8,7 @@ import type { Bundle } from '../../model/bundle.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import type { ReadFact } from '../../model/fact.ts';
 import { Failure } from '../../model/failure.ts';
+import { unknownHost } from '../../model/unknown-host.ts';
 import { up } from '../../operations/up.ts';
 import { withoutBundleWarning } from '../../versions/versions.ts';
 import { bindCluster } from '../bind-cluster.ts';
@@ -54,11 +55,7 @@ async function show(
   bundle = cluster.bundle,
 ): Promise<void> {
   const host = cluster.hosts.find(({ name }) => name === hostName);
-  if (host === undefined) {
-    throw new Failure('USAGE', `there is no host ${hostName} in the cluster ${cluster.name}`, {
-      remedy: `its hosts are: ${cluster.hosts.map(({ name }) => name).join(', ')}`,
-    });
-  }
+  if (host === undefined) throw unknownHost(hostName, `the cluster ${cluster.name}`, cluster.hosts);
   const rendered = await renderHost({
     operation: up,
     cluster: {

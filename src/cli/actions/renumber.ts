@@ -1,6 +1,7 @@
 /** Implements trivet renumber: changes the address of a host in the cluster file and runs `up`, which lets the host join again with it. */
 
 import { Failure } from '../../model/failure.ts';
+import { unknownHost } from '../../model/unknown-host.ts';
 import { withAddress, withoutAdopted } from '../../spec/edit-hosts.ts';
 import { parseIpv4 } from '../../spec/ipv4.ts';
 import { readClusterSpec } from '../cluster-options.ts';
@@ -17,11 +18,9 @@ export async function renumber(name: string, address: string, options: RemoveOpt
   }
   const { hosts } = await readClusterSpec(options, () => undefined);
   const host = hosts.find((one) => one.name === name);
-  if (host === undefined || parseIpv4(address) === undefined) {
-    throw new Failure('USAGE', host === undefined ? `there is no host ${name} in ${file}` : `${address} is not an IPv4 address`, {
-      remedy: `trivet renumber NAME ADDRESS; its hosts are ${hosts.map((one) => one.name).join(', ')}`,
-    });
-  }
+  if (host === undefined) throw unknownHost(name, file, hosts);
+  if (parseIpv4(address) === undefined)
+    throw new Failure('USAGE', `${address} is not an IPv4 address`, { remedy: `trivet renumber ${name} ADDRESS` });
   // An interrupted run has changed the line already.
   if (host.internalAddress === address && !host.adopted) return up(options);
   // The host leaves and joins again, so trivet has to set it up.

@@ -20,7 +20,7 @@ import { quorumText } from '../quorum-text.ts';
 import { type ReplacingHost, refuseWithoutLine, replacingHost } from '../replacing-host.ts';
 import { runPreflight } from '../run-preflight.ts';
 import type { Session } from '../with-cluster.ts';
-import { leavingLine, type RemoveOptions, remove } from './remove.ts';
+import { leavingLine, prepareRemoval, type RemoveOptions, remove } from './remove.ts';
 
 /** `by`: as for replacingHost(). */
 export async function replace(old: string, by: string | undefined, options: RemoveOptions): Promise<void> {
@@ -43,7 +43,7 @@ export async function replace(old: string, by: string | undefined, options: Remo
         change = await edited(`with ${host.name}`, (text) => (address === undefined ? text : withCopiedHost(text, old, address)));
         const former = cluster.hosts.find(({ name }) => name === old);
         if (change === undefined && address !== undefined && former !== undefined) refuseWithoutLine(former, address, file);
-        return prepareJoin(session, old, joining, read, options.drainTimeout);
+        return prepareJoin(session, old, joining, read, options);
       }
       change = await edited(`with ${host.name} instead of ${old}`, (text) => {
         if (address !== undefined) return withReplacedHost(text, old, address);
@@ -99,8 +99,15 @@ async function prepareJoin(
   old: string,
   { host, address }: ReplacingHost,
   read: ReadFact,
-  drainSeconds: number,
+  { drainTimeout: drainSeconds, dryRun }: RemoveOptions,
 ): Promise<Prepared> {
+  // An interrupted run has joined it, or the operator has named the wrong host.
+  const isMember = await works(session.cluster, host.name, read);
+  const first = isMember ? `${host.name} is in the cluster already, so no host joins` : `${host.name} (${host.address}) joins first`;
+  if (isMember && dryRun) {
+    const removal = await prepareRemoval(session, [old], drainSeconds);
+    return { ...removal, explanation: `${first}\n${removal.explanation}` };
+  }
   const { hosts } = session.cluster;
   const cluster = address === undefined ? session.cluster : { ...session.cluster, hosts: [...hosts, host] };
   const { quorum } = await planRemoval(cluster, { names: [old], drainSeconds, joining: [host], joinsFirst: true }, read);
@@ -109,8 +116,8 @@ async function prepareJoin(
   return {
     ...checked,
     operation: up,
-    explanation: `${host.name} (${host.address}) joins first; then ${old} leaves, and is cleaned\n${quorum === undefined ? '' : quorumText(quorum)}`,
-    question: `Replace ${old} by ${host.name}?`,
+    explanation: `${first}; ${isMember ? '' : 'then '}${old} leaves, and is cleaned\n${quorum === undefined ? '' : quorumText(quorum)}`,
+    question: isMember ? `Remove ${old} from the cluster ${cluster.name}?` : `Replace ${old} by ${host.name}?`,
     shows: 'explanation',
   };
 }

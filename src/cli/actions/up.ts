@@ -5,7 +5,8 @@ import { phaseNames, type RunOperationResult, refuseUnknownPhases } from '../../
 import { requestSurvey } from '../../health/preflight/gather-survey.ts';
 import { type Cluster, isNodeLocal, reachableHosts } from '../../model/cluster.ts';
 import type { ReadFact } from '../../model/fact.ts';
-import { Failure } from '../../model/failure.ts';
+import { Failure, isUnreachable } from '../../model/failure.ts';
+import type { Host } from '../../model/host.ts';
 import { refuseEmptyCluster } from '../../operations/refuse-empty-cluster.ts';
 import { replace, withBackup } from '../../operations/remove.ts';
 import { renumberedHosts } from '../../operations/renumbered-hosts.ts';
@@ -95,6 +96,7 @@ export async function upOnce(options: UpOptions): Promise<number> {
     bundle: true,
     everyHost: true,
     prepare: async (given) => {
+      await refuseUnreachable(given, given.cluster.hosts, options.joining);
       const read = batchingFactReader(given);
       requestSurvey({ hosts: given.cluster.hosts, read });
       const renumbered = await renumberedHosts(given.cluster, options.drainTimeout ?? 300, read);
@@ -112,9 +114,8 @@ export async function upOnce(options: UpOptions): Promise<number> {
         // If the hosts cannot be read, preflight has named the reason.
         throw (await needsMove(session.cluster, read).catch(() => false)) ? otherEndpoint : error;
       });
-      // Throws the reason, such as a refused connection.
-      for (const host of checked.cluster.skipped ?? [])
-        if (options.joining?.includes(host.name)) await session.connect(host, session.signal);
+      // Preflight has skipped it: the host has gone since the first check.
+      await refuseUnreachable(session, checked.cluster.skipped ?? [], options.joining);
       const reached = reachableHosts(checked.cluster, checked.cluster.hosts);
       const quorum = membershipAfterUp(checked.cluster, returning.members, []);
       return {
@@ -135,6 +136,12 @@ export async function upOnce(options: UpOptions): Promise<number> {
     },
   });
   return later.length;
+}
+
+/** Throws the reason, such as a refused connection, for a host among `names`. Preflight reports logins that fail. */
+async function refuseUnreachable({ connect, signal }: Session, hosts: readonly Host[], names: readonly string[] = []): Promise<void> {
+  const attempts = await Promise.allSettled(hosts.filter(({ name }) => names.includes(name)).map((host) => connect(host, signal)));
+  for (const attempt of attempts) if (attempt.status === 'rejected' && isUnreachable(attempt.reason)) throw attempt.reason;
 }
 
 /** Hosts that etcd and Kubernetes know, but that cannot go on as they are, leave the cluster and join again. */

@@ -70,6 +70,9 @@ export function chooseBackup(
   const message =
     name === undefined ? 'there is no backup of this cluster' : damaged ? `the backup ${name} is damaged` : `there is no backup ${name}`;
   throw new Failure('BACKUP', message, {
-    remedy: intact.length === 0 ? 'pass the path of a backup file: trivet restore FILE' : 'trivet backup list shows the backups',
+    remedy:
+      intact.length === 0
+        ? 'if you have a backup file, pass its path; of a running cluster, trivet backup now makes one'
+        : 'trivet backup list shows the backups',
   });
 }

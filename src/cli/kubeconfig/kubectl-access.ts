@@ -58,13 +58,16 @@ async function ensureContext(session: Hosts, isNew: boolean, environment: Enviro
   const switches = isNew || former === undefined;
   const path = kubeconfigPath(environment);
   let context = '';
+  let renamed = false;
   await changeKubeconfig(path, (text) => {
     const added = withUnusedNames([...seen.names, ...kubeconfigContents([text]).names], cluster.name, make);
     context = added['current-context'];
+    renamed = context !== make(cluster.name)['current-context'];
     return mergeKubeconfig(text, added, { switches });
   });
   const notes = [
     `added the context ${context} to ${path}${switches ? '' : `; the current one is still ${former}`}`,
+    ...(renamed ? [`the name ${cluster.name} was taken there`] : []),
     ...(switches && former !== undefined ? [`kubectl now uses this cluster; to switch back: kubectl config use-context ${former}`] : []),
     ...(access.answers === false ? ['warning: no apiserver answers this computer; kubectl needs port 6443 of a control-plane node'] : []),
   ];
@@ -80,7 +83,7 @@ export async function readAdminConf({ cluster, connect }: Pick<Session, 'cluster
   throw new Failure('KUBERNETES', `no control-plane node has ${adminConfPath}`);
 }
 
-/** Stricter than freeContextName(): another network may have a cluster with the same name at the same address. */
+/** Stricter than freeContextName(), which also replaces entries of the same cluster. */
 function withUnusedNames(taken: readonly unknown[], name: string, make: (name: string) => Kubeconfig): Kubeconfig {
   for (let number = 1; ; number += 1) {
     const config = make(number === 1 ? name : `${name}-${number}`);

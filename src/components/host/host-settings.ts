@@ -2,6 +2,7 @@
 
 import type { Fact } from '../../model/fact.ts';
 import { type FlagInFile, flagsInFiles, kubeletFlagFiles } from '../kubelet/removed-flags.ts';
+import { activeUnits } from './active-units.ts';
 import { nameServersIn, resolvConfPath } from './name-servers.ts';
 import { littleEndian } from './network.ts';
 import { otherKubernetesUnits } from './other-kubernetes.ts';
@@ -33,8 +34,7 @@ export interface HostSettings {
 }
 
 /** Shell command: prints the active programs that manage the firewall. The unit of ufw is active even where ufw is off. */
-export const activeFirewalls =
-  "for unit in docker firewalld nftables; do systemctl -q is-active $unit && echo $unit; done; grep -qs '^ENABLED=yes' /etc/ufw/ufw.conf && echo ufw";
+export const activeFirewalls = `${activeUnits(['docker', 'firewalld', 'nftables'])}; grep -qs '^ENABLED=yes' /etc/ufw/ufw.conf && echo ufw`;
 
 /** Where trivet writes, and where it installs programs. */
 const writable = ['/etc', '/usr/local', '/opt', '/var/lib'];

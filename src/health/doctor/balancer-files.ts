@@ -10,8 +10,9 @@ export const balancerFiles: Subject = {
   means: 'Connections to the API fail or break although healthy apiservers exist.',
   see: 'cat /etc/haproxy/haproxy.cfg /etc/nginx/nginx.conf; ipvsadm -Ln',
   reads: {
-    haproxy: "systemctl -q is-active haproxy && grep -vE 'auth|password' /etc/haproxy/haproxy.cfg",
-    nginx: 'systemctl -q is-active nginx && cat /etc/nginx/nginx.conf /etc/nginx/stream.d/*.conf /etc/nginx/streams-enabled/*',
+    haproxy: "[ -d /etc/haproxy ] && systemctl -q is-active haproxy && grep -vE 'auth|password' /etc/haproxy/haproxy.cfg",
+    nginx:
+      '[ -d /etc/nginx ] && systemctl -q is-active nginx && cat /etc/nginx/nginx.conf /etc/nginx/stream.d/*.conf /etc/nginx/streams-enabled/*',
     lvscare: 'cat /etc/kubernetes/manifests/*lvscare*',
     'nonlocal-bind': 'cat /proc/sys/net/ipv4/ip_nonlocal_bind',
   },

@@ -1,5 +1,6 @@
 /** Subject: a time service runs on every host. */
 
+import { activeUnits } from '../../components/host/active-units.ts';
 import { problemsOf, type Subject } from './subject.ts';
 
 const { warning } = problemsOf('time-service');
@@ -8,8 +9,7 @@ export const timeService: Subject = {
   means: 'The clock will drift: certificates and tokens are refused, and leaders change without a reason.',
   see: 'timedatectl',
   reads: {
-    'time-services':
-      'for unit in chrony chronyd systemd-timesyncd ntpsec ntp ntpd openntpd; do systemctl -q is-active $unit && echo $unit; done',
+    'time-services': activeUnits(['chrony', 'chronyd', 'systemd-timesyncd', 'ntpsec', 'ntp', 'ntpd', 'openntpd']),
   },
   judge: ({ hosts, survey }) =>
     hosts

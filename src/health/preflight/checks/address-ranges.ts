@@ -60,8 +60,9 @@ function usedBy({ host: { name: host }, network, settings }: SurveyedHost): read
 
 /** Only a warning: the route may be meant for the cluster's own range. Those through hosts of the cluster are left from a pod network. */
 function routedBy(cluster: Cluster, { host: { name: host }, settings }: SurveyedHost): readonly Used[] {
+  const own = [...cluster.hosts, ...(cluster.leaving ?? []).map((leaving) => leaving.host)];
   return (settings?.routes ?? [])
-    .filter((route) => !isVirtualInterface(route.interface) && !cluster.hosts.some(({ internalAddress }) => internalAddress === route.via))
+    .filter((route) => !isVirtualInterface(route.interface) && !own.some(({ internalAddress }) => internalAddress === route.via))
     .map(({ network, prefixLength, via }) => ({
       network,
       prefixLength,

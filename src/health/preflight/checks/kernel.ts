@@ -57,10 +57,14 @@ function controlGroups(cluster: Cluster, { cgroupVersion, memoryCgroup }: HostKe
   }
   if (cgroupVersion === 1) {
     const refused = refusesCgroupV1(cluster.kubernetes.version);
+    const severity = refused ? unlessIgnored(cluster, 'SystemVerification') : 'warning';
     findings.push({
-      severity: refused ? unlessIgnored(cluster, 'SystemVerification') : 'warning',
+      severity,
       check: 'cgroup-v1',
-      message: 'control groups are version 1, which the kubelet refuses by default from 1.35 on',
+      message:
+        refused && severity === 'warning'
+          ? 'control groups are version 1: the cluster file accepts that, but Kubernetes will drop it'
+          : 'control groups are version 1, which the kubelet refuses by default from 1.35 on',
       remedy: refused
         ? 'boot with systemd.unified_cgroup_hierarchy=1; or accept it with spec.kubernetes.ignorePreflightErrors: [SystemVerification]'
         : 'boot with systemd.unified_cgroup_hierarchy=1 before upgrading to 1.35',
