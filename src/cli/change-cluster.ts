@@ -56,6 +56,8 @@ export interface Prepared {
   /** Shown above the plan: what the change means, such as the quorum before and after. Ends with a newline. */
   readonly explanation?: string;
   readonly question: string;
+  /** As in Plan. */
+  readonly whyEmpty?: string;
   /** Shown before the question: every step (default), or only the explanation. */
   readonly shows?: 'steps' | 'explanation';
 }
@@ -128,7 +130,7 @@ export async function changeCluster(
       }
       const { planned, skipped } = await runOperation({ ...input(session, prepared), mode: 'plan' });
       explain();
-      const plan = { steps: planned, skipped };
+      const plan = { steps: planned, skipped, whyEmpty: prepared.whyEmpty };
       if (options.dryRun) await printResult(format, { data: planData(plan), text: () => fitTerminal(planText(plan), process.stdout) });
       else {
         const phases = prepared.operation.stages.flatMap((stage) => stage.phases);

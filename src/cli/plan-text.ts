@@ -8,15 +8,17 @@ export interface Plan {
   readonly steps: readonly Step[];
   /** Names of hosts that are skipped because they cannot be reached. */
   readonly skipped: readonly string[];
+  /** Why there are no steps, if there are none. Default: the hosts match the cluster file. */
+  readonly whyEmpty?: string | undefined;
 }
 
 export function planText(plan: Plan): string {
-  return `${stepsText(plan.steps)}${skippedText(plan)}`;
+  return `${stepsText(plan)}${skippedText(plan)}`;
 }
 
 /** Before a question: a long plan is summed up by phase. `phases`: those of the operation. */
 export function briefPlanText(plan: Plan, phases: readonly PhaseSummary[]): string {
-  const text = stepsText(plan.steps);
+  const text = stepsText(plan);
   return `${text.split('\n').length > mostLines ? summary(plan.steps, phases) : text}${skippedText(plan)}`;
 }
 
@@ -59,8 +61,8 @@ function total(steps: readonly Step[]): string {
 }
 
 /** Hosts with the same steps share a line. */
-function stepsText(steps: readonly Step[]): string {
-  if (steps.length === 0) return 'Nothing to do: the hosts match the cluster file.\n';
+function stepsText({ steps, whyEmpty = 'the hosts match the cluster file' }: Plan): string {
+  if (steps.length === 0) return `Nothing to do: ${whyEmpty}.\n`;
   const lines: string[] = [];
   const byStep = new Map<string, { readonly title: string; readonly hosts: string[] }>();
   for (const step of steps) {

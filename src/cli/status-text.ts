@@ -108,6 +108,7 @@ function endpointLine({ endpoint, scheme, machines }: ClusterStatus): string {
   const running = balancing.filter(({ balancer }) => balancer === 'active').length;
   const reached = `reached by ${answers.length} of ${asked} nodes`;
   const url = `https://${address}:${port}`;
+  if (machines.every(({ unreachable }) => unreachable !== undefined)) return `${url} (${scheme}), unknown: no host can be asked`;
   switch (keptBy) {
     case 'one-machine':
       return `${url} (${scheme}), ${holders.length === 0 ? 'no host holds it' : `on ${holders.join(', ')}`}; ${reached}`;

@@ -56,7 +56,7 @@ test.each([
 test('sshFailure: names host, address, port, user, cause and the next command', () => {
   const failure = sshFailure(host, 'ssh: connect to host 192.0.2.11 port 2222: Connection refused\r\n', formatSshCommand(host));
   expect(failure.message).toBe('cannot connect to m1 (192.0.2.11, port 2222, user root): connection refused');
-  expect(failure.remedy).toBe('Try: ssh -p 2222 -i /k/key -o UserKnownHostsFile=/k/known root@192.0.2.11');
+  expect(failure.remedy).toMatch(/^start sshd .*--port.*\. Try: ssh -p 2222 -i \/k\/key -o UserKnownHostsFile=\/k\/known root@192.0.2.11$/);
 });
 
 test('sshFailure: reports the file and line of a changed host key, and the command that removes it', () => {

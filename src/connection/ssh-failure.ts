@@ -106,7 +106,7 @@ export function sshFailure(host: Host, stderr: string, sshCommand: string): Fail
   return new Failure(code, `cannot connect to ${place}: ${cause}`, {
     host: host.name,
     remedy: match?.remedy ?? `${match?.advice === undefined ? '' : `${match.advice}. `}Try: ${sshCommand}`,
-    ...(output === '' ? {} : { findings: [`ssh: ${output}`] }),
+    ...(output === '' ? {} : { findings: [`ssh: ${output.replace(/^ssh: /, '')}`] }),
     cause: stderr,
   });
 }

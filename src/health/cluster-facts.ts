@@ -2,6 +2,7 @@
 
 import { type BalancerHealth, balancerHealth } from '../components/balancer/balancer-health.ts';
 import { type HostCertificates, hostCertificates } from '../components/certificates/host-certificates.ts';
+import { etcdView, type MemberDetail } from '../components/etcd/etcd-members.ts';
 import { careHealth } from '../components/trivet-care/care-health.ts';
 import type { CheckInput } from '../model/check.ts';
 import { type Cluster, etcdHosts, masters } from '../model/cluster.ts';
@@ -9,7 +10,6 @@ import type { Fact } from '../model/fact.ts';
 import { Failure } from '../model/failure.ts';
 import type { Host } from '../model/host.ts';
 import { apiserverView, type NodeDetail } from './apiserver-view.ts';
-import { etcdView, type MemberDetail } from './etcd-view.ts';
 import { type HostHealth, hostHealth } from './host-health.ts';
 import type { LeaderLease } from './leader-leases.ts';
 

@@ -21,7 +21,7 @@ export const clusterJudges: Readonly<Record<string, Judge<Observed>>> = {
     cluster.hosts.flatMap((host) => {
       const reason = hosts.get(host.name);
       if (typeof reason !== 'string') return [];
-      const remedy = `check its power and network: ssh ${host.ssh.user}@${host.address}`;
+      const remedy = `check its power, its network and the login: ssh ${host.ssh.port === 22 ? '' : `-p ${host.ssh.port} `}${host.ssh.user}@${host.address}`;
       // The address and the login of a node that only the API names are a guess.
       const guessed = host.adopted === true && known.some(({ name, ready }) => name === host.name && ready);
       if (guessed) return [{ ...error('reachable', host, `not checked: ${reason}`, remedy), severity: 'warning' }];
@@ -31,7 +31,8 @@ export const clusterJudges: Readonly<Record<string, Judge<Observed>>> = {
   nodes: ({ cluster, hosts, nodes: known }) => {
     const checked = nodes(cluster).filter(({ name }) => hosts.has(name));
     if (known.length === 0 && checked.length > 0) {
-      return [{ severity: 'error', check: 'nodes', message: 'no apiserver lists the nodes', remedy: 'fix the apiservers and etcd first' }];
+      const remedy = unlessBlind(hosts, 'fix the apiservers and etcd first');
+      return [{ severity: 'error', check: 'nodes', message: 'no apiserver lists the nodes', remedy }];
     }
     return checked.flatMap((host) => {
       const node = known.find(({ name }) => name === host.name);
@@ -162,10 +163,7 @@ export const clusterJudges: Readonly<Record<string, Judge<Observed>>> = {
     // memberProblems() reports a member that has never started.
     const named = members.filter(({ name }) => name !== '');
     if (members.length === 0) {
-      // A computer that reaches no host knows nothing about the data.
-      const remedy = [...hosts.values()].every((health) => typeof health === 'string')
-        ? 'make the hosts reachable first: the cluster itself may be healthy'
-        : 'start a majority of its hosts; if their data are lost: trivet restore';
+      const remedy = unlessBlind(hosts, 'start a majority of its hosts; if their data are lost: trivet restore');
       return [problem(`etcd: no member answers (${expected} expected)`, remedy)];
     }
     return [
@@ -256,4 +254,10 @@ function stopped(host: Host, unit: string, state: string, reason?: string): read
 
 function error(check: string, host: Host, message: string, remedy: string): Problem {
   return { severity: 'error', check, host: host.name, message, remedy };
+}
+
+/** A computer that reaches no host knows nothing about the cluster. */
+function unlessBlind(hosts: Observed['hosts'], remedy: string): string {
+  const isBlind = [...hosts.values()].every((health) => typeof health === 'string');
+  return isBlind ? 'make the hosts reachable first: the cluster itself may be healthy' : remedy;
 }

@@ -1,8 +1,8 @@
 /** Compares the members of a stacked etcd with the control-plane nodes. */
 
+import type { MemberDetail } from '../components/etcd/etcd-members.ts';
 import type { Problem } from '../model/check.ts';
 import type { Host } from '../model/host.ts';
-import type { MemberDetail } from './etcd-view.ts';
 
 /** Learners are reported by their own check. */
 export function memberProblems(controlPlane: readonly Host[], members: readonly MemberDetail[]): readonly Problem[] {

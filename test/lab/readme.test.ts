@@ -1,4 +1,4 @@
-/** Runs the commands of the README in their order, on practice hosts, and tests trivet care on the cluster that they create. */
+/** Runs the commands of the README in their order, on practice hosts; and on the cluster that they create, the examples of the help and trivet care. */
 
 import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir, userInfo } from 'node:os';
@@ -12,6 +12,7 @@ import { runInLab } from '../../src/lab/run-in-lab.ts';
 import { cacheDirectory, stateDirectory } from '../../src/local/directories.ts';
 import { packageRoot } from '../../src/local/package-root.ts';
 import type { RunResult } from '../../src/model/connection.ts';
+import { onReadmeCluster } from '../parts/help-examples.ts';
 import { readmeCommands } from '../parts/readme-commands.ts';
 import { emit, testBundle, until } from './on-lab.ts';
 import { foundByDiscovery } from './parts/care-discovery.ts';
@@ -31,7 +32,7 @@ beforeAll(async () => {
   copyFileSync(labDirectories(lab).key, join(home, '.ssh', 'id_ed25519'));
   mkdirSync(join(home, 'bin'));
   symlinkSync(join(bundle, 'binaries', 'kube'), join(home, 'bin', 'kubectl'));
-  symlinkSync(join(packageRoot(), 'trivet'), join(home, 'trivet'));
+  for (const link of ['trivet', 'bin/trivet']) symlinkSync(join(packageRoot(), 'trivet'), join(home, link));
   // OpenSSH uses the home directory in /etc/passwd, not $HOME.
   writeFileSync(join(home, 'run'), `mkdir -p "$1" && mount --bind ${home}/.ssh "$1" && exec sh -c "$2"\n`);
 });
@@ -67,8 +68,30 @@ function testCare(): void {
   });
 }
 
+/** What an example takes for granted. */
+const preparations: readonly (readonly [RegExp, string])[] = [
+  [/ adopt /, 'cd "$(mktemp -d -p .)"'],
+  [/production\.yaml/, 'cp cluster.yaml production.yaml'],
+  [/backup\.tar/, 'cp "$(ls state/trivet/backups/*/* | tail -n 1)" backup.tar'],
+];
+
+function testExample(example: string): void {
+  const prepare = preparations.flatMap(([pattern, command]) => (pattern.test(example) ? [command] : []));
+  // Backups must not end up among those of a real cluster with the same name.
+  const script = ['export XDG_STATE_HOME="$HOME/state"', ...prepare, example === 'trivet certs renew' ? `${example} -y` : example];
+  const run = async () => {
+    const { code, stdout, stderr } = await asNewUser(script.join(' && '));
+    expect(code, `${stdout}\n${stderr}`).toBe(0);
+    return true;
+  };
+  test(`--help: ${example}`, async () => void (await until(example, 30, run, 5000)));
+}
+
 for (const command of commands) {
-  if (command === './trivet reset') testCare();
+  if (command === './trivet reset') {
+    for (const example of onReadmeCluster) testExample(example);
+    testCare();
+  }
   test(command, () => runCommand(command));
 }
 

@@ -65,6 +65,7 @@ export async function certsRenew(options: RunOptions): Promise<void> {
         cluster: skipped.length === 0 ? session.cluster : { ...session.cluster, skipped },
         explanation: `New certificates are valid for ${validity}${renewing}. Apiservers and etcd keep running; controller managers and schedulers restart.\n${requesting}`,
         question: 'Renew the certificates?',
+        whyEmpty: 'all certificates are new already',
       };
     },
     report: async ({ cluster }, { changed, seconds, skipped }, session) => {

@@ -34,7 +34,7 @@ async function fixCluster(options: RunOptions): Promise<void> {
       const unreachable = new Set(problems.flatMap(({ check, host }) => (check === 'reachable' && host !== undefined ? [host] : [])));
       const skipped = session.cluster.hosts.filter(({ name }) => unreachable.has(name));
       const cluster = skipped.length === 0 ? session.cluster : { ...session.cluster, skipped };
-      return { operation: fix(problems), cluster, question: 'Apply these fixes?' };
+      return { operation: fix(problems), cluster, question: 'Apply these fixes?', whyEmpty: 'doctor has found nothing that it can fix' };
     },
     report: async (_, { changed }, session) => {
       const left = await diagnose(session);
@@ -54,6 +54,6 @@ export async function diagnose({ cluster, connect, signal }: Pick<Session, 'clus
     problems,
     checks: doctorChecks.length,
     hosts: cluster.hosts.length,
-    seconds: (performance.now() - begun) / 1000,
+    seconds: Math.round(performance.now() - begun) / 1000,
   };
 }

@@ -6,6 +6,7 @@ import { backupDirectory, backupSuffix, snapshotDirectory } from '../../componen
 import { backupArgv } from '../../components/backup/backup-program.ts';
 import { readBackup } from '../../components/backup/read-backup.ts';
 import { storedBackups } from '../../components/backup/stored-backups.ts';
+import { clusterTraces } from '../../components/host/cluster-traces.ts';
 import type { Connection } from '../../model/connection.ts';
 import { Failure } from '../../model/failure.ts';
 import type { Host } from '../../model/host.ts';
@@ -19,12 +20,14 @@ import { fromControlPlane } from './reachable.ts';
 export async function backupVerify(name: string | undefined, options: ClusterOptions & { readonly output?: OutputFormat }): Promise<void> {
   await withCluster(options, { bundle: false }, async (session) => {
     refuseUserEtcd(session.cluster.etcd.name);
-    const onHosts = await fromControlPlane(session, storedBackups);
+    const [onHosts, traces] = await Promise.all([fromControlPlane(session, storedBackups), fromControlPlane(session, clusterTraces)]);
+    // The same choice as that of a restore: backups of an earlier cluster with this name may have higher revisions.
+    const authorities = new Set([...traces.values()].flatMap(({ caSha256 }) => caSha256 ?? []));
     const start = performance.now();
     const chosen =
       name !== undefined && existsSync(name)
         ? undefined
-        : chooseBackup(await knownBackups(onHosts, localBackupDirectory(session.cluster.name)), name);
+        : chooseBackup(await knownBackups(onHosts, localBackupDirectory(session.cluster.name)), name, authorities);
     const host = chosen?.hosts[0] ?? [...onHosts.keys()][0];
     if (host === undefined) throw new Failure('BACKUP', 'there is no control-plane node to rehearse on', { remedy: 'trivet status' });
     const path = chosen?.path ?? name;

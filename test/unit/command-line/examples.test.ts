@@ -2,24 +2,14 @@
 
 import { copyFileSync, mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Command } from 'commander';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { examplesOf } from '../../../src/cli/help/examples.ts';
-import { rootHelp } from '../../../src/cli/help/root-help.ts';
 import { readArguments } from '../../../src/cli/read-arguments.ts';
 import { commandTree } from '../../../src/cli/run-cli.ts';
 import { packageRoot } from '../../../src/local/package-root.ts';
 import { clusterFile } from '../../fake-host/rehearsal.ts';
 import { everyVariant } from '../../parts/every-point.ts';
+import { helpExamples, onReadmeCluster, withoutHosts } from '../../parts/help-examples.ts';
 import { type TrivetRunner, trivetRunner } from './run-trivet.ts';
-
-const withSubcommands = (command: Command): readonly Command[] => [command, ...command.commands.flatMap(withSubcommands)];
-const examples = [
-  ...new Set([...(rootHelp(80).match(/(?<=^ {2})trivet .*/gm) ?? []), ...withSubcommands(commandTree()).flatMap(examplesOf)]),
-];
-
-/** The others need hosts or a bundle, or do not end: test/lab and test/matrix run those commands. */
-const withoutHosts = /trivet (init|schemes|explain|versions|completion|lab status|drill (list$|report)|render|support)/;
 
 let trivet: TrivetRunner;
 beforeAll(async () => {
@@ -28,8 +18,8 @@ beforeAll(async () => {
 afterAll(() => trivet.remove());
 
 test('every example has valid flags, values and arguments', async () => {
-  expect(examples.length).toBeGreaterThan(80);
-  for (const example of examples) {
+  expect(helpExamples.length).toBeGreaterThan(80);
+  for (const example of helpExamples) {
     const program = commandTree();
     const words = (/trivet (.*?)(?: > .*|\))?$/.exec(example)?.[1] ?? '').split(' ');
     const { args, command, refused } = readArguments(program, words);
@@ -42,7 +32,11 @@ test('every example has valid flags, values and arguments', async () => {
   }
 });
 
-test.each(everyVariant(examples.filter((example) => withoutHosts.test(example))))('%s succeeds', async (example) => {
+test('the examples that the lab runs are still in the help', () => {
+  expect(helpExamples).toEqual(expect.arrayContaining(onReadmeCluster));
+});
+
+test.each(everyVariant(helpExamples.filter((example) => withoutHosts.test(example))))('%s succeeds', async (example) => {
   const { code, stderr } = await run(example);
   expect(code, stderr).toBe(0);
 });
