@@ -129,13 +129,17 @@ export async function changeCluster(
         process.stderr.write('Planning; nothing is changed yet.\n');
       }
       const { planned, skipped } = await runOperation({ ...input(session, prepared), mode: 'plan' });
-      explain();
+      // A long plan would scroll the explanation away.
+      const explainsLast = options.dryRun === true && planned.length > 0;
+      if (explainsLast) screen.pause();
+      else explain();
       const plan = { steps: planned, skipped, whyEmpty: prepared.whyEmpty };
       if (options.dryRun) await printResult(format, { data: planData(plan), text: () => fitTerminal(planText(plan), process.stdout) });
       else {
         const phases = prepared.operation.stages.flatMap((stage) => stage.phases);
         process.stderr.write(fitTerminal(briefPlanText(plan, phases), process.stderr));
       }
+      if (explainsLast) explain();
       if (options.dryRun && options.exitCode && planned.length > 0) process.exitCode = 2;
       if (options.dryRun || planned.length === 0) return prepared;
     } else explain();

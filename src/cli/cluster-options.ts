@@ -14,6 +14,8 @@ import { addKeptClusterOption } from './kept-cluster-option.ts';
 
 export interface ClusterOptions {
   readonly file?: string;
+  /** Not a flag: takes the place of the file's content in a dry run of a command that would change it. */
+  readonly fileText?: string;
   /** Name of a cluster that `up` has kept on this computer. */
   readonly cluster?: string;
   readonly allowEven?: boolean;
@@ -150,17 +152,17 @@ async function read(given: ClusterOptions, warn: (message: string) => void): Pro
       { directory, allowEven, sshDefaults: sshDefaults() },
     );
   }
-  const result = await readFile(file, allowEven);
+  const result = await readFile(file, allowEven, options.fileText);
   if (result.kind === 'problems') return result;
   const { overrideSpec } = await import('../spec/override-spec.ts');
   const { masters: _, nodes: __, ...flags } = await specFlags(options, warn);
   return { ...result, spec: overrideSpec(result.spec, flags, nameOf(file), { directory, home: homedir() }) };
 }
 
-async function readFile(file: string, allowEven: boolean): Promise<SpecResult> {
+async function readFile(file: string, allowEven: boolean, text: string | undefined): Promise<SpecResult> {
   if (file !== '-') {
     const { readSpec } = await import('../spec/read-spec.ts');
-    return readSpec(file, { allowEven, sshDefaults: sshDefaults() });
+    return readSpec(file, { allowEven, text, sshDefaults: sshDefaults() });
   }
   const [{ readStandardInput }, { parseClusterFile }] = await Promise.all([
     import('./standard-input.ts'),
@@ -188,7 +190,7 @@ export async function connectionFlags(spec: ClusterSpec, options: ClusterOptions
 
 async function specFlags(options: ClusterOptions, warn: (message: string) => void): Promise<SpecFlags> {
   const { master: masters = [], node: nodes = [], lb: lbs, passwd, askPasswd: passwdPrompt, pkgUrl, pkgSha256, ...rest } = options;
-  const { file: _, allowEven: __, cluster: ___, ...flags } = rest;
+  const { file: _, allowEven: __, cluster: ___, fileText: ____, ...flags } = rest;
   return {
     ...flags,
     user: flags.user ?? firstUser(masters),

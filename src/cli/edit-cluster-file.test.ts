@@ -50,12 +50,18 @@ test.each([
   const change = await planFileChange(path, 'without m3', (before) => withoutHosts(before, ['m3']));
   if (change === undefined) throw new Error('no change');
   // Any error: a lost connection, no quorum, or Ctrl-C at the question.
-  const failing = withFileChange(change, false, async (starts) => {
-    if (changesHosts) starts();
+  const failing = withFileChange(change, false, async ({ starts }) => {
+    if (changesHosts) starts?.();
     throw new Error('Aborted with Ctrl+C');
   });
   await expect(failing).rejects.toThrow('Aborted');
   expect(readFileSync(path, 'utf8')).toBe(expected);
+});
+
+test('withFileChange: a dry run gets the text, and the file never changes', async () => {
+  const seen: unknown[] = [];
+  await withFileChange({ path, before: text, after: 'new' }, true, async (options) => void seen.push(options, readFileSync(path, 'utf8')));
+  expect(seen).toEqual([{ fileText: 'new' }, text]);
 });
 
 test('clusterFileOf: none if the cluster is given by flags', () => {

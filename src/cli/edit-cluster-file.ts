@@ -47,26 +47,28 @@ export async function planFileChange(
 }
 
 /**
- * Writes a change for a command that reads the changed file. Restores the file after a dry run, and if the command fails before it calls
- * `starts`: no host was changed then, and the next `up` must not surprise the operator.
+ * Writes a change for a command that reads the changed file; `work` adds its argument to the command's options. A dry run writes nothing.
+ * Restores the file if the command fails before it calls `starts`: no host was changed then, and the next `up` must not surprise the operator.
  */
 export async function withFileChange(
   change: FileChange,
   dryRun: boolean | undefined,
-  work: (starts: () => void) => Promise<void>,
+  work: (options: { readonly starts?: () => void; readonly fileText?: string }) => Promise<void>,
 ): Promise<void> {
+  if (dryRun) return work({ fileText: change.after });
   await writeFileChange(change);
   const restore = () => writeFileChange({ ...change, before: change.after, after: change.before });
   let started = false;
   try {
-    await work(() => {
-      started = true;
+    await work({
+      starts: () => {
+        started = true;
+      },
     });
   } catch (error) {
-    if (dryRun || !started) await restore();
+    if (!started) await restore();
     throw error;
   }
-  if (dryRun) await restore();
 }
 
 /** Replaces the file, unless it has changed since the change was planned: returns false then. */

@@ -16,5 +16,6 @@ export function quorumText({ before, during, after }: MembershipChange): string 
     `${label.padEnd(20)}${cells.map((cell) => String(cell).padStart(8)).join('')}\n`;
   const table = rows.map(([label, cell]) => line(`  ${label}`, [before, during, after].map(cell))).join('');
   const even = after.voters % 2 === 0 ? `warning: ${evenArithmetic(after.voters, 'etcd members')}; join another one soon\n` : '';
-  return `\n${line('etcd', ['before', 'during', 'after'])}${table}${even}\n`;
+  const alone = after.voters === 1 && before.voters > 1 ? 'warning: with one etcd member the cluster is no longer highly available\n' : '';
+  return `\n${line('etcd', ['before', 'during', 'after'])}${table}${even}${alone}\n`;
 }

@@ -44,6 +44,7 @@ test('refuseWithoutLine: names the line or the flag that is missing', () => {
 test('replacingHost: refuses the name or the address of a third host', () => {
   expect(() => replacingHost(hosts, 'm3', 'm4=192.0.2.12')).toThrow('192.0.2.12 is the address of m2');
   expect(() => replacingHost(hosts, 'm3', 'm2=192.0.2.14')).toThrow('m2 is the name of 192.0.2.12');
+  expect(() => replacingHost(hosts, 'm3', 'w1')).toThrow('w1 (worker) cannot take the place of m3 (master)');
   expect(replacingHost(hosts, 'm3', 'm4=192.0.2.13').address).toEqual({ name: 'm4', address: '192.0.2.13' });
 });
 

@@ -17,8 +17,13 @@ export interface ReplacingHost {
  */
 export function replacingHost(hosts: readonly Host[], old: string, by: string | undefined): ReplacingHost {
   const listed = hosts.find(({ name }) => name === (by ?? old));
-  if (listed !== undefined) return { host: notAdopted(listed), address: undefined };
   const former = hosts.find(({ name }) => name === old);
+  if (listed !== undefined && former?.roles.some((role) => listed.roles.includes(role)) === false) {
+    throw new Failure('USAGE', `${listed.name} (${listed.roles.join(', ')}) cannot take the place of ${old} (${former.roles.join(', ')})`, {
+      remedy: `name a new host: trivet replace ${old} NAME=ADDRESS; or trivet remove ${old}`,
+    });
+  }
+  if (listed !== undefined) return { host: notAdopted(listed), address: undefined };
   const [, name = old, address] = /^(?:([a-z0-9][a-z0-9.-]*)=)?(\d+\.\d+\.\d+\.\d+)$/.exec(by ?? '') ?? [];
   if (former === undefined) throw unknownHost(old, 'the cluster file', hosts);
   if (address === undefined) {

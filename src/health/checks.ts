@@ -10,6 +10,7 @@ import { borrowedAddresses } from '../components/kubeadm/borrowed-addresses.ts';
 import { mountedFiles } from '../components/kubeadm/mounted-files.ts';
 import { kubernetesVersion } from '../components/kubeadm/running-version.ts';
 import { clusterMembers } from '../components/nodes/cluster-members.ts';
+import { encryptionKeys } from '../components/settings/encryption.ts';
 import { fixedSettings } from '../components/settings/fixed-settings.ts';
 import { type Check, checksOf, type Judge } from '../model/check.ts';
 import { clusterFacts } from './cluster-facts.ts';
@@ -111,15 +112,17 @@ export const preflightChecks: readonly Check[] = checksOf(gatherSurvey, {
   reach: ofNewHosts(reach),
 });
 
+/** Before changed settings are applied. */
+export const settingsChecks: readonly Check[] = [fixedSettings, encryptionKeys, mountedFiles];
+
 /** Preflight checks that belong to components. They read their own facts, and throw if they cannot. */
 export const componentChecks: readonly Check[] = [
   expiredCertificates,
   clusterMembers,
   vrrpPeers,
   kubernetesVersion,
-  fixedSettings,
+  ...settingsChecks,
   authorityKey,
-  mountedFiles,
   borrowedAddresses,
 ];
 

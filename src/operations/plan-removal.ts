@@ -19,6 +19,7 @@ import { expiredOnControlPlane } from './expired-on-control-plane.ts';
 import { refuseRunningHosts } from './refuse-running-hosts.ts';
 import { refuseSilentBalancers } from './refuse-silent-balancers.ts';
 import { refuseUnreachableCluster } from './refuse-unreachable-cluster.ts';
+import { refuseOtherHosts } from './refuse-wrong-file.ts';
 import { refuseWrongMachines } from './refuse-wrong-machines.ts';
 import { lastControlPlane, lastMember, lostRemedy, newVoters, safeMembership } from './safe-membership.ts';
 
@@ -50,6 +51,11 @@ export async function planRemoval(cluster: Cluster, request: RemovalRequest, rea
   const reach = new Map(await Promise.all(cluster.hosts.map(async (host) => [host, await reaches(host, read)] as const)));
   const skipped = others.filter((host) => !reach.get(host));
   if (![...reach.values()].includes(true)) await refuseUnreachableCluster(cluster, read);
+  await refuseOtherHosts(
+    cluster,
+    cluster.hosts.filter((host) => reach.get(host)),
+    read,
+  );
   const moving = await isMoving(
     masters(cluster).filter((host) => reach.get(host)),
     read,
@@ -140,12 +146,8 @@ async function stateOfLeaving(leaver: Leaver, read: ReadFact): Promise<LeavingHo
   const { cluster, host, drainSeconds } = leaver;
   if (!(await reaches(host, read))) return { host, state: 'unreachable', drainSeconds: 0, ...(await removalTime(leaver, read)) };
   const [state, traces] = await Promise.all([read(host, kubernetesState), read(host, clusterTraces)]);
-  if (traces.clusterName !== undefined && traces.clusterName !== cluster.name) {
-    throw new Failure('FOREIGN_CLUSTER', `${host.name} belongs to the cluster ${traces.clusterName}, not to ${cluster.name}`, {
-      host: host.name,
-      remedy: `use the cluster file of ${traces.clusterName}`,
-    });
-  }
+  // Its line may be gone.
+  await refuseOtherHosts(cluster, [host], read);
   // Its line may lack the marker, or be gone: its receipt alone would not remove Kubernetes.
   const leaving: Host = traces.byHand ? { ...host, adopted: true } : host;
   return { host: leaving, state: traces.hasReceipt || state.begun ? 'serving' : 'reinstalled', drainSeconds };

@@ -12,6 +12,7 @@ import type { Operation } from '../model/operation.ts';
 import { majority, quorumOf } from '../model/quorum.ts';
 import { expiredOnControlPlane } from './expired-on-control-plane.ts';
 import { lostQuorum } from './lost-quorum.ts';
+import { otherTopology } from './refuse-wrong-file.ts';
 
 export interface SkippedHosts {
   readonly skipped: readonly Host[];
@@ -29,6 +30,8 @@ export async function skippedHosts(cluster: Cluster, { needs }: Operation, read:
   const complete = hosts.filter(({ state }) => typeof state === 'object' && state.completed).map(({ host }) => host);
   const control = masters(cluster).filter((host) => complete.includes(host));
   if (needs === 'every-host' || control.length === 0) return { skipped: [], problems: [] };
+  const topology = await otherTopology(cluster, control, read);
+  if (topology.length > 0) return { skipped, problems: topology };
   if (skipped.length === 0) {
     const isRefused = hosts.some(({ state }) => state === 'refused');
     return { skipped, problems: isRefused ? [] : await lostQuorum(cluster, control, read) };

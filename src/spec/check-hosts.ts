@@ -19,6 +19,7 @@ export function hostFindings(draft: Draft): readonly Finding[] {
       return own && own !== host.address ? { path: own.path, value: own.value.text } : ownOrAddress(host, hosts);
     }),
     ...hosts.flatMap(dottedName),
+    ...hosts.flatMap(roleLabel),
     ...hosts.flatMap((host) => [host.address, host.internalAddress === host.address ? undefined : host.internalAddress].flatMap(unusable)),
   ];
 }
@@ -55,6 +56,14 @@ function dottedName({ name, isAdopted }: DraftHost): readonly Finding[] {
   return [
     { path: name.path, at: 'value', message: `${name.value} contains a dot`, expected: 'a name of lower-case letters, digits and -' },
   ];
+}
+
+/** trivet and kubeadm recognise control-plane nodes by it. */
+function roleLabel({ path, label, isMaster, labelKeys }: DraftHost): readonly Finding[] {
+  const key = 'node-role.kubernetes.io/control-plane';
+  if (isMaster || !labelKeys.includes(key)) return [];
+  const message = `this label marks control-plane nodes, and ${label} does not have the role master; leave it out`;
+  return [{ path: [...path, 'labels', key], at: 'key', message, expected: '' }];
 }
 
 function unusable(address: DraftHost['address']): readonly Finding[] {

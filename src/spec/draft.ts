@@ -33,6 +33,7 @@ export interface DraftHost {
   readonly isAdopted: boolean;
   /** Keys of the host that only a Kubernetes node can have. */
   readonly nodeKeys: readonly string[];
+  readonly labelKeys: readonly string[];
 }
 
 export interface DraftSubnet extends Subnet {
@@ -127,6 +128,7 @@ function readHost(item: Readonly<Record<string, unknown>>, path: Path, defaultPo
     isEtcd: roles.includes('etcd'),
     isBalancer: roles.includes('lb'),
     isAdopted: item.adopted === true,
+    labelKeys: Object.keys(record(item.labels)),
     nodeKeys: ['labels', 'taints'].filter((key) => item[key] !== undefined),
   };
 }

@@ -12,6 +12,8 @@ export interface ReadSpecOptions {
   readonly allowEven?: boolean;
   /** Default: process.cwd(). */
   readonly directory?: string;
+  /** Default: the content of the file. */
+  readonly text?: string | undefined;
   /** The user and the port for hosts whose file names none. Default: root and 22. */
   readonly sshDefaults?: SshDefaults | undefined;
 }
@@ -19,7 +21,7 @@ export interface ReadSpecOptions {
 /** Problems are a value; Failure CLUSTER_FILE_MISSING when the file cannot be read. */
 export async function readSpec(path: string, options: ReadSpecOptions = {}): Promise<SpecResult> {
   const absolute = resolve(options.directory ?? process.cwd(), path);
-  const [text, { parseClusterFile }] = await Promise.all([readText(absolute, path), import('./parse-cluster-file.ts')]);
+  const [text, { parseClusterFile }] = await Promise.all([options.text ?? readText(absolute, path), import('./parse-cluster-file.ts')]);
   const { allowEven = false, sshDefaults } = options;
   return parseClusterFile(text, { path, directory: dirname(absolute), allowEven, sshDefaults });
 }

@@ -72,7 +72,7 @@ function testCare(): void {
 const preparations: readonly (readonly [RegExp, string])[] = [
   [/ adopt /, 'cd "$(mktemp -d -p .)"'],
   [/production\.yaml/, 'cp cluster.yaml production.yaml'],
-  [/backup\.tar/, 'cp "$(ls state/trivet/backups/*/* | tail -n 1)" backup.tar'],
+  [/backup\.tar/, 'cp "$(ls state/trivet/backups/*/* | tail -n 1)" backup.tar.gz'],
 ];
 
 function testExample(example: string): void {

@@ -35,7 +35,7 @@ export const onReadmeCluster = [
   'trivet backup list',
   'trivet backup list -o json',
   'trivet backup verify',
-  'trivet backup verify ./backup.tar',
+  'trivet backup verify ./backup.tar.gz',
   'trivet restore --dry-run',
   'trivet remove m2 --dry-run',
   'trivet drill list -f cluster.yaml',

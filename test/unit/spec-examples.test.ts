@@ -39,7 +39,8 @@ describe.each(readdirSync(directory).filter((name) => name.endsWith('.yaml')))('
 
 test('docs/settings.md: its audit log is that of the example, and its policy logs no contents', () => {
   const page = readFileSync(join(directory, '../docs/settings.md'), 'utf8');
-  const [policy, settings] = [...page.matchAll(/```yaml\n([\s\S]*?)```/g)].map(([, text = '']) => text);
+  const section = page.slice(page.indexOf('## Example: an audit log'));
+  const [policy, settings] = [...section.matchAll(/```yaml\n([\s\S]*?)```/g)].map(([, text = '']) => text);
   const hosts = '  scheme: local-care\n  hosts: [{ name: m1, address: 192.0.2.11, roles: [master] }]\n';
   const file = `apiVersion: trivet.dev/v1alpha1\nkind: Cluster\nmetadata: { name: audited }\n${settings}${hosts}`;
   expect(parse('settings.md', file)).toMatchObject({ kind: 'ok', warnings: [] });

@@ -7,7 +7,9 @@ import { clientHasExpired } from '../../components/certificates/kubelet-renewal.
 import { missingFileProblems } from '../../components/certificates/needed-files.ts';
 import { refuseRenewal } from '../../components/certificates/refuse-renewal.ts';
 import { validitySeconds } from '../../components/certificates/renewal-schedule.ts';
+import { batchingFactReader } from '../../engine/fact-reader.ts';
 import { clusterChecks } from '../../health/checks.ts';
+import { refuseOtherHosts } from '../../operations/refuse-wrong-file.ts';
 import { renewCertificates } from '../../operations/renew-certificates.ts';
 import { certificatesText, timeLeft } from '../certificates/certificates-text.ts';
 import { readCertificates } from '../certificates/read-certificates.ts';
@@ -52,6 +54,8 @@ export async function certsRenew(options: RunOptions): Promise<void> {
     bundle: false,
     prepare: async (session) => {
       const { hosts, unreachable } = await readCertificates(session.cluster, session);
+      const reached = session.cluster.hosts.filter(({ name }) => hosts.has(name));
+      await refuseOtherHosts(session.cluster, reached, batchingFactReader(session));
       refuseRenewal(hosts);
       before = hosts;
       const skipped = unreachable.map(({ host }) => host);

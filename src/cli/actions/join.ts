@@ -27,7 +27,7 @@ export async function join({ master, node, print, ...options }: JoinOptions): Pr
   const change = await planFileChange(file, `with ${added.map(({ name }) => name).join(', ')}`, (text) => withNewHosts(text, added));
   if (change === undefined)
     throw new Failure('USAGE', `${file} cannot be edited`, { remedy: `add the hosts to ${file}, then run trivet up` });
-  await withFileChange(change, options.dryRun, (starts) => up({ ...options, starts, joining: added.map(({ name }) => name) }));
+  await withFileChange(change, options.dryRun, (changed) => up({ ...options, ...changed, joining: added.map(({ name }) => name) }));
   if (!options.dryRun) process.stderr.write(`added ${added.map(({ name }) => name).join(', ')} to ${file}\n`);
 }
 

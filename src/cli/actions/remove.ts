@@ -1,9 +1,11 @@
 /** Implements trivet remove: shows what it means for the quorum, asks, removes the hosts, and deletes their lines from the cluster file. */
 
 import { factReader } from '../../engine/fact-reader.ts';
-import type { LeavingHost } from '../../model/cluster.ts';
+import type { Cluster, LeavingHost } from '../../model/cluster.ts';
+import type { Host } from '../../model/host.ts';
 import { refuseFormerEndpoint } from '../../operations/endpoint-move/refuse-former-endpoint.ts';
 import { planRemoval } from '../../operations/plan-removal.ts';
+import { refuseSettings } from '../../operations/refuse-wrong-file.ts';
 import { remove as operation, removeWhileMoving, withBackup } from '../../operations/remove.ts';
 import { withoutHosts } from '../../spec/edit-hosts.ts';
 import { changeCluster, type Prepared, type RunOptions } from '../change-cluster.ts';
@@ -58,7 +60,10 @@ export async function prepareRemoval(
 ): Promise<Prepared & { readonly moving: boolean }> {
   const read = factReader({ ...session, mode: 'apply' });
   const { cluster, leaving, quorum, moving } = await planRemoval(session.cluster, { names, drainSeconds }, read);
-  if (!moving) await refuseFormerEndpoint(cluster, read);
+  if (!moving) {
+    await refuseFormerEndpoint(cluster, read);
+    await refuseSettings(cluster, read);
+  }
   return {
     operation: withBackup(
       moving ? removeWhileMoving : operation,
@@ -66,11 +71,16 @@ export async function prepareRemoval(
     ),
     cluster,
     traces: await tracesOf(cluster, session, read),
-    explanation: `${leaving.map(leavingLine).join('')}${quorum === undefined ? '' : quorumText(quorum)}`,
+    explanation: `${leaving.map(leavingLine).join('')}${workersNote(cluster)}${quorum === undefined ? '' : quorumText(quorum)}`,
     question: `Remove ${names.join(' and ')} from the cluster ${cluster.name}?`,
     shows: 'explanation',
     moving,
   };
+}
+
+function workersNote({ hosts, leaving = [] }: Cluster): string {
+  const isWorker = ({ roles }: Host) => roles.includes('worker');
+  return hosts.some(isWorker) || !leaving.some(({ host }) => isWorker(host)) ? '' : 'warning: no worker is left to run your pods\n';
 }
 
 export function linesNote(names: readonly string[], file: string | undefined, edited: boolean): readonly string[] {

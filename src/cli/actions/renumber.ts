@@ -32,8 +32,8 @@ export async function renumber(name: string, address: string, options: RemoveOpt
     throw new Failure('USAGE', `${file} cannot be edited`, { remedy: `change the address of ${name} in ${file}, then run trivet up` });
   }
   let left = 0;
-  await withFileChange(change, options.dryRun, async (starts) => {
-    left = await upOnce({ ...options, starts });
+  await withFileChange(change, options.dryRun, async (changed) => {
+    left = await upOnce({ ...options, ...changed });
   });
   if (options.dryRun) return;
   process.stderr.write(`changed the address of ${name} in ${file}\n`);

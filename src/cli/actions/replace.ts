@@ -37,11 +37,13 @@ export async function replace(old: string, by: string | undefined, options: Remo
       const joining = replacingHost(cluster.hosts, old, by);
       const { host, address } = joining;
       const read = factReader({ ...session, mode: 'apply' });
+      const former = cluster.hosts.find(({ name }) => name === old);
+      if (host.address !== former?.address && (await stateOf(host, read)) === 'unreachable') throw unreachable(host);
       if (address !== undefined) await refuseSameMachine(old, host, read);
       joinsFirst = host.name !== old && (await works(cluster, old, read));
       if (joinsFirst) {
+        if (address !== undefined && host.address === former?.address) throw stillThere(former, host);
         change = await edited(`with ${host.name}`, (text) => (address === undefined ? text : withCopiedHost(text, old, address)));
-        const former = cluster.hosts.find(({ name }) => name === old);
         if (change === undefined && address !== undefined && former !== undefined) refuseWithoutLine(former, address, file);
         return prepareJoin(session, old, joining, read, options);
       }
@@ -150,16 +152,26 @@ async function prepareReplacement(
       leaving.map((each) => each.host),
       [host],
     ),
-    explanation: `${leaving.map(leavingLine).join('')}${host.name} (${host.address}) joins in its place\n${quorum === undefined ? '' : quorumText(quorum)}`,
+    explanation: `${leaving.map(leavingLine).join('')}${host.name} (${host.address}) joins in its place${target.some((one) => leaving.some((gone) => gone.host.address === one.address)) ? '; those steps are planned once it has left' : ''}\n${quorum === undefined ? '' : quorumText(quorum)}`,
     question: `Replace ${old} by ${host.name === old ? `the host at ${host.address}` : host.name}?`,
     shows: 'explanation',
   };
 }
 
 /** Preflight skips a host that is off, and the old one would leave without a successor. */
-function refuseUnreachable({ skipped = [] }: Cluster, { name, address }: Host): void {
-  if (!skipped.some((host) => host.name === name && host.address === address)) return;
-  throw new Failure('CONNECTION_TIMEOUT', `${name} (${address}) cannot be reached, so it cannot take the place of another host`, {
+function refuseUnreachable({ skipped = [] }: Cluster, host: Host): void {
+  if (skipped.some(({ name, address }) => host.name === name && host.address === address)) throw unreachable(host);
+}
+
+function stillThere({ name, address }: Host, by: Host): Failure {
+  return new Failure('USAGE', `the host at ${address} is still ${name}, and it works`, {
+    host: name,
+    remedy: `if another machine gets this address, start it first; to rename this one: trivet remove ${name}, then join it as ${by.name}=${address}`,
+  });
+}
+
+function unreachable({ name, address }: Host): Failure {
+  return new Failure('CONNECTION_TIMEOUT', `${name} (${address}) cannot be reached, so it cannot take the place of another host`, {
     host: name,
     remedy: 'start it, or correct its address; then run the same command again',
   });

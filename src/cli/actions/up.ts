@@ -1,6 +1,7 @@
 /** Implements trivet up and trivet plan: preflight, plan, confirmation, run. */
 
 import { batchingFactReader } from '../../engine/fact-reader.ts';
+import { combineFailures } from '../../engine/failures.ts';
 import { phaseNames, type RunOperationResult, refuseUnknownPhases } from '../../engine/run-operation.ts';
 import { requestSurvey } from '../../health/preflight/gather-survey.ts';
 import { type Cluster, isNodeLocal, reachableHosts } from '../../model/cluster.ts';
@@ -141,7 +142,8 @@ export async function upOnce(options: UpOptions): Promise<number> {
 /** Throws the reason, such as a refused connection, for a host among `names`. Preflight reports logins that fail. */
 async function refuseUnreachable({ connect, signal }: Session, hosts: readonly Host[], names: readonly string[] = []): Promise<void> {
   const attempts = await Promise.allSettled(hosts.filter(({ name }) => names.includes(name)).map((host) => connect(host, signal)));
-  for (const attempt of attempts) if (attempt.status === 'rejected' && isUnreachable(attempt.reason)) throw attempt.reason;
+  const failure = combineFailures(attempts.flatMap((one) => (one.status === 'rejected' && isUnreachable(one.reason) ? [one.reason] : [])));
+  if (failure !== undefined) throw failure;
 }
 
 /** Hosts that etcd and Kubernetes know, but that cannot go on as they are, leave the cluster and join again. */

@@ -66,13 +66,15 @@ export function chooseBackup(
   const own = intact.filter(({ manifest }) => authorities.has(manifest.caSha256));
   const chosen = name === undefined ? (own.at(-1) ?? intact.at(-1)) : intact.find((backup) => backup.name === name);
   if (chosen !== undefined) return chosen;
+  if (name !== undefined && /\/|\.(tar|gz|cms)$/.test(name))
+    throw new Failure('BACKUP', `there is no file ${name}`, { remedy: 'correct the path, or name a backup of trivet backup list' });
   const damaged = backups.some((backup) => backup.name === name);
   const message =
     name === undefined ? 'there is no backup of this cluster' : damaged ? `the backup ${name} is damaged` : `there is no backup ${name}`;
   throw new Failure('BACKUP', message, {
     remedy:
       intact.length === 0
-        ? 'if you have a backup file, pass its path; of a running cluster, trivet backup now makes one'
+        ? 'if you have a backup file, pass its path. If the cluster still runs: trivet backup now'
         : 'trivet backup list shows the backups',
   });
 }

@@ -7,9 +7,10 @@ import { type LostObjects, noObjects } from '../../components/backup/lost-object
 import { type LocalBackup, readBackup } from '../../components/backup/read-backup.ts';
 import type { Restore } from '../../components/backup/restore-steps.ts';
 import { factReader } from '../../engine/fact-reader.ts';
-import { type Cluster, masters } from '../../model/cluster.ts';
+import { type Cluster, etcdHosts, masters } from '../../model/cluster.ts';
 import type { Host } from '../../model/host.ts';
 import { refuseUnreachableCluster } from '../../operations/refuse-unreachable-cluster.ts';
+import { refuseOtherHosts } from '../../operations/refuse-wrong-file.ts';
 import { judgeRestore, type RestoreDecision, restoreId, stateOfSurvey, unfinishedRestore } from '../../operations/restore/judge-restore.ts';
 import { lossSince } from '../../operations/restore/loss-since.ts';
 import { type RestoreSurvey, surveyRestore } from '../../operations/restore/survey-restore.ts';
@@ -148,11 +149,13 @@ async function forgetData(options: RestoreOptions): Promise<void> {
   await changeCluster(options, {
     command: 'restore',
     bundle: false,
-    prepare: async ({ cluster }) => ({
-      operation: deleteOldData,
-      cluster,
-      question: `Delete the data that earlier restores of ${cluster.name} have replaced?`,
-    }),
+    prepare: async (session) => {
+      const { cluster } = session;
+      const hosts = new Set([...masters(cluster), ...etcdHosts(cluster)]);
+      await refuseOtherHosts(cluster, [...hosts], factReader({ ...session, mode: 'apply' }));
+      const question = `Delete the data that earlier restores of ${cluster.name} have replaced?`;
+      return { operation: deleteOldData, cluster, question, whyEmpty: 'there are no old data' };
+    },
     report: ({ cluster }, { changed }) => ({
       text: `${cluster.name}: ${changed === 0 ? 'there were no old data' : `deleted the old data on ${changed} hosts`}\n`,
       json: { cluster: cluster.name, changed },

@@ -34,7 +34,7 @@ const list: Subcommand = {
 const verify: Subcommand = {
   name: 'verify',
   summary: 'restore a backup into a scratch etcd on a control-plane node, and count its objects',
-  examples: ['trivet backup verify', 'trivet backup verify ./backup.tar'],
+  examples: ['trivet backup verify', 'trivet backup verify ./backup.tar.gz'],
   define: (command, flags) =>
     flags
       .cluster(command.argument('[backup]', 'name or file of the backup (default: the newest one)'))

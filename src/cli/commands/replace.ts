@@ -11,7 +11,10 @@ export const replace: Subcommand = {
       .leave(
         command
           .argument('<old>', 'name of the host that leaves')
-          .argument('[new]', 'NAME=ADDRESS, or the name of a host in the cluster file (default: the same host, reinstalled)'),
+          .argument(
+            '[new]',
+            'NAME=ADDRESS, or the name of a host in the cluster file (default: the same host is cleaned, and joins again)',
+          ),
       )
       .action(async (old, by, options) => {
         const actions = await import('../actions/replace.ts');

@@ -5,7 +5,7 @@ import type { Subcommand } from './subcommand.ts';
 export const restore: Subcommand = {
   name: 'restore',
   summary: 'rebuild the control plane from a backup',
-  examples: ['trivet restore --dry-run', 'trivet restore --lost m2'],
+  examples: ['trivet restore --dry-run', 'trivet restore ./backup.tar.gz'],
   define: (command, flags) =>
     flags
       .run(flags.cluster(command.argument('[backup]', 'name or file of the backup (default: the newest one)')))

@@ -35,7 +35,7 @@ export async function endpointMove({ to, vip, lb, keepOld = false, ...options }:
   const domain = isOwn ? await withCluster(options, { bundle: false }, freeEndpointName) : undefined;
   const change = await planEndpointChange(file, spec, { to, vip, lb, domain });
   const former = { ...spec, scheme: schemeOf(spec.schemeOptions) };
-  await withFileChange(change, options.dryRun, (starts) => runMove({ ...options, starts }, { ...how, former }));
+  await withFileChange(change, options.dryRun, (changed) => runMove({ ...options, ...changed }, { ...how, former }));
 }
 
 export async function endpointRetire({ now = false, ...options }: MoveFlags & { readonly now?: boolean }): Promise<void> {
@@ -48,7 +48,7 @@ export async function endpointRollback(options: MoveFlags): Promise<void> {
   const { file, spec } = await readFile(options);
   const { target, balancers } = await withCluster(options, { bundle: false }, wayBack);
   const former = { ...spec, scheme: schemeOf(spec.schemeOptions) };
-  const go = (starts?: () => void) => runMove({ ...options, ...(starts && { starts }) }, { retire: 'when-unused', back: true, former });
+  const go = (changed: Partial<RunOptions> = {}) => runMove({ ...options, ...changed }, { retire: 'when-unused', back: true, former });
   if (sameLayout(target, former)) return go();
   const definition = schemes.find(({ name }) => name === target.scheme.name);
   const usual = spec.hosts[0]?.ssh;

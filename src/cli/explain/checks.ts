@@ -30,6 +30,8 @@ export const changeChecks: Readonly<Record<string, string>> = {
   'external-etcd': 'Your own etcd cannot be used as it is: a member does not answer, or refuses the certificate.',
   'external-etcd-version': 'Your own etcd is too old for this version of Kubernetes.',
   firewall: 'A firewall may drop packets between the hosts.',
+  encryption:
+    'The new encryption configuration lacks a key with which Secrets are stored. How to turn encryption on, and to change keys: docs/settings.md.',
   'fixed-settings': 'The cluster file asks for something that a running cluster cannot change, such as other networks.',
   'foreign-cluster': 'The host belongs to another cluster. trivet does not touch it.',
   interface: 'The network interface for the virtual IP is missing or ambiguous.',

@@ -7,7 +7,7 @@ const pages = manPages(commandTree());
 test('manPages: a page for each command, with its flags, subcommands and examples', () => {
   expect([...pages.keys()]).toEqual(expect.arrayContaining(['trivet.1', 'trivet-up.1', 'trivet-care.1']));
   expect(pages.get('trivet-up.1')).toContain('.TP\n.B \\-y, \\-\\-yes\ndo not ask for confirmation\n');
-  expect(pages.get('trivet-backup.1')).toMatch(/\n\.SS trivet backup verify\n[\s\S]*\ntrivet backup verify \.\/backup\.tar\n/);
+  expect(pages.get('trivet-backup.1')).toMatch(/\n\.SS trivet backup verify\n[\s\S]*\ntrivet backup verify \.\/backup\.tar\.gz\n/);
   expect(pages.get('trivet-care.1')).toContain('.B \\-\\-masqueradebit BIT\n');
 });
 

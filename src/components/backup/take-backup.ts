@@ -28,7 +28,7 @@ export function takeBackup({ at, reason, except = [] }: BackupRequest): Phase {
     adopted: true,
     plan: async ({ cluster, host, read }) => {
       const control = reachableHosts(cluster, masters(cluster));
-      const staying = control.filter((one) => !except.includes(one));
+      const staying = control.filter((one) => !except.some(({ address }) => address === one.address));
       const chosen = (await withNewestState(cluster, staying, read)) ?? (await withNewestState(cluster, control, read));
       if (chosen === undefined && host === control[0]) throw noEtcd(control);
       if (chosen !== host) return [];

@@ -45,12 +45,16 @@ test('parseMembers: empty if etcd does not answer', () => {
   expect(parseMembers('Error: context deadline exceeded\n')).toEqual([]);
 });
 
-/** Runs the command with shell functions in place of curl and etcdctl. Returns the names of the members. */
-function namesWith(curl: string): string {
+/** Runs the command with shell functions in place of curl and etcdctl. */
+function membersWith(curl: string) {
   const { argv } = etcdMembers({ endpoints: ['https://e1:2379', 'https://e2:2379'], caFile: 'ca', certFile: 'crt', keyFile: 'key' });
-  const functions = `curl() { ${curl}; }; etcdctl() { case $* in *list*) echo '{"members":[{"ID":1,"name":"by-etcdctl"}]}' ;; esac; }`;
+  const functions = `curl() { ${curl}; }; etcdctl() { case $* in *list*) echo '{"members":[{"ID":1,"name":"by-etcdctl"}]}' ;; *) echo '[{"Status":{"header":{"member_id":1}}}]' ;; esac; }`;
   const stdout = execFileSync('sh', ['-c', `${functions}\n${argv[2]}\ntrue`, ...argv.slice(3)], { encoding: 'utf8' });
-  return parseMembers(stdout)
+  return parseMembers(stdout);
+}
+
+function namesWith(curl: string): string {
+  return membersWith(curl)
     .map(({ name }) => name)
     .join();
 }
@@ -63,4 +67,10 @@ test('etcdMembers: asks one member after another for the list that a quorum agre
 test('etcdMembers: uses etcdctl without a gateway, but not after a timeout', () => {
   expect(namesWith("echo '404 page not found'")).toBe('by-etcdctl');
   expect(namesWith('return 28')).toBe('');
+});
+
+test('etcdMembers: a member whose gateway fails is not dead', () => {
+  const list = `echo '{"members":[{"ID":"1","name":"e1","clientURLs":["https://e1:2379"]}]}'`;
+  const healthy = (status: string) => membersWith(`case $* in *member/list*) ${list} ;; *) echo ${status} ;; esac`)[0]?.healthy;
+  expect([healthy('http=503'), healthy('http=000')]).toEqual([true, false]);
 });

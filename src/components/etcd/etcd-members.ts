@@ -65,7 +65,7 @@ interface Request {
 }
 
 /**
- * Uses etcd's HTTP gateway, because curl is the smaller program; etcdctl where a user's etcd has none. Without a quorum, a linearizable
+ * Uses etcd's HTTP gateway, because curl is the smaller program; etcdctl if a member has none, or its gateway fails. Without a quorum, a linearizable
  * request times out (curl's status 28), and etcdctl would only wait as long again.
  */
 function membersCommand(access: EtcdAccess, { linearizable, connectSeconds, seconds }: Request): readonly string[] {
@@ -80,7 +80,9 @@ done
 case $list in
   *'"members"'*)
     echo "$list"
-    post -d '{}' -Z $(echo "$list" | grep -o '"clientURLs":\\["[^"]*' | sed 's|.*"||; s|$|/v3/maintenance/status|')
+    states=$(post -d '{}' -f -w '\\nhttp=%{http_code}\\n' -Z $(echo "$list" | grep -o '"clientURLs":\\["[^"]*' | sed 's|.*"||; s|$|/v3/maintenance/status|'))
+    echo "$states"
+    case $states in *http=[45]*) ${command} endpoint status --cluster -w json ;; esac
     ;;
   *) ${linearizable ? '[ $status != 28 ] && ' : ''}${command} member list -w json && echo && ${command} endpoint status --cluster -w json ;;
 esac`;

@@ -2,20 +2,22 @@ import { expect, test } from 'vitest';
 import { testCluster } from '../../health/preflight/healthy-survey.ts';
 import type { Cluster, JsonObject } from '../../model/cluster.ts';
 import type { ReadFact } from '../../model/fact.ts';
+import { completedMarker } from '../../model/receipt.ts';
 import { mountedFiles } from './mounted-files.ts';
 
 const audit = { name: 'audit', hostPath: '/etc/kubernetes/audit.yaml', mountPath: '/etc/kubernetes/audit.yaml', pathType: 'File' };
 
-/** `there`: by host, what `ls -d` finds. */
-async function found(extraVolumes: readonly JsonObject[], there: Readonly<Record<string, string>>, policy?: string) {
+/** `there`: by host, what `ls -d` finds. `manifest`: of the apiserver, if the nodes run. */
+async function found(extraVolumes: readonly JsonObject[], there: Readonly<Record<string, string>>, policy?: string, manifest?: string) {
   const extraArgs = policy === undefined ? [] : [{ name: 'audit-policy-file', value: policy }];
   const kubeadm = { ...testCluster.kubernetes.kubeadm, cluster: { apiServer: { extraVolumes, extraArgs } } };
   const cluster: Cluster = {
     ...testCluster,
     kubernetes: { ...testCluster.kubernetes, kubeadm, files: [{ path: '/etc/copied.yaml', source: 'copied.yaml' }] },
   };
+  const running = (name: string) => (manifest === undefined ? '' : name.includes('manifest') ? manifest : `${completedMarker}\n`);
   const read: ReadFact = async (host, fact) =>
-    fact.parse({ code: 0, stdout: fact.name.startsWith('existing') ? (there[host.name] ?? '') : '', stderr: '' });
+    fact.parse({ code: 0, stdout: fact.name.startsWith('existing') ? (there[host.name] ?? '') : running(fact.name), stderr: '' });
   return mountedFiles.run({ cluster, hosts: cluster.hosts, read });
 }
 
@@ -50,4 +52,11 @@ test('mountedFiles: a file that an argument names and no volume contains, unless
   const [problem] = await found([], { m1: `${audit.hostPath}\n` }, audit.hostPath);
   expect(problem?.message).toMatch(/^audit-policy-file is \/etc\/kubernetes\/audit.yaml, which the apiserver does not mount/);
   expect(await found([], {}, '/etc/copied.yaml')).toEqual([]);
+});
+
+test('mountedFiles: on running nodes, only what their apiservers do not have yet', async () => {
+  const running = (manifest: string) => found([], {}, '/etc/audit/policy.yaml', manifest);
+  expect(await running('    - mountPath: /etc/ssl/certs\n')).toHaveLength(3);
+  expect(await running('    - mountPath: /etc/audit\n')).toEqual([]);
+  expect(await running('    - --audit-policy-file=/etc/audit/policy.yaml\n')).toEqual([]);
 });

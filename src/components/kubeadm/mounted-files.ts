@@ -18,7 +18,18 @@ function existing(paths: readonly string[]): Fact<readonly string[]> {
   };
 }
 
-/** Otherwise the first control-plane node starts, and the others wait for an apiserver that cannot. */
+const apiserverManifest: Fact<string> = {
+  name: 'apiserver-manifest-text',
+  argv: ['cat', '/etc/kubernetes/manifests/kube-apiserver.yaml'],
+  secret: true,
+  parse: ({ stdout }) => stdout,
+};
+
+function mountsOf(manifest: string): readonly string[] {
+  return Array.from(manifest.matchAll(/ mountPath: (\S+)/g), ([, path = '']) => withoutSlash(path));
+}
+
+/** Otherwise the first control-plane node starts, and the others wait for an apiserver that cannot; or a running one crashes. */
 export const mountedFiles: Check = {
   name: 'mounted-files',
   run: async ({ cluster, hosts, read }) => {
@@ -29,7 +40,9 @@ export const mountedFiles: Check = {
     const control = masters(cluster).filter((host) => hosts.includes(host));
     const found = await Promise.all(
       control.map(async (host): Promise<readonly Problem[]> => {
-        if ((await read(host, kubernetesState)).completed) return [];
+        const manifest = (await read(host, kubernetesState)).completed ? await read(host, apiserverManifest) : '';
+        // What a running apiserver has already, perhaps by a change made by hand, is no concern.
+        const isNew = (path: string) => !manifest.includes(path) && !mountsOf(manifest).some((mount) => path.startsWith(`${mount}/`));
         const there = paths.length === 0 ? [] : await read(host, existing(paths));
         const problem = (path: string, message: string): Problem => ({
           severity: 'error',
@@ -40,11 +53,11 @@ export const mountedFiles: Check = {
         });
         return [
           ...paths
-            .filter((path) => !there.includes(path))
+            .filter((path) => !there.includes(path) && !manifest.includes(path))
             .map((path) => problem(path, `${path} does not exist, and the control plane mounts it: it would not start`)),
-          ...unmounted.map(({ argument, path }) =>
-            problem(path, `${argument} is ${path}, which the apiserver does not mount: it would not start`),
-          ),
+          ...unmounted
+            .filter(({ path }) => isNew(path))
+            .map(({ argument, path }) => problem(path, `${argument} is ${path}, which the apiserver does not mount: it would not start`)),
         ];
       }),
     );

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { bind, clusterFile, specOf } from '../../../test/fake-host/rehearsal.ts';
 import { sampleManifest } from '../../bundle/sample-bundle.ts';
 import { clusterSettings } from '../kubeadm/kubeadm-config.ts';
-import { changedFixedSettings } from './fixed-settings.ts';
+import { changedFixedArguments, changedFixedSettings } from './fixed-settings.ts';
 import { wantedSettings } from './settings.ts';
 
 const file = clusterFile({ masters: 3, workers: 1 });
@@ -60,5 +60,30 @@ describe('changedFixedSettings', () => {
     ]);
     const other = kubeadm('certificateValidityPeriod: 100h, apiServer: { extraArgs: [{ name: v, value: "2" }] }');
     expect(changedFixedSettings(clusterOf(other), settingsOf(file), settingsOf(other))).toEqual([]);
+  });
+});
+
+describe('changedFixedArguments', () => {
+  const withKubeadm = (text: string) => clusterOf(file.replace('kubernetes: {', `kubernetes: { kubeadm: { ${text} },`));
+  const refused = (before: string, after: string) => {
+    const former = clusterSettings(withKubeadm(before), { cgroupV1: false, insideContainer: false });
+    return changedFixedArguments(withKubeadm(after), former, wantedSettings(withKubeadm(after), former)).map(({ message }) => message);
+  };
+  const etcd = (name: string) => `clusterConfiguration: { etcd: { local: { extraArgs: [{ name: ${name}, value: x }] } } }`;
+  const apiserver = (name: string) => `clusterConfiguration: { apiServer: { extraArgs: [{ name: ${name}, value: x }] } }`;
+
+  test.each([
+    ['data-dir', etcd('data-dir')],
+    ['force-new-cluster', etcd('force-new-cluster')],
+    ['etcd-prefix', apiserver('etcd-prefix')],
+    ['staticPodPath', 'kubeletConfiguration: { staticPodPath: /srv }'],
+  ])('refuses a new %s, but not one that the cluster has', (name, text) => {
+    expect(refused('', text)).toEqual([expect.stringContaining(name)]);
+    expect(refused(text, text)).toEqual([]);
+  });
+
+  test('refuses to remove one, except force-new-cluster; accepts other arguments', () => {
+    expect(refused(apiserver('etcd-prefix'), '')).toHaveLength(1);
+    expect(refused(etcd('force-new-cluster'), etcd('quota-backend-bytes'))).toEqual([]);
   });
 });

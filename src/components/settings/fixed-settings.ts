@@ -7,9 +7,11 @@ import { Failure } from '../../model/failure.ts';
 import type { Host } from '../../model/host.ts';
 import { endpointAsBuilt } from '../host/endpoint-as-built.ts';
 import { completedMaster } from '../kubeadm/joining.ts';
+import type { ClusterSettings } from '../kubeadm/kubeadm-config.ts';
 import { kubernetesState } from '../kubeadm/kubernetes-state.ts';
 import { asObject } from './apply-difference.ts';
 import { currentSettings } from './cluster-settings.ts';
+import { argumentOf } from './component-argument.ts';
 import { sameSettings, wantedSettings } from './settings.ts';
 
 interface Fixed {
@@ -41,6 +43,18 @@ const fixed: readonly Fixed[] = [
   })),
 ];
 
+/** By component and name. The component would start and look healthy, so no rollback would happen. */
+const fixedArguments: readonly (readonly [component: readonly string[], names: readonly string[], reason: string])[] = [
+  [['etcd', 'local'], ['data-dir', 'wal-dir'], 'the data of every member is in the former directory'],
+  [['etcd', 'local'], ['force-new-cluster'], 'each member would become a cluster of its own'],
+  [['etcd', 'local'], ['name', 'initial-advertise-peer-urls', 'advertise-client-urls'], 'each member has its own'],
+  [['apiServer'], ['etcd-prefix', 'etcd-servers'], 'the apiservers would not find the objects of the cluster'],
+  [['apiServer'], ['secure-port', 'advertise-address'], 'clients and load balancers know the former one'],
+  [['apiServer'], ['service-cluster-ip-range'], 'Services have addresses from it'],
+  [['controllerManager'], ['service-cluster-ip-range'], 'Services have addresses from it'],
+  [['controllerManager'], ['cluster-cidr'], 'nodes and pods have addresses from it'],
+];
+
 /** Reports nothing about a cluster whose API does not answer: `up` may be about to repair it, and applies no settings before it has read them. */
 export const fixedSettings: Check = {
   name: 'fixed-settings',
@@ -52,8 +66,10 @@ export const fixedSettings: Check = {
         currentSettings(cluster, master, read),
         read(master, endpointAsBuilt(master.internalAddress)),
       ]);
+      const after = wantedSettings(cluster, before);
       return [
-        ...changedFixedSettings(cluster, before.cluster, wantedSettings(cluster, before).cluster, scheme),
+        ...changedFixedSettings(cluster, before.cluster, after.cluster, scheme),
+        ...changedFixedArguments(cluster, before, after),
         ...(await joinsWithoutEndpoint(cluster, hosts, before.cluster, read)),
       ];
     } catch (error) {
@@ -91,16 +107,33 @@ export function changedFixedSettings(cluster: Cluster, before: JsonObject, after
   return fixed.flatMap(({ path, key, reason }): readonly Problem[] => {
     const [had, wants] = [valueAt(before, path), valueAt(after, path)];
     if (sameSettings(had, wants) || (path.includes('serviceSubnet') && followsScheme(cluster, wants, scheme))) return [];
-    const value = had === undefined ? 'remove it' : `restore ${typeof had === 'string' ? had : JSON.stringify(had)}`;
-    return [
-      {
-        severity: 'error',
-        check: 'fixed-settings',
-        message: `${key} cannot change in a running cluster: ${reason}`,
-        remedy: `${value} in the cluster file; another value needs a new cluster: trivet reset deletes ${cluster.name} and all its data`,
-      },
-    ];
+    return [cannotChange(cluster, key, reason, had)];
   });
+}
+
+/** Also the kubelet's directory of static pods. */
+export function changedFixedArguments(cluster: Cluster, before: ClusterSettings, after: ClusterSettings): readonly Problem[] {
+  const changed = fixedArguments.flatMap(([component, names, reason]) =>
+    names.flatMap((name) => {
+      const [had, wants] = [before, after].map((settings) => argumentOf(valueAt(settings.cluster, component), name));
+      // It may be left from a repair by hand.
+      if (had === wants || (name === 'force-new-cluster' && wants === undefined)) return [];
+      return [cannotChange(cluster, `${name} in ${kubeadm(...component, 'extraArgs').key}`, reason, had)];
+    }),
+  );
+  const [had, wants] = [before, after].map(({ kubelet }) => kubelet.staticPodPath ?? '/etc/kubernetes/manifests');
+  const key = 'spec.kubernetes.kubeadm.kubeletConfiguration.staticPodPath';
+  return had === wants ? changed : [...changed, cannotChange(cluster, key, 'the control plane would stop', before.kubelet.staticPodPath)];
+}
+
+function cannotChange({ name }: Cluster, key: string, reason: string, had: Json | undefined): Problem {
+  const value = had === undefined ? 'remove it' : `restore ${typeof had === 'string' ? had : JSON.stringify(had)}`;
+  return {
+    severity: 'error',
+    check: 'fixed-settings',
+    message: `${key} cannot change in a running cluster: ${reason}`,
+    remedy: `${value} in the cluster file; another value needs a new cluster: trivet reset deletes ${name} and all its data`,
+  };
 }
 
 /** The cluster file need not name the range of Services: each scheme has a default. The check scheme-change reports the other scheme. */

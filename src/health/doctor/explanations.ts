@@ -48,7 +48,7 @@ const ofStatus: Readonly<Record<string, Explanation>> = {
     see: 'ls -l /etc/kubernetes /etc/kubernetes/pki /etc/kubernetes/pki/etcd',
   },
   backups: {
-    means: 'After a disaster, trivet restore has only older states to return to.',
+    means: 'The backups are getting older: a restore would lose more changes.',
     see: 'trivet backup list; journalctl -u trivet-backup',
   },
   leaders: { means: 'No new pods are scheduled, or no controllers work.', see: 'kubectl -n kube-system get leases' },

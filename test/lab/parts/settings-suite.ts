@@ -1,5 +1,6 @@
 /** Changes the settings of a healthy cluster of three control-plane nodes and a worker, and takes the changes back. */
 
+import { randomBytes } from 'node:crypto';
 import { readFile, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { expect } from 'vitest';
@@ -21,7 +22,7 @@ const masters = ['m1', 'm2', 'm3'];
 /** A restart of an apiserver moves the VIP; the limit is for a small, busy computer. */
 const gapLimitMs = 10_000;
 
-/** Registers the tests. The cluster has the settings of its file before the first and after the last. */
+/** Registers the tests. The cluster has the settings of its file before the first; after the last, its Secrets are encrypted. */
 export function settingsSuite({ step, cluster, quick = false }: SettingsSuite): void {
   const lab = () => cluster().lab.name;
   const variant = async (name: string, kubernetes: string, endpoint = '') => {
@@ -87,11 +88,41 @@ export function settingsSuite({ step, cluster, quick = false }: SettingsSuite): 
       await expectNothingToChange(cluster().file);
     },
   );
+
+  step('settings: Secrets are encrypted as docs/settings.md describes it, and the key cannot be dropped', async () => {
+    const file = await variant('encrypted.yaml', encryptedSecrets);
+    const key = `{ secretbox: { keys: [{ name: key1, secret: "${randomBytes(32).toString('base64')}" }] } }`;
+    const up = async (...providers: readonly string[]) => {
+      const text = `apiVersion: apiserver.config.k8s.io/v1\nkind: EncryptionConfiguration\nresources: [{ resources: [secrets], providers: [${providers}] }]\n`;
+      await writeFile(join(dirname(file), 'encryption.yaml'), text);
+      return trivet(['up', '-f', file, '-y']);
+    };
+    const refused = { code: 1, stderr: expect.stringContaining('could not be read any more') };
+    const kubectl = 'kubectl --kubeconfig /etc/kubernetes/admin.conf';
+    await outputOf(lab(), 'm1', `${kubectl} create secret generic older --from-literal=word=visible`);
+    expect(await up(key)).toMatchObject(refused);
+    expect(await up('{ identity: {} }', key)).toMatchObject({ code: 0 });
+    expect(await up(key, '{ identity: {} }')).toMatchObject({ code: 0 });
+    await outputOf(lab(), 'm1', `${kubectl} get secrets -A -o json | ${kubectl} replace -f -`);
+    const pki = '/etc/kubernetes/pki/etcd';
+    const etcdctl = `etcdctl --cacert ${pki}/ca.crt --cert ${pki}/healthcheck-client.crt --key ${pki}/healthcheck-client.key`;
+    await outputOf(lab(), 'm1', `${etcdctl} get /registry/secrets/default/older | grep -qa k8s:enc:secretbox:v1:key1:`);
+    for (const host of masters) {
+      const read = `${kubectl} --server "https://$(hostname -I | cut -d ' ' -f 1):6443" get secret older -o 'jsonpath={.data.word}' | base64 -d`;
+      expect(await outputOf(lab(), host, read)).toBe('visible');
+    }
+    expect(await trivet(['up', '-f', cluster().file, '-y'])).toMatchObject(refused);
+    expect(await trivet(['remove', 'w1', '-f', cluster().file, '--dry-run'])).toMatchObject(refused);
+    await expectNothingToChange(file);
+  });
 }
 
 function extraArgument(name: string, value: string): string {
   return `    kubeadm: { clusterConfiguration: { apiServer: { extraArgs: [{ name: ${name}, value: "${value}" }] } } }`;
 }
+
+const encryptedSecrets = `    files: [{ path: /etc/kubernetes/encryption.yaml, source: ./encryption.yaml }]
+${extraArgument('encryption-provider-config', '/etc/kubernetes/encryption.yaml')}`;
 
 const changedSettings = `    files: [{ path: /etc/kubernetes/audit.yaml, source: ./audit.yaml }]
     kubeadm:

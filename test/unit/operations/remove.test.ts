@@ -128,6 +128,9 @@ describe('remove', () => {
     expect(await refusal(['m1'], own)).toMatch(/^UNSAFE_REMOVAL: .*192\.0\.2\.11/);
     fake.machines.get('w1')?.put('/var/lib/trivet/cluster', { content: 'production\n' });
     expect(await refusal(['w1'])).toMatch(/^FOREIGN_CLUSTER: w1 belongs to the cluster production/);
+    // The hosts that stay would be changed too.
+    expect(await refusal(['m2'])).toMatch(/^FOREIGN_CLUSTER: w1 belongs to the cluster production/);
+    fake.machines.get('w1')?.put('/var/lib/trivet/cluster', { content: `${cluster.name}\n` });
     powerOff('m3');
     expect(await refusal(['m2'])).toMatch(/^UNSAFE_REMOVAL: without m2, etcd would have 1 healthy of 2 members.*first repair or remove m3/);
     powerOff('m2');

@@ -23,7 +23,7 @@ test('exit-codes.md lists every exit code', () => {
   const rows = Object.entries(exitCodes).map(([code, meaning]) => `| ${code} | ${meaning} |`);
   expectDocument(
     'exit-codes.md',
-    `# Exit codes\n\nPermanent. Error codes: [failures.md](failures.md).\n\n| code | meaning |\n|---|---|\n${rows.join('\n')}\n`,
+    `# Exit codes\n\nThese codes keep their meaning in later versions. Error codes: [failures.md](failures.md).\n\n| code | meaning |\n|---|---|\n${rows.join('\n')}\n`,
   );
 });
 

@@ -1,12 +1,15 @@
 /** Preflight check: an existing cluster has the etcd topology of the file. */
 
 import type { Judge } from '../../../model/check.ts';
-import { belongs, isMaster, type Survey } from '../survey.ts';
+import { belongs, isMaster, type Survey, type SurveyedHost } from '../survey.ts';
 
 const stacked = '/etc/kubernetes/manifests/etcd.yaml';
 const external = '/etc/trivet/etcd-client/client.key';
 
-export const etcdTopology: Judge<Survey> = ({ cluster, hosts }) => {
+export const etcdTopology: Judge<Pick<Survey, 'cluster'> & { readonly hosts: readonly Pick<SurveyedHost, 'host' | 'traces'>[] }> = ({
+  cluster,
+  hosts,
+}) => {
   const wrong = cluster.etcd.name === 'stacked' ? external : stacked;
   return hosts
     .filter(({ host, traces }) => isMaster(host) && belongs(cluster, traces) && traces?.kubernetes.includes(wrong) === true)

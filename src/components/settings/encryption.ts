@@ -1,0 +1,141 @@
+/** Check: after a change of the encryption configuration, the apiservers can still read what is in etcd. */
+
+import { parse } from 'yaml';
+import type { Check, Problem } from '../../model/check.ts';
+import { type JsonObject, masters } from '../../model/cluster.ts';
+import type { Fact } from '../../model/fact.ts';
+import { Failure } from '../../model/failure.ts';
+import { fieldsOf, listOf } from '../../model/json.ts';
+import { reveal } from '../../model/secret.ts';
+import { completedMaster } from '../kubeadm/joining.ts';
+import { currentSettings } from './cluster-settings.ts';
+import { argumentOf } from './component-argument.ts';
+
+/** As the running apiserver sees the file: on the host it may have another path, or have been replaced. Empty without one. */
+const inUse: Fact<{ readonly runs: boolean; readonly text: string }> = {
+  name: 'encryption-in-use',
+  argv: [
+    'sh',
+    '-c',
+    `pid=$(pgrep -xo kube-apiserver) || exit 1
+path=$(tr '\\0' '\\n' < /proc/$pid/cmdline | sed -n 's/^--encryption-provider-config=//p' | tail -n 1)
+[ -z "$path" ] || cat "/proc/$pid/root$path"`,
+    'encryption-in-use',
+  ],
+  secret: true,
+  parse: ({ code, stdout }) => ({ runs: code === 0, text: stdout }),
+};
+
+const pathIn = (settings: JsonObject) => argumentOf(settings.apiServer, 'encryption-provider-config');
+
+/** An apiserver without the key starts and is ready, so no rollback would happen. Knows only files of `spec.kubernetes.files`. */
+export const encryptionKeys: Check = {
+  name: 'encryption',
+  run: async ({ cluster, hosts, read }) => {
+    const control = masters(cluster).filter((host) => hosts.includes(host));
+    const master = await completedMaster({ ...cluster, hosts: control }, read);
+    if (master === undefined) return [];
+    const path = pathIn(cluster.kubernetes.kubeadm.cluster);
+    const file = cluster.controlPlaneFiles?.find((one) => one.path === path);
+    if (path !== undefined && file === undefined) return [];
+    try {
+      // An argument that was added by hand stays.
+      if (path === undefined && pathIn((await currentSettings(cluster, master, read)).cluster) === undefined) return [];
+    } catch (error) {
+      if (error instanceof Failure && error.code === 'KUBERNETES_UNREACHABLE') return [];
+      throw error;
+    }
+    // They differ after an interrupted change.
+    const texts = new Set((await Promise.all(control.map((host) => read(host, inUse)))).flatMap(({ runs, text }) => (runs ? [text] : [])));
+    return [...texts].flatMap((text) => encryptionProblems(text, file === undefined ? '' : reveal(file.content), control.length));
+  },
+};
+
+interface Key {
+  /** For messages: `the key key1 (aescbc)`. */
+  readonly label: string;
+  /** Equal for keys that read the same data. Contains the secret. */
+  readonly id: string;
+}
+
+const identity: Key = { label: 'the provider identity', id: 'identity' };
+
+interface Entry {
+  readonly resources: readonly string[];
+  /** The first one encrypts; all decrypt. */
+  readonly keys: readonly Key[];
+}
+
+/**
+ * `before`, `after`: texts of an EncryptionConfiguration, '' for none. Reports nothing about a text that is not one: no apiserver starts with it.
+ * Source: https://kubernetes.io/docs/tasks/administer-cluster/encrypt-data/
+ */
+export function encryptionProblems(before: string, after: string, apiservers: number): readonly Problem[] {
+  const [former, wanted] = [entriesOf(before), entriesOf(after)];
+  if (former === undefined || wanted === undefined) return [];
+  const resources = new Set([...former, ...wanted].flatMap((entry) => entry.resources));
+  return [...resources].flatMap((resource) => changeProblems(resource, keysOf(former, resource), keysOf(wanted, resource), apiservers));
+}
+
+function changeProblems(resource: string, former: readonly Key[], wanted: readonly Key[], apiservers: number): readonly Problem[] {
+  const problem = (severity: Problem['severity'], message: string, remedy: string): Problem[] => [
+    { severity, check: 'encryption', message, remedy: `${remedy}: docs/settings.md` },
+  ];
+  const lacks = (keys: readonly Key[], key: Key) => !keys.some(({ id }) => id === key.id);
+  const [[writes = identity], [willWrite = identity]] = [former, wanted];
+  if (lacks(wanted, writes)) {
+    return problem(
+      'error',
+      `${resource} are stored with ${writes.label}, which the new encryption configuration lacks or changes: they could not be read any more`,
+      'keep it in the list, after the new one, until you have rewritten all of them',
+    );
+  }
+  const dropped = former.filter((key) => lacks(wanted, key)).map(({ label }) => label);
+  return [
+    ...(dropped.length === 0
+      ? []
+      : problem(
+          'warning',
+          `${resource} that are still stored with ${dropped.join(' or ')} cannot be read afterwards: rewrite all of them first`,
+          'if you have not, put it back',
+        )),
+    ...(apiservers > 1 && lacks(former, willWrite)
+      ? problem(
+          'warning',
+          `until all apiservers have restarted, some cannot read new ${resource}; to avoid that, first apply ${willWrite.label} as the second one`,
+          'or accept it',
+        )
+      : []),
+  ];
+}
+
+/** The first entry that covers it: `*.*` stands for all resources, `*.apps` for those of a group, and `*.` for the core group. */
+function keysOf(entries: readonly Entry[], resource: string): readonly Key[] {
+  const group = resource.split('.').slice(1).join('.');
+  return entries.find(({ resources }) => [resource, `*.${group}`, '*.*'].some((name) => resources.includes(name)))?.keys ?? [identity];
+}
+
+function entriesOf(text: string): readonly Entry[] | undefined {
+  if (text.trim() === '') return [];
+  try {
+    const { kind, resources } = fieldsOf(parse(text, { logLevel: 'error' }));
+    if (kind !== 'EncryptionConfiguration') return undefined;
+    return listOf(resources)
+      .map(fieldsOf)
+      .map((entry) => ({ resources: listOf(entry.resources).map(String), keys: listOf(entry.providers).flatMap(keysOfProvider) }));
+  } catch {
+    // The parser's message could quote a key.
+    return undefined;
+  }
+}
+
+function keysOfProvider(provider: unknown): readonly Key[] {
+  return Object.entries(fieldsOf(provider)).flatMap(([kind, settings]): readonly Key[] => {
+    const { keys, name } = fieldsOf(settings);
+    if (kind === 'identity') return [identity];
+    if (kind === 'kms') return [{ label: `the KMS provider ${name}`, id: `kms ${name}` }];
+    return listOf(keys)
+      .map(fieldsOf)
+      .map((key) => ({ label: `the key ${key.name} (${kind})`, id: `${kind} ${key.name} ${key.secret}` }));
+  });
+}
