@@ -5,6 +5,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { type Probed, whileProbing } from './parts/api-probes.ts';
 import { freshLab, removeLab, withValidity } from './parts/bench-lab.ts';
+import { certificatesTable } from './parts/certificates-result.ts';
 import { interruptible } from './parts/interruptible.ts';
 import { masterNames } from './parts/on-machine.ts';
 import { resultsDirectory, saveResult } from './parts/results.ts';
@@ -59,7 +60,7 @@ await interruptible(minutes + 15, async (signal) => {
       failed: probed.reduce((sum, { failed }) => sum + failed, 0),
       longestMs: Math.max(...probed.map(({ longestMs }) => longestMs)),
     };
-    console.log(JSON.stringify(result, null, 2));
+    console.log(certificatesTable(result));
     await saveResult('certificates', result, values.results);
   } finally {
     await removeLab(benchLab, values.keep);

@@ -9,6 +9,7 @@ import { careIdleSchema, careIdleTable } from './parts/care-idle-result.ts';
 import { careSchema } from './parts/care-result.ts';
 import { careStartSchema, careStartTable } from './parts/care-start-result.ts';
 import { careTable } from './parts/care-table.ts';
+import { certificatesSchema, certificatesTable } from './parts/certificates-result.ts';
 import { dashboardSchema, dashboardTable } from './parts/dashboard-result.ts';
 import { demoSchema, demoTable } from './parts/demo-result.ts';
 import { drillProbingSchema, drillProbingTable } from './parts/drill-probing-result.ts';
@@ -38,6 +39,7 @@ const tables = {
   'drill-probing': (result: unknown) => drillProbingTable(drillProbingSchema.parse(result)),
   'drill-report': (result: unknown) => drillReportTable(drillReportSchema.parse(result)),
   operations: (result: unknown) => operationsTable(operationsSchema.parse(result)),
+  certificates: (result: unknown) => certificatesTable(certificatesSchema.parse(result)),
   members: (result: unknown) => membersTable(membersSchema.parse(result)),
   'endpoint-move': (result: unknown) => endpointMoveTable(endpointMoveSchema.parse(result)),
   upgrade: (result: unknown) => upgradeTable(upgradeSchema.parse(result)),
