@@ -1,10 +1,9 @@
 /** Refuses a cluster file that does not describe the running cluster, for operations without preflight. */
 
 import { clusterTraces } from '../components/host/cluster-traces.ts';
-import { settingsChecks } from '../health/checks.ts';
 import { etcdTopology } from '../health/preflight/checks/etcd-topology.ts';
 import { formatFindings } from '../health/preflight/format-findings.ts';
-import { type Problem, runChecks } from '../model/check.ts';
+import { type Check, type Problem, runChecks } from '../model/check.ts';
 import { type Cluster, reachableHosts } from '../model/cluster.ts';
 import type { ReadFact } from '../model/fact.ts';
 import { Failure } from '../model/failure.ts';
@@ -31,9 +30,9 @@ export async function otherTopology(cluster: Cluster, hosts: readonly Host[], re
   });
 }
 
-/** Throws PREFLIGHT for settings that `up` would refuse. */
-export async function refuseSettings(cluster: Cluster, read: ReadFact): Promise<void> {
-  refuse(await runChecks(settingsChecks, { cluster, hosts: reachableHosts(cluster, cluster.hosts), read }));
+/** Throws PREFLIGHT for what `up` would refuse. `checks`: some of its preflight checks. */
+export async function refuseAsUp(checks: readonly Check[], cluster: Cluster, read: ReadFact): Promise<void> {
+  refuse(await runChecks(checks, { cluster, hosts: reachableHosts(cluster, cluster.hosts), read }));
 }
 
 function refuse(problems: readonly Problem[]): void {

@@ -81,7 +81,9 @@ function testExample(example: string): void {
   const script = ['export XDG_STATE_HOME="$HOME/state"', ...prepare, example === 'trivet certs renew' ? `${example} -y` : example];
   const run = async () => {
     const { code, stdout, stderr } = await asNewUser(script.join(' && '));
-    expect(code, `${stdout}\n${stderr}`).toBe(0);
+    // As the real restore would be: the cluster works, and has changed since its backup.
+    if (example === 'trivet restore --dry-run' && code !== 0) expect(stderr).toMatch(/RESTORE_REFUSED.*would lose/);
+    else expect(code, `${stdout}\n${stderr}`).toBe(0);
     return true;
   };
   test(`--help: ${example}`, async () => void (await until(example, 30, run, 5000)));

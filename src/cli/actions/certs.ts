@@ -7,9 +7,11 @@ import { clientHasExpired } from '../../components/certificates/kubelet-renewal.
 import { missingFileProblems } from '../../components/certificates/needed-files.ts';
 import { refuseRenewal } from '../../components/certificates/refuse-renewal.ts';
 import { validitySeconds } from '../../components/certificates/renewal-schedule.ts';
+import { clusterMembers } from '../../components/nodes/cluster-members.ts';
+import { fixedSettings } from '../../components/settings/fixed-settings.ts';
 import { batchingFactReader } from '../../engine/fact-reader.ts';
 import { clusterChecks } from '../../health/checks.ts';
-import { refuseOtherHosts } from '../../operations/refuse-wrong-file.ts';
+import { refuseAsUp, refuseOtherHosts } from '../../operations/refuse-wrong-file.ts';
 import { renewCertificates } from '../../operations/renew-certificates.ts';
 import { certificatesText, timeLeft } from '../certificates/certificates-text.ts';
 import { readCertificates } from '../certificates/read-certificates.ts';
@@ -55,18 +57,22 @@ export async function certsRenew(options: RunOptions): Promise<void> {
     prepare: async (session) => {
       const { hosts, unreachable } = await readCertificates(session.cluster, session);
       const reached = session.cluster.hosts.filter(({ name }) => hosts.has(name));
-      await refuseOtherHosts(session.cluster, reached, batchingFactReader(session));
+      const read = batchingFactReader(session);
+      await refuseOtherHosts(session.cluster, reached, read);
       refuseRenewal(hosts);
       before = hosts;
       const skipped = unreachable.map(({ host }) => host);
       const expired = [...hosts].flatMap(([host, seen]) => (hasExpired(seen) ? [host] : []));
-      const renewing = skipped.length === 0 ? '' : `; not on ${skipped.map(({ name }) => name).join(', ')}, which cannot be reached`;
       const kubelets = [...hosts].flatMap(([host, seen]) => (clientHasExpired(seen) ? [host] : []));
+      const cluster = skipped.length === 0 ? session.cluster : { ...session.cluster, skipped };
+      // The timers get their configuration from the file. Without an API, nothing must delay the repair.
+      if (expired.length + kubelets.length === 0) await refuseAsUp([clusterMembers, fixedSettings], cluster, read);
+      const renewing = skipped.length === 0 ? '' : `; not on ${skipped.map(({ name }) => name).join(', ')}, which cannot be reached`;
       const requesting = kubelets.length === 0 ? '' : `Kubelets with expired certificates request new ones: ${kubelets.join(', ')}.\n`;
       const validity = timeLeft(validitySeconds(session.cluster) * 1000);
       return {
         operation: renewCertificates({ expired, gate: servingChecks }),
-        cluster: skipped.length === 0 ? session.cluster : { ...session.cluster, skipped },
+        cluster,
         explanation: `New certificates are valid for ${validity}${renewing}. Apiservers and etcd keep running; controller managers and schedulers restart.\n${requesting}`,
         question: 'Renew the certificates?',
         whyEmpty: 'all certificates are new already',

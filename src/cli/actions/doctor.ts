@@ -4,7 +4,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { batchingFactReader } from '../../engine/fact-reader.ts';
 import { doctorChecks } from '../../health/checks.ts';
 import { runChecks } from '../../model/check.ts';
-import { fix } from '../../operations/fix.ts';
+import { fix, safeToFix } from '../../operations/fix.ts';
 import { changeCluster, type RunOptions } from '../change-cluster.ts';
 import { type Diagnosis, doctorExitCode, doctorJson, doctorText, lastingAfter } from '../doctor-text.ts';
 import { fitTerminal } from '../fit-terminal.ts';
@@ -34,7 +34,14 @@ async function fixCluster(options: RunOptions): Promise<void> {
       const unreachable = new Set(problems.flatMap(({ check, host }) => (check === 'reachable' && host !== undefined ? [host] : [])));
       const skipped = session.cluster.hosts.filter(({ name }) => unreachable.has(name));
       const cluster = skipped.length === 0 ? session.cluster : { ...session.cluster, skipped };
-      return { operation: fix(problems), cluster, question: 'Apply these fixes?', whyEmpty: 'doctor has found nothing that it can fix' };
+      const { safe, explanation } = await safeToFix(cluster, problems, batchingFactReader(session));
+      return {
+        operation: fix(safe),
+        cluster,
+        explanation,
+        question: 'Apply these fixes?',
+        whyEmpty: 'doctor has found nothing that it can fix',
+      };
     },
     report: async (_, { changed }, session) => {
       const left = await diagnose(session);

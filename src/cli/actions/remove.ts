@@ -1,11 +1,12 @@
 /** Implements trivet remove: shows what it means for the quorum, asks, removes the hosts, and deletes their lines from the cluster file. */
 
 import { factReader } from '../../engine/fact-reader.ts';
+import { settingsChecks } from '../../health/checks.ts';
 import type { Cluster, LeavingHost } from '../../model/cluster.ts';
 import type { Host } from '../../model/host.ts';
 import { refuseFormerEndpoint } from '../../operations/endpoint-move/refuse-former-endpoint.ts';
 import { planRemoval } from '../../operations/plan-removal.ts';
-import { refuseSettings } from '../../operations/refuse-wrong-file.ts';
+import { refuseAsUp } from '../../operations/refuse-wrong-file.ts';
 import { remove as operation, removeWhileMoving, withBackup } from '../../operations/remove.ts';
 import { withoutHosts } from '../../spec/edit-hosts.ts';
 import { changeCluster, type Prepared, type RunOptions } from '../change-cluster.ts';
@@ -62,7 +63,7 @@ export async function prepareRemoval(
   const { cluster, leaving, quorum, moving } = await planRemoval(session.cluster, { names, drainSeconds }, read);
   if (!moving) {
     await refuseFormerEndpoint(cluster, read);
-    await refuseSettings(cluster, read);
+    await refuseAsUp(settingsChecks, cluster, read);
   }
   return {
     operation: withBackup(

@@ -5,20 +5,24 @@ import { join } from 'node:path';
 import { backupSuffix, snapshotDirectory } from '../../components/backup/backup-paths.ts';
 import { type LostObjects, noObjects } from '../../components/backup/lost-objects.ts';
 import { type LocalBackup, readBackup } from '../../components/backup/read-backup.ts';
+import { dataDirectory } from '../../components/backup/restore-program.ts';
 import type { Restore } from '../../components/backup/restore-steps.ts';
 import { factReader } from '../../engine/fact-reader.ts';
-import { type Cluster, etcdHosts, masters } from '../../model/cluster.ts';
+import { type Cluster, masters, reachableHosts } from '../../model/cluster.ts';
 import type { Host } from '../../model/host.ts';
 import { refuseUnreachableCluster } from '../../operations/refuse-unreachable-cluster.ts';
 import { refuseOtherHosts } from '../../operations/refuse-wrong-file.ts';
 import { judgeRestore, type RestoreDecision, restoreId, stateOfSurvey, unfinishedRestore } from '../../operations/restore/judge-restore.ts';
 import { lossSince } from '../../operations/restore/loss-since.ts';
 import { type RestoreSurvey, surveyRestore } from '../../operations/restore/survey-restore.ts';
+import { unreadableSecrets } from '../../operations/restore/unreadable-secrets.ts';
 import { deleteOldData, restoreMembers, restoreOntoNewHosts } from '../../operations/restore.ts';
+import { stateOf } from '../../operations/skipped-hosts.ts';
 import { up } from '../actions/up.ts';
 import { bindCluster } from '../bind-cluster.ts';
 import { changeCluster, type Prepared, type RunOptions } from '../change-cluster.ts';
 import { readClusterSpec } from '../cluster-options.ts';
+import { readControlPlaneFiles } from '../control-plane-files.ts';
 import { runPreflight } from '../run-preflight.ts';
 import type { Session } from '../with-cluster.ts';
 import { refuseUserEtcd } from './backup-now.ts';
@@ -94,8 +98,11 @@ async function prepare(
   session: Session,
 ): Promise<Prepared> {
   const { manifest } = restoring.backup;
+  // On existing hosts a restore needs none of these files, and must work without them.
+  const controlPlaneFiles = await readControlPlaneFiles(session.cluster).catch(() => []);
+  const warning = unreadableSecrets({ ...session.cluster, controlPlaneFiles }, restoring.backup, decision);
   const shown = {
-    explanation: restoreText({ cluster: session.cluster, manifest, decision, unfinished, now: Date.now(), objects }),
+    explanation: `${restoreText({ cluster: session.cluster, manifest, decision, unfinished, now: Date.now(), objects })}${warning}`,
     question: `Restore ${session.cluster.name} to its state of ${manifest.at}?`,
     shows: 'explanation',
     agreedState,
@@ -150,9 +157,12 @@ async function forgetData(options: RestoreOptions): Promise<void> {
     command: 'restore',
     bundle: false,
     prepare: async (session) => {
-      const { cluster } = session;
-      const hosts = new Set([...masters(cluster), ...etcdHosts(cluster)]);
-      await refuseOtherHosts(cluster, [...hosts], factReader({ ...session, mode: 'apply' }));
+      const read = factReader({ ...session, mode: 'apply' });
+      const members = session.cluster.hosts.filter((host) => dataDirectory(session.cluster, host) !== undefined);
+      const states = await Promise.all(members.map((host) => stateOf(host, read)));
+      // A restore with dead hosts may need the space.
+      const cluster = { ...session.cluster, skipped: members.filter((_, index) => states[index] === 'unreachable') };
+      await refuseOtherHosts(cluster, reachableHosts(cluster, members), read);
       const question = `Delete the data that earlier restores of ${cluster.name} have replaced?`;
       return { operation: deleteOldData, cluster, question, whyEmpty: 'there are no old data' };
     },

@@ -30,6 +30,10 @@ cd unpacked
 tar -rf files.tar etc/kubernetes/pki/ca.key
 tar -czf ../with-key.tar.gz manifest.json encryption files.tar etcd.db`);
   expect((await readBackup(join(root, 'with-key.tar.gz'))).files).toEqual(['etc/kubernetes/pki/ca.crt', 'etc/kubernetes/pki/ca.key']);
+  expect((await readBackup(path)).encryption).toBeUndefined();
+  run(`echo keys > was/etc/e.yaml; echo /etc/e.yaml > encryption; tar -chf files.tar -C was etc/e.yaml etc/e.yaml
+tar -czf encrypted.tar.gz manifest.json encryption files.tar etcd.db`);
+  expect((await readBackup(join(root, 'encrypted.tar.gz'))).encryption?.reveal()).toBe('keys\n');
   // Cut off in the packed keys, and in the data.
   for (const bytes of [20_000, 100_000]) {
     run(`head -c ${bytes} backup.tar.gz > half.tar.gz`);

@@ -6,6 +6,7 @@ import { createGunzip } from 'node:zlib';
 import { extract } from 'tar-stream';
 import { Failure, messageOf } from '../../model/failure.ts';
 import { quote } from '../../model/quote.ts';
+import { Secret } from '../../model/secret.ts';
 import { type BackupManifest, parseManifest } from './backup-manifest.ts';
 
 export interface LocalBackup {
@@ -16,11 +17,12 @@ export interface LocalBackup {
   readonly manifest: BackupManifest;
   /** The packed keys and files of the control plane: `etc/kubernetes/pki/ca.key`. */
   readonly files: readonly string[];
+  /** The text of the apiserver's encryption configuration. Absent: it had none. */
+  readonly encryption?: Secret;
 }
 
-interface Content {
+interface Content extends Pick<LocalBackup, 'files' | 'encryption'> {
   readonly manifest: BackupManifest | undefined;
-  readonly files: readonly string[];
 }
 
 /** Reads the file to its end, which verifies its checksum. Throws BACKUP if it is damaged or something else. */
@@ -32,7 +34,7 @@ export async function readBackup(path: string): Promise<LocalBackup> {
     hash.update(chunk);
     bytes += chunk.length;
   });
-  const { manifest, files } = await contentOf(source, 'all').catch((cause: unknown) => {
+  const { manifest, ...content } = await contentOf(source, 'all').catch((cause: unknown) => {
     if (path.endsWith('.cms')) {
       const remedy = `openssl cms -decrypt -binary -inform DER -inkey backup.key -in ${quote([path])} -out backup.tar.gz`;
       throw new Failure('BACKUP', `${path} is an encrypted copy: decrypt it first, with the key of spec.backup.copies`, { remedy, cause });
@@ -43,7 +45,7 @@ export async function readBackup(path: string): Promise<LocalBackup> {
   if (manifest === undefined) {
     throw new Failure('BACKUP', `${path} is not a backup that trivet made`, { remedy: 'trivet backup list shows the backups' });
   }
-  return { path, sha256: hash.digest('hex'), bytes, manifest, files };
+  return { path, sha256: hash.digest('hex'), bytes, manifest, ...content };
 }
 
 /** Reads only the beginning of the file. Returns undefined if that is damaged, or not a backup. */
@@ -54,7 +56,8 @@ export async function describeBackup(path: string): Promise<BackupManifest | und
 
 async function contentOf(source: ReadStream, entries: 'first' | 'all'): Promise<Content> {
   let manifest: BackupManifest | undefined;
-  let files: readonly string[] = [];
+  let files: ReadonlyMap<string, Buffer> = new Map();
+  let encryptionPath = '';
   const tar = extract();
   const fail = (error: Error) => tar.destroy(error);
   source.once('error', fail).pipe(createGunzip()).once('error', fail).pipe(tar);
@@ -64,13 +67,15 @@ async function contentOf(source: ReadStream, entries: 'first' | 'all'): Promise<
         manifest = parseManifest((await contentOfEntry(entry)).toString());
       }
       if (entries === 'first') break;
-      if (entry.header.name === 'files.tar') files = await namesIn(await contentOfEntry(entry));
+      if (entry.header.name === 'encryption') encryptionPath = (await contentOfEntry(entry)).toString().trim();
+      if (entry.header.name === 'files.tar') files = await filesIn(await contentOfEntry(entry));
       entry.resume();
     }
   } finally {
     source.destroy();
   }
-  return { manifest, files };
+  const encryption = files.get(encryptionPath.slice(1));
+  return { manifest, files: [...files.keys()], ...(encryption && { encryption: new Secret(encryption.toString()) }) };
 }
 
 async function contentOfEntry(entry: AsyncIterable<unknown>): Promise<Buffer> {
@@ -79,13 +84,14 @@ async function contentOfEntry(entry: AsyncIterable<unknown>): Promise<Buffer> {
   return Buffer.concat(chunks);
 }
 
-async function namesIn(archive: Buffer): Promise<readonly string[]> {
-  const names: string[] = [];
+async function filesIn(archive: Buffer): Promise<ReadonlyMap<string, Buffer>> {
+  const files = new Map<string, Buffer>();
   const tar = extract();
   tar.end(archive);
   for await (const entry of tar) {
-    names.push(entry.header.name);
-    entry.resume();
+    const content = await contentOfEntry(entry);
+    // A file that was listed twice is an empty link the second time.
+    if (content.length > 0 || !files.has(entry.header.name)) files.set(entry.header.name, content);
   }
-  return names;
+  return files;
 }

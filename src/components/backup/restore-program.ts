@@ -5,6 +5,7 @@ import type { ReadFact } from '../../model/fact.ts';
 import type { Host } from '../../model/host.ts';
 import { initialCluster } from '../etcd/etcd-config.ts';
 import { etcdDataDirectory, etcdPki, etcdUnit, etcdUser } from '../etcd/etcd-paths.ts';
+import { stackedDataDirectory } from '../etcd/stacked/data-directory.ts';
 import { shellProgram } from '../shell-program.ts';
 import { backupDirectory, timeOf } from './backup-paths.ts';
 import { type EtcdManifest, etcdManifest, type StaticMember } from './etcd-manifest.ts';
@@ -24,7 +25,7 @@ export function dataDirectory(cluster: Cluster, host: Host, staticMembers?: Stat
   const member = staticMembers?.get(host.name);
   if (member !== undefined) return member.data;
   if (cluster.etcd.name === 'hosted') return host.roles.includes('etcd') ? etcdDataDirectory : undefined;
-  return cluster.etcd.name === 'stacked' && host.roles.includes('master') ? '/var/lib/etcd' : undefined;
+  return cluster.etcd.name === 'stacked' && host.roles.includes('master') ? stackedDataDirectory(cluster) : undefined;
 }
 
 interface RestoredData {

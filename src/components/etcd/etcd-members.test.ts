@@ -72,5 +72,5 @@ test('etcdMembers: uses etcdctl without a gateway, but not after a timeout', () 
 test('etcdMembers: a member whose gateway fails is not dead', () => {
   const list = `echo '{"members":[{"ID":"1","name":"e1","clientURLs":["https://e1:2379"]}]}'`;
   const healthy = (status: string) => membersWith(`case $* in *member/list*) ${list} ;; *) echo ${status} ;; esac`)[0]?.healthy;
-  expect([healthy('http=503'), healthy('http=000')]).toEqual([true, false]);
+  expect([healthy('http=503'), healthy(''), healthy('http=000')]).toEqual([true, true, false]);
 });

@@ -65,7 +65,7 @@ interface Request {
 }
 
 /**
- * Uses etcd's HTTP gateway, because curl is the smaller program; etcdctl if a member has none, or its gateway fails. Without a quorum, a linearizable
+ * Uses etcd's HTTP gateway, because curl is the smaller program; etcdctl if a member has none, its gateway fails, or curl is older than 7.66. Without a quorum, a linearizable
  * request times out (curl's status 28), and etcdctl would only wait as long again.
  */
 function membersCommand(access: EtcdAccess, { linearizable, connectSeconds, seconds }: Request): readonly string[] {
@@ -82,7 +82,7 @@ case $list in
     echo "$list"
     states=$(post -d '{}' -f -w '\\nhttp=%{http_code}\\n' -Z $(echo "$list" | grep -o '"clientURLs":\\["[^"]*' | sed 's|.*"||; s|$|/v3/maintenance/status|'))
     echo "$states"
-    case $states in *http=[45]*) ${command} endpoint status --cluster -w json ;; esac
+    case $states in '' | *http=[45]*) ${command} endpoint status --cluster -w json ;; esac
     ;;
   *) ${linearizable ? '[ $status != 28 ] && ' : ''}${command} member list -w json && echo && ${command} endpoint status --cluster -w json ;;
 esac`;

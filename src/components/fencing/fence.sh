@@ -19,6 +19,7 @@ find_record() {
 
 # Only a record counts: silence or an error is no proof. All other control-plane nodes may have been replaced since this host was on. Then the
 # endpoint leads to their successors, unless this host holds its address, and with an external etcd the apiserver here knows the record too.
+# `removed all` asks every apiserver, not only the first that answers: hosts that a restore gave up may have formed their old cluster again.
 removed() {
   read -r machine < /etc/machine-id || [ -n "$machine" ] || return 1
   [ -n "$client" ] || change_client
@@ -27,9 +28,9 @@ removed() {
     find_record "$apiserver" "$machine"
     # Somebody had deleted the node before the host was removed.
     [ "$code" != 404 ] || find_record "$apiserver" unknown
-    case $code in 200) return 0 ;; 404) answered=yes; return 1 ;; 401 | 403) refused=yes ;; *) ;; esac
+    case $code in 200) return 0 ;; 404) answered=yes; [ -n "${1-}" ] || return 1 ;; 401 | 403) refused=yes ;; *) ;; esac
   done
-  [ -z "$refused" ] || change_client
+  [ -n "$answered" ] || [ -z "$refused" ] || change_client
   return 1
 }
 
@@ -60,7 +61,7 @@ credentials() {
 client=
 if [ "${1-}" = boot ]; then
   tries=0
-  until removed; do
+  until removed all; do
     tries=$((tries + 1))
     if [ -n "$answered" ] || [ $tries -ge 5 ]; then exit 0; fi
     sleep 0.5
@@ -71,9 +72,12 @@ if [ "${1-}" = boot ]; then
 fi
 
 # More often at first: this host has just booted, or trivet has just changed it.
-pause=1
-until removed; do
+pause=1 round=0 whom=all
+until removed "$whom"; do
   sleep "$pause"
+  round=$((round + 1))
+  whom=all
+  [ "$pause" -lt "$interval" ] || [ $((round % 6)) -eq 0 ] || whom=
   [ "$pause" -ge "$interval" ] || pause=$((pause + 1))
 done
 echo "the cluster has removed this host: stopping its control plane. If its line is in the cluster file, trivet up joins it again"

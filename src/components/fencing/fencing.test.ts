@@ -46,7 +46,7 @@ shift $((n - 1)); printf %s "$1"`,
 }
 
 test('fence.sh: stops the control plane once a peer has the record of the removal', () => {
-  const { status, calls, stdout } = run('000', '404', '000', '200');
+  const { status, calls, stdout } = run('000', '404', '000', '404', '000', '200');
   expect(status).toBe(0);
   expect(stdout).toContain('the cluster has removed this host');
   expect(calls.filter((call) => call.startsWith('sleep'))).toHaveLength(1);
@@ -57,6 +57,19 @@ test('fence.sh: stops the control plane once a peer has the record of the remova
 test('fence.sh: also finds the record of a host whose node somebody had deleted before it was removed', () => {
   const { status, calls } = runVerb([], ['000', '404'], '200');
   expect([status, calls.includes('systemctl disable --now keepalived')]).toEqual([0, true]);
+});
+
+test('fence.sh: a peer that was given up too, and knows no record, does not hide that of the restored cluster', () => {
+  expect(run('404', '200').calls).toContain('systemctl disable --now keepalived');
+  expect(runVerb(['boot'], ['404', '200']).calls).toContain('systemctl stop --no-block keepalived');
+});
+
+test('fence.sh: later it asks all of them only once a minute', () => {
+  const rounds = run(...new Array<string>(60).fill('404'))
+    .calls.map((call) => (call.startsWith('sleep') ? '|' : call.startsWith('curl') && !call.includes('-unknown') ? 'c' : ''))
+    .join('')
+    .split('|');
+  expect(rounds.slice(9, 19).map(({ length }) => length)).toEqual([4, 1, 1, 4, 1, 1, 1, 1, 1, 4]);
 });
 
 test('fence.sh: silence, errors and refusals are no proof', () => {
@@ -103,6 +116,6 @@ test('fence.sh: before keepalived starts and takes the address of the endpoint, 
     ];
   };
   expect(systemctl(['000', '000', '000', '000', '000', '000', '200'])).toEqual([0, ['systemctl stop --no-block keepalived'], 7]);
-  expect(systemctl(['000', '404', '200'])).toEqual([0, [], 2]);
+  expect(systemctl(['000', '404', '000', '000', '200'])).toEqual([0, [], 4]);
   expect(systemctl(Array.from({ length: 21 }, () => '000'))).toEqual([0, [], 20]);
 });

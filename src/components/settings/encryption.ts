@@ -2,7 +2,7 @@
 
 import { parse } from 'yaml';
 import type { Check, Problem } from '../../model/check.ts';
-import { type JsonObject, masters } from '../../model/cluster.ts';
+import { type Cluster, type JsonObject, masters } from '../../model/cluster.ts';
 import type { Fact } from '../../model/fact.ts';
 import { Failure } from '../../model/failure.ts';
 import { fieldsOf, listOf } from '../../model/json.ts';
@@ -28,6 +28,13 @@ path=$(tr '\\0' '\\n' < /proc/$pid/cmdline | sed -n 's/^--encryption-provider-co
 
 const pathIn = (settings: JsonObject) => argumentOf(settings.apiServer, 'encryption-provider-config');
 
+/** The text of the configuration that the cluster file asks for. '': none. undefined: the file on the hosts is the user's. */
+export function wantedEncryption({ kubernetes, controlPlaneFiles = [] }: Cluster): string | undefined {
+  const path = pathIn(kubernetes.kubeadm.cluster);
+  const file = controlPlaneFiles.find((one) => one.path === path);
+  return path === undefined ? '' : file && reveal(file.content);
+}
+
 /** An apiserver without the key starts and is ready, so no rollback would happen. Knows only files of `spec.kubernetes.files`. */
 export const encryptionKeys: Check = {
   name: 'encryption',
@@ -35,19 +42,18 @@ export const encryptionKeys: Check = {
     const control = masters(cluster).filter((host) => hosts.includes(host));
     const master = await completedMaster({ ...cluster, hosts: control }, read);
     if (master === undefined) return [];
-    const path = pathIn(cluster.kubernetes.kubeadm.cluster);
-    const file = cluster.controlPlaneFiles?.find((one) => one.path === path);
-    if (path !== undefined && file === undefined) return [];
+    const wanted = wantedEncryption(cluster);
+    if (wanted === undefined) return [];
     try {
       // An argument that was added by hand stays.
-      if (path === undefined && pathIn((await currentSettings(cluster, master, read)).cluster) === undefined) return [];
+      if (wanted === '' && pathIn((await currentSettings(cluster, master, read)).cluster) === undefined) return [];
     } catch (error) {
       if (error instanceof Failure && error.code === 'KUBERNETES_UNREACHABLE') return [];
       throw error;
     }
     // They differ after an interrupted change.
     const texts = new Set((await Promise.all(control.map((host) => read(host, inUse)))).flatMap(({ runs, text }) => (runs ? [text] : [])));
-    return [...texts].flatMap((text) => encryptionProblems(text, file === undefined ? '' : reveal(file.content), control.length));
+    return [...texts].flatMap((text) => encryptionProblems(text, wanted, control.length));
   },
 };
 
@@ -71,17 +77,37 @@ interface Entry {
  * Source: https://kubernetes.io/docs/tasks/administer-cluster/encrypt-data/
  */
 export function encryptionProblems(before: string, after: string, apiservers: number): readonly Problem[] {
+  return changesOf(before, after).flatMap((change) => changeProblems(change, apiservers));
+}
+
+/** What was written with `before`, and cannot be read with `after`: `secrets stored with the key key1 (aescbc)`. */
+export function lackingKeys(before: string, after: string): readonly string[] {
+  return changesOf(before, after).flatMap(({ resource, former: [writes = identity], wanted }) =>
+    lacks(wanted, writes) ? [`${resource} stored with ${writes.label}`] : [],
+  );
+}
+
+interface Change {
+  readonly resource: string;
+  readonly former: readonly Key[];
+  readonly wanted: readonly Key[];
+}
+
+function changesOf(before: string, after: string): readonly Change[] {
   const [former, wanted] = [entriesOf(before), entriesOf(after)];
   if (former === undefined || wanted === undefined) return [];
   const resources = new Set([...former, ...wanted].flatMap((entry) => entry.resources));
-  return [...resources].flatMap((resource) => changeProblems(resource, keysOf(former, resource), keysOf(wanted, resource), apiservers));
+  return [...resources].map((resource) => ({ resource, former: keysOf(former, resource), wanted: keysOf(wanted, resource) }));
 }
 
-function changeProblems(resource: string, former: readonly Key[], wanted: readonly Key[], apiservers: number): readonly Problem[] {
+function lacks(keys: readonly Key[], key: Key): boolean {
+  return !keys.some(({ id }) => id === key.id);
+}
+
+function changeProblems({ resource, former, wanted }: Change, apiservers: number): readonly Problem[] {
   const problem = (severity: Problem['severity'], message: string, remedy: string): Problem[] => [
     { severity, check: 'encryption', message, remedy: `${remedy}: docs/settings.md` },
   ];
-  const lacks = (keys: readonly Key[], key: Key) => !keys.some(({ id }) => id === key.id);
   const [[writes = identity], [willWrite = identity]] = [former, wanted];
   if (lacks(wanted, writes)) {
     return problem(

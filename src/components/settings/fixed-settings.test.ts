@@ -1,8 +1,10 @@
 import { describe, expect, test } from 'vitest';
 import { bind, clusterFile, specOf } from '../../../test/fake-host/rehearsal.ts';
 import { sampleManifest } from '../../bundle/sample-bundle.ts';
+import type { ReadFact } from '../../model/fact.ts';
+import { dataDirectory } from '../backup/restore-program.ts';
 import { clusterSettings } from '../kubeadm/kubeadm-config.ts';
-import { changedFixedArguments, changedFixedSettings } from './fixed-settings.ts';
+import { changedFixedArguments, changedFixedSettings, fixedSettings } from './fixed-settings.ts';
 import { wantedSettings } from './settings.ts';
 
 const file = clusterFile({ masters: 3, workers: 1 });
@@ -58,6 +60,8 @@ describe('changedFixedSettings', () => {
     expect(changedFixedSettings(clusterOf(file), before, settingsOf(file))).toEqual([
       expect.objectContaining({ remedy: expect.stringContaining('restore registry.example.org') }),
     ]);
+    const usual = kubeadm('certificatesDir: /etc/kubernetes/pki, imageRepository: registry.k8s.io');
+    expect(changedFixedSettings(clusterOf(usual), settingsOf(file), settingsOf(usual))).toEqual([]);
     const other = kubeadm('certificateValidityPeriod: 100h, apiServer: { extraArgs: [{ name: v, value: "2" }] }');
     expect(changedFixedSettings(clusterOf(other), settingsOf(file), settingsOf(other))).toEqual([]);
   });
@@ -87,3 +91,17 @@ describe('changedFixedArguments', () => {
     expect(refused(etcd('force-new-cluster'), etcd('quota-backend-bytes'))).toEqual([]);
   });
 });
+
+test.each(['dataDir: /data/etcd/', 'extraArgs: [{ name: data-dir, value: /data/etcd }]'])(
+  '%s: refused for a new cluster; a restore of an existing one uses it',
+  async (text) => {
+    const cluster = clusterOf(
+      file.replace('kubernetes: {', `kubernetes: { kubeadm: { clusterConfiguration: { etcd: { local: { ${text} } } } },`),
+    );
+    const read: ReadFact = async (_, fact) => fact.parse({ code: 0, stdout: '', stderr: '' });
+    expect(await fixedSettings.run({ cluster, hosts: cluster.hosts, read })).toMatchObject([
+      { remedy: expect.stringContaining('mount it at /var/lib/etcd') },
+    ]);
+    expect(cluster.hosts.map((host) => dataDirectory(cluster, host))).toEqual(['/data/etcd', '/data/etcd', '/data/etcd', undefined]);
+  },
+);

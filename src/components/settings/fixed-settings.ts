@@ -1,10 +1,11 @@
 /** Check: the cluster file does not change what is fixed when a cluster is created. */
 
 import type { Check, Problem } from '../../model/check.ts';
-import { type Cluster, type Json, type JsonObject, masters } from '../../model/cluster.ts';
+import { type Cluster, isAdopted, type Json, type JsonObject, masters } from '../../model/cluster.ts';
 import type { ReadFact } from '../../model/fact.ts';
 import { Failure } from '../../model/failure.ts';
 import type { Host } from '../../model/host.ts';
+import { stackedDataDirectory, usualDataDirectory } from '../etcd/stacked/data-directory.ts';
 import { endpointAsBuilt } from '../host/endpoint-as-built.ts';
 import { completedMaster } from '../kubeadm/joining.ts';
 import type { ClusterSettings } from '../kubeadm/kubeadm-config.ts';
@@ -19,6 +20,8 @@ interface Fixed {
   /** Where the cluster file has it. */
   readonly key: string;
   readonly reason: string;
+  /** kubeadm's default: settings from its ConfigMap lack it, even if the cluster file has named it. */
+  readonly usual?: string;
 }
 
 const kubeadm = (...path: readonly string[]): Pick<Fixed, 'path' | 'key'> => ({
@@ -32,8 +35,8 @@ const fixed: readonly Fixed[] = [
   { path: ['networking', 'podSubnet'], key: 'spec.network.podSubnet', reason: 'nodes and pods have addresses from it' },
   { path: ['networking', 'serviceSubnet'], key: 'spec.network.serviceSubnet', reason: 'Services have addresses from it' },
   { path: ['networking', 'dnsDomain'], key: 'spec.network.dnsDomain', reason: 'certificates, tokens and running pods contain it' },
-  { ...kubeadm('certificatesDir'), reason: 'the certificates are in the former directory' },
-  { ...kubeadm('imageRepository'), reason: 'the images of running components do not move' },
+  { ...kubeadm('certificatesDir'), reason: 'the certificates are in the former directory', usual: '/etc/kubernetes/pki' },
+  { ...kubeadm('imageRepository'), reason: 'the images of running components do not move', usual: 'registry.k8s.io' },
   { ...kubeadm('dns'), reason: created },
   { ...kubeadm('proxy'), reason: created },
   { ...kubeadm('etcd', 'local', 'dataDir'), reason: 'the data of every member is in the former directory' },
@@ -60,7 +63,7 @@ export const fixedSettings: Check = {
   name: 'fixed-settings',
   run: async ({ cluster, hosts, read }) => {
     const master = await completedMaster({ ...cluster, hosts: masters(cluster).filter((host) => hosts.includes(host)) }, read);
-    if (master === undefined) return [];
+    if (master === undefined) return otherDataDirectory(cluster);
     try {
       const [before, { scheme }] = await Promise.all([
         currentSettings(cluster, master, read),
@@ -78,6 +81,20 @@ export const fixedSettings: Check = {
     }
   },
 };
+
+/** For a new cluster. */
+function otherDataDirectory(cluster: Cluster): readonly Problem[] {
+  const directory = stackedDataDirectory(cluster);
+  if (directory === usualDataDirectory || isAdopted(cluster)) return [];
+  return [
+    {
+      severity: 'error',
+      check: 'fixed-settings',
+      message: `etcd's data directory is ${directory}, and trivet detects lost data and cleans hosts only in ${usualDataDirectory}`,
+      remedy: `remove it from the cluster file; to use another disk, mount it at ${usualDataDirectory} on each control-plane node`,
+    },
+  ];
+}
 
 /** kubeadm refuses these joins: later the nodes could not find one another. */
 async function joinsWithoutEndpoint(
@@ -104,9 +121,9 @@ async function joinsWithoutEndpoint(
 
 /** `scheme`: the variant that the cluster was built with; undefined: not known. */
 export function changedFixedSettings(cluster: Cluster, before: JsonObject, after: JsonObject, scheme?: string): readonly Problem[] {
-  return fixed.flatMap(({ path, key, reason }): readonly Problem[] => {
+  return fixed.flatMap(({ path, key, reason, usual }): readonly Problem[] => {
     const [had, wants] = [valueAt(before, path), valueAt(after, path)];
-    if (sameSettings(had, wants) || (path.includes('serviceSubnet') && followsScheme(cluster, wants, scheme))) return [];
+    if (sameSettings(had ?? usual, wants ?? usual) || (path.includes('serviceSubnet') && followsScheme(cluster, wants, scheme))) return [];
     return [cannotChange(cluster, key, reason, had)];
   });
 }

@@ -19,10 +19,12 @@ export function runUnit(unit: string): Fix {
   return { id: `fix/run-${unit}`, title: `start ${unit}, also at boot`, action: { kind: 'service', unit, enabled: true, active: true } };
 }
 
+export const endpointNameFix = 'fix/endpoint-name';
+
 /** The block is the one that `up` writes. */
 export function addEndpointName(cluster: Cluster, host: Host): Fix {
   return {
-    id: 'fix/endpoint-name',
+    id: endpointNameFix,
     title: `add ${cluster.endpoint.domain} to /etc/hosts`,
     action: { kind: 'block', path: '/etc/hosts', name: 'cluster', content: hostsBlock(cluster, host) },
   };

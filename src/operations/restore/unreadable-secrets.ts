@@ -1,0 +1,28 @@
+/** Compares the encryption configuration of a backup with the one that the apiservers have after its restore. */
+
+import type { LocalBackup } from '../../components/backup/read-backup.ts';
+import { lackingKeys, wantedEncryption } from '../../components/settings/encryption.ts';
+import type { Cluster } from '../../model/cluster.ts';
+import { reveal } from '../../model/secret.ts';
+import type { RestoreDecision } from './judge-restore.ts';
+import { refused } from './restore-request.ts';
+
+/**
+ * Returns a warning with its newline, or ''. Throws RESTORE_REFUSED for new hosts, which get the configuration from the operator's files. That of
+ * existing hosts can change only once the cluster works again.
+ */
+export function unreadableSecrets(
+  cluster: Cluster,
+  { encryption }: Pick<LocalBackup, 'encryption'>,
+  { onto, keepsData }: Pick<RestoreDecision, 'onto' | 'keepsData'>,
+): string {
+  const [stored, wanted] = [reveal(encryption ?? ''), wantedEncryption(cluster)];
+  // restore.sh puts the backup's configuration in place of the present one; a user may have given it to adopted apiservers by hand.
+  const isReplaced = onto === 'existing' && stored !== '' && (wanted !== '' || cluster.hosts.some(({ adopted }) => adopted));
+  const lacking = wanted === undefined || keepsData || isReplaced ? [] : lackingKeys(stored, wanted);
+  if (lacking.length === 0) return '';
+  const what = `the backup has ${lacking.join(', and ')}, which the encryption configuration of the cluster file lacks`;
+  const source = stored === '' ? '' : "; the backup's own configuration is in its files.tar";
+  if (onto === 'new') throw refused(what, `add it there${source}: docs/settings.md`);
+  return `warning: ${what}. They are unreadable until you add it there, and run trivet up${source}\n`;
+}
