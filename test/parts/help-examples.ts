@@ -21,8 +21,9 @@ export const onReadmeCluster = [
   'trivet kubeconfig',
   'trivet kubeconfig -o - > production.conf',
   'trivet plan',
-  'trivet plan --exit-code -o json',
+  // Stores the budgets that the test has added to the cluster file.
   'trivet up -f production.yaml -y',
+  'trivet plan --exit-code -o json',
   'trivet upgrade 1.37 --dry-run',
   'trivet endpoint check',
   'trivet doctor --fix --dry-run',
