@@ -277,7 +277,8 @@ export const doctorFaults: readonly DoctorFault[] = [
     plant: 'nft delete table ip trivet-pods',
     undo: 'systemctl reload trivet-pod-routes',
     check: 'kernel-state',
-    says: /missing in the kernel: table ip trivet-pods/,
+    // Together with the rule that the next fault makes necessary.
+    says: /missing.*table ip trivet-pods/,
   },
   {
     group: 'running',
@@ -374,7 +375,7 @@ printf '[Service]\\nExecStart=/bin/sleep infinity\\n' > /run/systemd/system/hapr
     undo: 'mv /root/kube-scheduler.yaml /etc/kubernetes/manifests/',
     check: 'static-pods',
     says: /there is no static pod kube-scheduler/,
-    also: ['leaders'],
+    also: ['leaders', 'controllers'],
   },
   {
     group: 'copies',
