@@ -12,6 +12,7 @@ import { etcdRedundancy } from '../components/etcd/etcd-redundancy.ts';
 import { memberSources } from '../components/etcd/member-sources.ts';
 import { fencedBalancers, recordBalancers } from '../components/fencing/balancer-fencing.ts';
 import { fencing } from '../components/fencing/fencing.ts';
+import { barWorkers } from '../components/fencing/worker-fencing.ts';
 import { clearLeftovers } from '../components/host/clear-leftovers.ts';
 import { machine } from '../components/host/host.ts';
 import { releaseVip } from '../components/keepalived/release-vip.ts';
@@ -43,7 +44,7 @@ const leave: readonly Stage[] = [
   parallel(leaveEtcd),
   parallel(kubeadmReset),
   parallel(undo),
-  parallel(proveGone),
+  parallel(proveGone, barWorkers),
 ];
 
 /** Last, as a kubelet that still runs would register its node again. */

@@ -37,7 +37,7 @@ export function kubectlAnswers(cluster: FakeCluster): Answer {
       return undefined;
     if (!machine.files.has('/etc/kubernetes/admin.conf') || !serves(cluster)) return { code: 1, stderr: 'connection refused\n' };
     if (line.endsWith(' get configmaps -o name')) return { stdout: [...cluster.applied].map((name) => `configmap/${name}\n`).join('') };
-    if (line.includes(' delete configmap ')) {
+    if (line.includes(' delete configmap,')) {
       for (const name of argv) cluster.applied.delete(name);
       return {};
     }

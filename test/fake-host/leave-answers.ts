@@ -34,12 +34,13 @@ export function leaveAnswers(cluster: FakeCluster): Answer {
     }
     if (script.includes("Removes trivet's files and units") || script.includes('# member-sources.sh')) return {};
     const keepsFenced = script.includes('keep-fenced.sh run ');
-    const leaves = ['# leave-etcd.sh', '# drain.sh', '# delete-node.sh'].some((name) => script.includes(name));
+    const leaves = ['# leave-etcd.sh', '# drain.sh', '# delete-node.sh', '#   bar-worker.sh'].some((name) => script.includes(name));
     if (!leaves && !keepsFenced) return undefined;
     if (!machine.files.has('/etc/kubernetes/admin.conf') || !serves(cluster)) return { code: 1, stderr: 'connection refused\n' };
     if (script.includes('# leave-etcd.sh')) {
       return cluster.externalEtcd ? leaveHostedEtcd(cluster, verb, value('address')) : leaveEtcd(cluster, verb, value('address'));
     }
+    if (script.includes('#   bar-worker.sh')) return barWorker(cluster, verb, value('node'), value('record'));
     if (keepsFenced) return keepFenced(cluster, verb, value('hosts'), value('records'));
     return script.includes('# drain.sh') ? drain(cluster, verb, value('node')) : deleteNode(cluster, verb, value('node'), value('record'));
   };
@@ -117,6 +118,11 @@ function deleteNode(cluster: FakeCluster, verb: string, name: string, record: st
   // Its apiserver; with stacked etcd, its member has left before.
   cluster.members.delete(name);
   return {};
+}
+
+function barWorker(cluster: FakeCluster, verb: string, name: string, record: string): Partial<RunResult> {
+  if (verb !== 'check') cluster.applied.add(`${record}${cluster.nodes.get(name)?.machineId || 'unknown'}`);
+  return { code: [...cluster.applied].some((one) => one.startsWith(record)) ? 0 : 1 };
 }
 
 /** As keep-fenced.sh, for control-plane nodes. */

@@ -63,12 +63,17 @@ async function expectRestored(masters: readonly string[], ...objects: readonly s
 
 test('two of three are gone for good: the third is restored, and new ones join it; one that boots nevertheless fences itself', async () => {
   await backupWith('one');
+  await outputOf(name, 'm1', `${admin} create configmap after-the-backup`);
   await off(['m2', 'm3']);
-  await trivetOk('restore', '--lost', 'm2', '--lost', 'm3', '-f', file, '-y');
+  const restore = ['restore', '--lost', 'm2', '--lost', 'm3', '-f', file, '-y'];
+  const refused = await trivet(restore);
+  expect([refused.code, refused.stderr]).toEqual([1, expect.stringContaining('trivet backup now')]);
+  await trivetOk('backup', 'now', '-f', file);
+  await trivetOk(...restore);
   await bootRemoved(name, 'm3');
   for (const machine of ['m2', 'm3']) await reinstall(lab, machine);
   await trivetOk('up', '-f', file, '-y');
-  await expectRestored(first, 'one');
+  await expectRestored(first, 'one', 'after-the-backup');
 });
 
 test('all three have new disks: up refuses to begin anew, and the restore continues after a kill', async () => {

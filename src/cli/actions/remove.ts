@@ -104,7 +104,7 @@ export function leavingLine({ host, state }: Pick<LeavingHost, 'host' | 'state'>
     serving: `${isNode ? 'its pods move to other nodes, and ' : ''}${host.adopted ? 'kubeadm reset removes Kubernetes from it; its packages stay' : 'everything that trivet installed on it is removed'}`,
     unreachable:
       isNode && !host.roles.includes('master')
-        ? 'it cannot be reached; if it boots again, it becomes a node again: then remove it once more'
+        ? 'it cannot be reached; if it boots again, the cluster refuses it'
         : host.adopted
           ? 'it cannot be reached; it must not boot again before it is reinstalled'
           : 'it cannot be reached; if it boots again, it takes itself out of service',

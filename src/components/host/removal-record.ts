@@ -1,4 +1,4 @@
-/** The record of a host that was removed while it could not be reached: a ConfigMap in kube-system. */
+/** The record of a host that was removed while it could not be reached: a ConfigMap in kube-system, or for a worker an admission policy. */
 
 import type { Fact } from '../../model/fact.ts';
 import { Failure } from '../../model/failure.ts';
@@ -45,7 +45,7 @@ export const removalRecords: Fact<readonly string[]> = {
   parse: ({ stdout }) => lines(stdout.replaceAll('configmap/', '')).filter((name) => name.startsWith(removalRecord('').slice(0, -1))),
 };
 
-/** Deletes the records before the host joins again. Read from a control-plane node. */
+/** Deletes the records before the host joins again, whatever its role was. Read from a control-plane node. */
 export function readmitted(node: string, machine: string): Fact<true> {
   return {
     name: `readmitted ${node} ${machine}`,
@@ -56,7 +56,7 @@ export function readmitted(node: string, machine: string): Fact<true> {
       '-n',
       'kube-system',
       'delete',
-      'configmap',
+      'configmap,validatingadmissionpolicybinding,validatingadmissionpolicy',
       ...recordsOf(node, machine),
       '--ignore-not-found',
     ],
@@ -67,7 +67,7 @@ export function readmitted(node: string, machine: string): Fact<true> {
         'KUBERNETES',
         `the record that ${node} was removed could not be deleted: ${stderr.trim().split('\n').at(-1) ?? ''}`,
         {
-          remedy: 'run the same command again: with the record, the host would take itself out of service',
+          remedy: 'run the same command again: with the record, the host would stay out of service',
         },
       );
     },

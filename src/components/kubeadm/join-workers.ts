@@ -2,6 +2,7 @@
 
 import { workers } from '../../model/cluster.ts';
 import type { Phase } from '../../model/phase.ts';
+import { machineId, readmitted } from '../host/removal-record.ts';
 import { kubeletBootstrapped, kubeletStarted } from './join-masters.ts';
 import { clusterCa, joinToken } from './join-secrets.ts';
 import { completedMaster, joinFileSteps, kubeadmJoinPhase, kubeadmJoinRest, kubeadmPreflight } from './joining.ts';
@@ -15,6 +16,7 @@ export const joinWorkers: Phase = {
   plan: async ({ cluster, host, read }) => {
     if ((await read(host, kubernetesState)).completed) return [];
     const master = await completedMaster(cluster, read);
+    if (master !== undefined) await read(master, readmitted(host.name, await read(host, machineId)));
     const [token, ca] = master === undefined ? [] : await Promise.all([read(master, joinToken), read(master, clusterCa)]);
     const { open, close } = joinFileSteps('join-workers', { cluster, host, token, ca, certificateKey: undefined });
     const phase = (name: string, title: string, check: string) => kubeadmJoinPhase(host, 'join-workers', name, title, check);

@@ -3,13 +3,13 @@
 import { parse } from 'yaml';
 import type { Check, Problem } from '../../model/check.ts';
 import { type Cluster, type JsonObject, masters } from '../../model/cluster.ts';
+import { argumentOf } from '../../model/component-argument.ts';
 import type { Fact } from '../../model/fact.ts';
 import { Failure } from '../../model/failure.ts';
 import { fieldsOf, listOf } from '../../model/json.ts';
 import { reveal } from '../../model/secret.ts';
 import { completedMaster } from '../kubeadm/joining.ts';
 import { currentSettings } from './cluster-settings.ts';
-import { argumentOf } from './component-argument.ts';
 
 /** As the running apiserver sees the file: on the host it may have another path, or have been replaced. Empty without one. */
 const inUse: Fact<{ readonly runs: boolean; readonly text: string }> = {

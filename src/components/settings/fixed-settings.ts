@@ -2,6 +2,7 @@
 
 import type { Check, Problem } from '../../model/check.ts';
 import { type Cluster, isAdopted, type Json, type JsonObject, masters } from '../../model/cluster.ts';
+import { argumentOf } from '../../model/component-argument.ts';
 import type { ReadFact } from '../../model/fact.ts';
 import { Failure } from '../../model/failure.ts';
 import type { Host } from '../../model/host.ts';
@@ -12,7 +13,6 @@ import type { ClusterSettings } from '../kubeadm/kubeadm-config.ts';
 import { kubernetesState } from '../kubeadm/kubernetes-state.ts';
 import { asObject } from './apply-difference.ts';
 import { currentSettings } from './cluster-settings.ts';
-import { argumentOf } from './component-argument.ts';
 import { sameSettings, wantedSettings } from './settings.ts';
 
 interface Fixed {

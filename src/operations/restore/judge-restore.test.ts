@@ -109,7 +109,7 @@ describe('judgeRestore', () => {
 
   test('refuses while hosts that are off could start the old cluster again, unless they are gone for good', () => {
     const facts = { ...dead, m2: undefined, m3: undefined };
-    refuses(() => judge(facts), 'm2, m3 cannot be reached', 'trivet restore --lost m2 --lost m3');
+    refuses(() => judge(facts), 'm2, m3 cannot be reached', 'the same command with --lost m2 --lost m3');
     expect(judge(facts, { lost: ['m2', 'm3'] })).toMatchObject({ members: 'm1', forgotten: ['m2', 'm3'], joining: [] });
     refuses(() => judge(dead, { lost: ['m2'] }), 'the host can be reached', 'leave out --lost m2');
     refuses(() => judge(dead, { lost: ['w1'] }), 'there is no control-plane node w1', 'm1, m2, m3');
@@ -120,7 +120,7 @@ describe('judgeRestore', () => {
     refuses(
       () => judge(alive, { hasQuorum: true }),
       'would lose 654 changes since 2026-12-18T16:50:03Z',
-      `trivet restore ${backup.name} --discard-changes`,
+      'the same command with --discard-changes',
     );
     refuses(() => judge(alive, { hasQuorum: true, named: true }), 'would lose 654 changes', '--discard-changes');
     refuses(() => judge({ ...alive, m3: bare }, { hasQuorum: true }), 'would lose 654 changes', 'trivet up joins the hosts');
@@ -235,7 +235,7 @@ describe('judgeRestore with an external etcd', () => {
   });
 
   test('leaves out hosts that are gone for good, and reinstalled ones join afterwards', () => {
-    refuses(() => judged({ ...all, e3: undefined }), 'e3 cannot be reached', 'trivet restore --lost e3');
+    refuses(() => judged({ ...all, e3: undefined }), 'e3 cannot be reached', 'the same command with --lost e3');
     expect(judged({ ...all, e2: bare, e3: undefined }, { lost: ['e3'] })).toMatchObject({
       ...{ members: 'e1', hosts: 'm1,m2,e1', unreachable: 'e3', forgotten: [], joining: ['e2'] },
     });

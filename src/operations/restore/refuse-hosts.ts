@@ -47,8 +47,12 @@ export function refuseOldQuorum({ survey: { cluster, hosts }, lost }: RestoreReq
     `${list(absent)} cannot be reached: with their present disks they would start the old cluster again, beside the restored one`,
     control.length === 0
       ? `start ${list(absent)}`
-      : `start them; or, if they are gone for good: trivet restore ${absent.map(({ name }) => `--lost ${name}`).join(' ')}`,
+      : `start them; or, if they are gone for good, run the same command with ${lostFlags(absent.map(({ name }) => name)).join(' ')}`,
   );
+}
+
+function lostFlags(names: readonly string[]): readonly string[] {
+  return names.map((name) => `--lost ${name}`);
 }
 
 export function refuseHalfInstalled({ survey: { cluster, hosts }, unfinished }: RestoreRequest): void {
@@ -100,7 +104,7 @@ export function refuseLostEtcd(
   );
 }
 
-export function refuseLoss({ survey, backup, named, discardChanges }: RestoreRequest, newestRevision: number | undefined): void {
+export function refuseLoss({ survey, backup, named, lost, discardChanges }: RestoreRequest, newestRevision: number | undefined): void {
   if (newestRevision === undefined || newestRevision <= backup.revision || discardChanges) return;
   const loss = `${changesSince(backup, newestRevision)} since ${backup.at}`;
   if (survey.hasQuorum) {
@@ -109,14 +113,14 @@ export function refuseLoss({ survey, backup, named, discardChanges }: RestoreReq
     const complete = incomplete ? 'trivet up joins the hosts that are not nodes yet; ' : '';
     throw refused(
       `etcd works, and a restore of ${backup.name} would lose ${loss}`,
-      `${complete}to lose the changes: trivet restore ${backup.name} --discard-changes`,
+      `${complete}to lose the changes, run the same command with --discard-changes`,
     );
   }
   const survivor = [...survey.hosts].find(([, facts]) => facts?.etcd.answers === true && facts.etcd.revision === newestRevision)?.[0];
   if (named || survivor === undefined) return;
   throw refused(
     `the newest backup, ${backup.name}, lacks ${loss}, which ${survivor.name} still has`,
-    `save them first: trivet backup now; then trivet restore. To lose them: trivet restore ${backup.name}`,
+    `save them first: trivet backup now; then run the same command again. To lose them: trivet restore ${[backup.name, ...lostFlags(lost)].join(' ')}`,
   );
 }
 

@@ -10,13 +10,14 @@ import { labDirectories } from '../../../src/lab/lab-directories.ts';
 import { labDown } from '../../../src/lab/lab-down.ts';
 import { type Lab, requireHost } from '../../../src/lab/lab-file.ts';
 import { labUp } from '../../../src/lab/lab-up.ts';
-import { powerOff } from '../../../src/lab/power.ts';
-import { emit, testBundle, trivet, trivetOk, until, vipHolders } from '../on-lab.ts';
+import { powerOff, powerOn } from '../../../src/lab/power.ts';
+import { emit, onHost, outputOf, testBundle, trivet, trivetOk, until, vipHolders } from '../on-lab.ts';
 import { hostDiagnostics, leftOn } from './host-state.ts';
 import { bootRemoved, reinstall } from './returning-host.ts';
 import { lostWrites, noticedRow, overBudget, type SteadyClients, startSteadyClients } from './steady-clients.ts';
 
 const masters = ['m1', 'm2', 'm3', 'm4', 'm5'];
+const admin = 'kubectl --kubeconfig /etc/kubernetes/admin.conf';
 
 /** The lab's hosts share few cores. */
 const slower = 3;
@@ -141,6 +142,18 @@ export function memberCase(name: string, variant: Variant): void {
       expect(lost).toEqual([]);
       expect(acknowledged.length).toBeGreaterThan(500);
       expect(overBudget(noticed, (await statusOf(file)).scheme, slower)).toEqual([]);
+    });
+
+    step('a dead worker is removed, is refused when it boots, and joins again', async () => {
+      await off('w1');
+      await run('remove', 'w1');
+      await powerOn({ lab: name, machine: 'w1', emit });
+      const refused = "journalctl -b -u kubelet | grep -q 'the cluster has removed w1'";
+      await until('the kubelet of w1 is refused', 90, async () => (await onHost(name, 'w1', refused)).code === 0);
+      expect(await outputOf(name, 'm1', `${admin} get nodes -o name`)).not.toContain('w1');
+      await run('join', '--worker', at('w1'));
+      await healthy(file, 4);
+      expect(await outputOf(name, 'm1', `${admin} get validatingadmissionpolicies -o name`)).not.toContain('w1');
     });
 
     // Without clients: on two cores, they and all checks at once are too much for five apiservers.

@@ -90,6 +90,18 @@ describe('remove', () => {
     expect([...fake.applied]).not.toContain('trivet-removed-m3-unknown');
   });
 
+  test('a worker that is off is refused until it joins again', async () => {
+    const { fake, cluster, plan, run, read, powerOff, off } = await living();
+    const policy = `trivet-removed-w1-${machineIdOf('w1')}`;
+    powerOff('w1');
+    expect((await run(remove, (await plan(['w1'])).cluster)).error).toBeUndefined();
+    expect([...fake.applied]).toContain(policy);
+    off.clear();
+    const { hosts: leaving } = await returningHosts(cluster, read());
+    expect((await run(replace, { ...cluster, leaving })).error).toBeUndefined();
+    expect([fake.applied.has(policy), fake.nodes.has('w1')]).toEqual([false, true]);
+  });
+
   test('a host whose line was deleted can be removed by name', async () => {
     const { fake, cluster, plan, run } = await living();
     const { cluster: target } = await plan(['m3'], without(cluster, 'm3'));
