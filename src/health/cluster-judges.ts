@@ -25,7 +25,8 @@ export const clusterJudges: Readonly<Record<string, Judge<Observed>>> = {
       // The address and the login of a node that only the API names are a guess.
       const guessed = host.adopted === true && known.some(({ name, ready }) => name === host.name && ready);
       if (guessed) return [{ ...error('reachable', host, `not checked: ${reason}`, remedy), severity: 'warning' }];
-      return [error('reachable', host, `unreachable: ${reason}`, remedy)];
+      const gone = isBlind(hosts) ? '' : `; if it is gone for good: trivet replace ${host.name} ADDRESS, or trivet remove ${host.name}`;
+      return [error('reachable', host, `unreachable: ${reason}`, `${remedy}${gone}`)];
     }),
 
   nodes: ({ cluster, hosts, nodes: known }) => {
@@ -167,7 +168,16 @@ export const clusterJudges: Readonly<Record<string, Judge<Observed>>> = {
       return [problem(`etcd: no member answers (${expected} expected)`, remedy)];
     }
     return [
-      ...named.flatMap(({ name, healthy }) => (healthy ? [] : [problem(`etcd member ${name} does not answer`, `check etcd on ${name}`)])),
+      ...named.flatMap(({ name, healthy }) =>
+        healthy
+          ? []
+          : [
+              problem(
+                `etcd member ${name} does not answer`,
+                typeof hosts.get(name) === 'string' ? `bring ${name} back, or replace it` : `check etcd on ${name}`,
+              ),
+            ],
+      ),
       ...named.flatMap(({ name, learner }) =>
         learner ? [problem(`etcd member ${name} is still a learner`, 'trivet up completes its join')] : [],
       ),
@@ -257,7 +267,10 @@ function error(check: string, host: Host, message: string, remedy: string): Prob
 }
 
 /** A computer that reaches no host knows nothing about the cluster. */
+function isBlind(hosts: Observed['hosts']): boolean {
+  return [...hosts.values()].every((health) => typeof health === 'string');
+}
+
 function unlessBlind(hosts: Observed['hosts'], remedy: string): string {
-  const isBlind = [...hosts.values()].every((health) => typeof health === 'string');
-  return isBlind ? 'make the hosts reachable first: the cluster itself may be healthy' : remedy;
+  return isBlind(hosts) ? 'make the hosts reachable first: the cluster itself may be healthy' : remedy;
 }

@@ -277,7 +277,7 @@ etcd      stacked: 3 of 3 voting members healthy, quorum 2; tolerates 1 more fai
 leaders   controller-manager m3, scheduler m1
 rehearsal is unhealthy:
   m2: unreachable: no route to host
-    check its power, its network and the login: ssh root@192.0.2.12
+    check its power, its network and the login: ssh root@192.0.2.12; if it is gone for good: trivet replace m2 ADDRESS, or trivet remove m2
 `);
   });
 

@@ -6,8 +6,8 @@ const { hosts } = specOf(clusterFile({ masters: 3, workers: 1 }));
 const leaving = (...names: readonly string[]) => hosts.filter(({ name }) => names.includes(name)).map((host) => ({ host }));
 
 test('returnNote: the command that adds the hosts again', () => {
-  expect(returnNote(leaving('m3'))).toEqual(['to add it again: trivet join --master 192.0.2.13']);
-  expect(returnNote(leaving('m3', 'w1'))).toEqual(['to add them again: trivet join --master 192.0.2.13 --worker 192.0.2.21']);
+  expect(returnNote(leaving('m3'))).toEqual(['to add it again: trivet join --master m3=192.0.2.13']);
+  expect(returnNote(leaving('m3', 'w1'))).toEqual(['to add them again: trivet join --master m3=192.0.2.13 --worker w1=192.0.2.21']);
 });
 
 test('linesNote: one host has one line', () => {

@@ -12,6 +12,7 @@ import { withoutHosts } from '../../spec/edit-hosts.ts';
 import { changeCluster, type Prepared, type RunOptions } from '../change-cluster.ts';
 import { clusterFileOf, type FileChange, planFileChange, writeFileChange } from '../edit-cluster-file.ts';
 import { quorumText } from '../quorum-text.ts';
+import { keepingHosts, keepRemainingHosts, kubectlNote } from '../remaining-hosts.ts';
 import { tracesOf } from '../run-preflight.ts';
 import type { Session } from '../with-cluster.ts';
 
@@ -35,13 +36,15 @@ export async function remove(hosts: readonly string[], options: RemoveOptions): 
         file === undefined ? undefined : await planFileChange(file, `without ${names.join(' and ')}`, (text) => withoutHosts(text, names));
       return removal;
     },
-    report: async ({ cluster }, { seconds, skipped }) => {
+    report: async ({ cluster }, { seconds, skipped }, session) => {
       const edited = change !== undefined && (await writeFileChange(change));
+      if (!moving) await keepRemainingHosts(cluster, hostsWithout(session.cluster, names), options);
       const off = cluster.leaving?.filter(({ state }) => state === 'unreachable').map(({ host }) => host.name) ?? [];
       const notes = [
         ...linesNote(names, file, edited),
-        ...(edited && off.length === 0 ? returnNote(cluster.leaving ?? []) : []),
-        ...(off.length === 0 ? [] : [`${off.join(', ')} could not be cleaned: once it is back, reinstall it, or trivet up joins it again`]),
+        ...(off.length === 0 ? [] : [`${off.join(', ')} could not be cleaned: reinstall it before you use it for something else`]),
+        ...(edited ? returnNote(cluster.leaving ?? []) : []),
+        ...kubectlNote(cluster),
         ...(moving ? ['the endpoint is still being moved: go on with trivet endpoint move, retire or rollback'] : []),
         ...(skipped.length === 0 ? [] : [`skipped: ${skipped.join(', ')} cannot be reached; run trivet up when it is back`]),
       ];
@@ -70,13 +73,18 @@ export async function prepareRemoval(
       moving ? removeWhileMoving : operation,
       leaving.map(({ host }) => host),
     ),
-    cluster,
+    cluster: keepingHosts(cluster, hostsWithout(session.cluster, names)),
     traces: await tracesOf(cluster, session, read),
     explanation: `${leaving.map(leavingLine).join('')}${workersNote(cluster)}${quorum === undefined ? '' : quorumText(quorum)}`,
     question: `Remove ${names.join(' and ')} from the cluster ${cluster.name}?`,
     shows: 'explanation',
     moving,
   };
+}
+
+/** Also those that have not joined yet: their lines stay. */
+function hostsWithout({ hosts }: Cluster, names: readonly string[]): readonly Host[] {
+  return hosts.filter(({ name }) => !names.includes(name));
 }
 
 function workersNote({ hosts, leaving = [] }: Cluster): string {
@@ -91,8 +99,8 @@ export function linesNote(names: readonly string[], file: string | undefined, ed
 
 /** Only nodes join by flags; other hosts need their lines in the cluster file. */
 export function returnNote(leaving: readonly Pick<LeavingHost, 'host'>[]): readonly string[] {
-  const flags = leaving.flatMap(({ host: { roles, address } }) =>
-    roles.includes('master') ? [`--master ${address}`] : roles.includes('worker') ? [`--worker ${address}`] : [],
+  const flags = leaving.flatMap(({ host: { name, roles, address } }) =>
+    roles.includes('master') ? [`--master ${name}=${address}`] : roles.includes('worker') ? [`--worker ${name}=${address}`] : [],
   );
   return flags.length === 0 ? [] : [`to add ${leaving.length === 1 ? 'it' : 'them'} again: trivet join ${flags.join(' ')}`];
 }

@@ -17,6 +17,7 @@ import { withCopiedHost, withoutAdopted, withoutHosts, withReplacedHost } from '
 import { changeCluster, type Prepared } from '../change-cluster.ts';
 import { clusterFileOf, type FileChange, planFileChange, writeFileChange } from '../edit-cluster-file.ts';
 import { quorumText } from '../quorum-text.ts';
+import { keepingHosts, keepRemainingHosts, kubectlNote } from '../remaining-hosts.ts';
 import { type ReplacingHost, refuseWithoutLine, replacingHost } from '../replacing-host.ts';
 import { runPreflight } from '../run-preflight.ts';
 import type { Session } from '../with-cluster.ts';
@@ -55,7 +56,9 @@ export async function replace(old: string, by: string | undefined, options: Remo
     },
     report: async ({ cluster }, { seconds, skipped }) => {
       const written = change !== undefined && (await writeFileChange(change));
-      const note = written ? '' : `  now change the line of ${old} in ${file ?? 'your command line'}\n`;
+      if (!joinsFirst) await keepRemainingHosts(cluster, cluster.hosts, options);
+      const line = written ? `${file} is up to date` : `now change the line of ${old} in ${file ?? 'your command line'}`;
+      const note = [line, ...kubectlNote(cluster)].map((one) => `  ${one}\n`).join('');
       const what = joinsFirst ? `joined a host in place of ${old}` : `replaced ${old}`;
       return {
         text: `${cluster.name}: ${what} in ${seconds.toFixed(1)} s\n${note}`,
@@ -117,6 +120,7 @@ async function prepareJoin(
   refuseUnreachable(checked.cluster, host);
   return {
     ...checked,
+    cluster: keepingHosts(checked.cluster, cluster.hosts),
     operation: up,
     explanation: `${first}; ${isMember ? '' : 'then '}${old} leaves, and is cleaned\n${quorum === undefined ? '' : quorumText(quorum)}`,
     question: isMember ? `Remove ${old} from the cluster ${cluster.name}?` : `Replace ${old} by ${host.name}?`,
@@ -147,6 +151,7 @@ async function prepareReplacement(
   refuseUnreachable(checked.cluster, host);
   return {
     ...checked,
+    cluster: keepingHosts(checked.cluster, target),
     operation: withBackup(
       operation,
       leaving.map((each) => each.host),

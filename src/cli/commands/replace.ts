@@ -13,7 +13,7 @@ export const replace: Subcommand = {
           .argument('<old>', 'name of the host that leaves')
           .argument(
             '[new]',
-            'NAME=ADDRESS, or the name of a host in the cluster file (default: the same host is cleaned, and joins again)',
+            'NAME=ADDRESS, an address that gets the old name, or the name of a host in the cluster file (default: the same host is cleaned, and joins again)',
           ),
       )
       .action(async (old, by, options) => {

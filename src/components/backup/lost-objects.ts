@@ -43,7 +43,7 @@ function parseObjects(stdout: string, revision: number): LostObjects {
 
 /** Controllers and kubelets write these all the time, and again after a restore. */
 const madeByControllers =
-  /^(events|leases|masterleases|ranges|minions|csinodes|pods|replicasets|controllerrevisions|endpointslices|services\/endpoints) /;
+  /^(events|leases|masterleases|peerserverleases|ranges|minions|csinodes|pods|replicasets|controllerrevisions|endpointslices|services\/endpoints) /;
 
 /** `/registry/services/specs/shop/web` → `services shop/web`; `/registry/cert-manager.io/certificates/shop/tls` → `certificates.cert-manager.io shop/tls` */
 function nameOf(key: string): string {

@@ -30,7 +30,7 @@ spec:
   validations:
     - expression: "object.metadata.name != '$node'${machine:+ || object.status.nodeInfo.machineID != '$machine'}"
       message: >-
-        the cluster has removed $node while it was off. To join it again: trivet join.
+        the cluster has removed $node while it was off. To join it again: trivet join --worker $node=ADDRESS.
         Before a kubeadm join by hand: kubectl delete validatingadmissionpolicybinding,validatingadmissionpolicy $name
 ---
 apiVersion: admissionregistration.k8s.io/v1

@@ -24,7 +24,7 @@ const read: ReadFact = async <T>(_: Host, fact: Fact<T>) => {
   const node = `k8s\0\n\x0a\n\x02v1\x12\x04Node\n ${'3'.repeat(32)}\x12$4c4c4544-0000-0000-0000-000000000000`;
   const stdout = fact.name.startsWith('known-removals')
     ? `${entry('/registry/minions/m3', node)}\n${entry('/registry/configmaps/kube-system/trivet-removed-m4-unknown')}\n${entry('/registry/configmaps/kube-public/cluster-info', info)}\n`
-    : entry('/registry/peerserverleases/kube-system/x');
+    : entry('/registry/secrets/kube-system/x');
   return fact.parse({ code: 0, stdout, stderr: '' });
 };
 
@@ -50,7 +50,7 @@ function survey(answers: boolean, found: RestoreRecord | undefined): RestoreSurv
 }
 
 test('lossSince: asks etcd, except when a restore continues: its members may have the restored data already', async () => {
-  const objects = { created: ['peerserverleases kube-system/x'], changed: [] };
+  const objects = { created: ['secrets kube-system/x'], changed: [] };
   expect(await lossSince(backup, undefined, survey(true, undefined), read)).toEqual({ objects, removals });
   expect(await lossSince(backup, record, survey(true, record), read)).toEqual({ objects: lost, removals });
   // Killed after the members had stopped, before any data were replaced.

@@ -11,7 +11,7 @@ import { labDown } from '../../../src/lab/lab-down.ts';
 import { type Lab, requireHost } from '../../../src/lab/lab-file.ts';
 import { labUp } from '../../../src/lab/lab-up.ts';
 import { powerOff, powerOn } from '../../../src/lab/power.ts';
-import { emit, onHost, outputOf, testBundle, trivet, trivetOk, until, vipHolders } from '../on-lab.ts';
+import { emit, expectNothingToChange, onHost, outputOf, testBundle, trivet, trivetOk, until, vipHolders } from '../on-lab.ts';
 import { hostDiagnostics, leftOn } from './host-state.ts';
 import { bootRemoved, reinstall } from './returning-host.ts';
 import { lostWrites, noticedRow, overBudget, type SteadyClients, startSteadyClients } from './steady-clients.ts';
@@ -116,6 +116,7 @@ export function memberCase(name: string, variant: Variant): void {
         await run('replace', replaced, at('m1'));
         await healthy(file, 4);
       });
+      await expectNothingToChange(file);
       await during(`${replaced} boots`, async () => {
         await bootRemoved(name, replaced);
         await healthy(file, 4);
@@ -147,6 +148,7 @@ export function memberCase(name: string, variant: Variant): void {
     step('a dead worker is removed, is refused when it boots, and joins again', async () => {
       await off('w1');
       await run('remove', 'w1');
+      await expectNothingToChange(file);
       await powerOn({ lab: name, machine: 'w1', emit });
       const refused = "journalctl -b -u kubelet | grep -q 'the cluster has removed w1'";
       await until('the kubelet of w1 is refused', 90, async () => (await onHost(name, 'w1', refused)).code === 0);

@@ -1,9 +1,10 @@
 /** Lets control-plane nodes of an existing cluster go and come back: removed while off, fenced at its boot, joined again, reinstalled. */
 
 import { expect } from 'vitest';
+import { clusterFilePath } from '../../../src/components/cluster-file/cluster-file.ts';
 import type { Lab } from '../../../src/lab/lab-file.ts';
 import { powerOff } from '../../../src/lab/power.ts';
-import { emit, healthyStatus, trivet, trivetOk, until, vipHolder } from '../on-lab.ts';
+import { emit, healthyStatus, outputOf, trivet, trivetOk, until, vipHolder } from '../on-lab.ts';
 import { bootRemoved, reinstall } from './returning-host.ts';
 
 export interface MemberSuite {
@@ -28,6 +29,7 @@ export function memberSuite({ step, cluster }: MemberSuite): void {
     expect(code, stderr).toBe(0);
     expect(stderr).toMatch(/voting members +3 +2 +2\n/);
     await healthy(2);
+    expect(await outputOf(lab(), 'm1', `cat ${clusterFilePath}`)).not.toContain('192.0.2.13');
   });
 
   step('once it boots again, it takes itself out of service: one VIP holder, no second cluster', async () => {
