@@ -67,7 +67,7 @@ function hasOtherName({ host, identity }: SurveyedHost, hosts: readonly Surveyed
       host: host.name,
       check: 'mixed-up-addresses',
       message: `the host name is ${identity.hostname}, which is another host in the cluster file`,
-      remedy: 'check whether two addresses in the cluster file are swapped',
+      remedy: `check whether two addresses in the cluster file are swapped; if not, give ${other.host.address} another name than ${other.host.name} (with trivet join: NAME=${other.host.address})`,
     },
   ];
 }

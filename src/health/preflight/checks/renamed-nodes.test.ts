@@ -29,7 +29,7 @@ test('renamedNodes: refuses a node that was built under another name, and names 
     expect.objectContaining({
       severity: 'error',
       host: 'm1',
-      message: expect.stringContaining('(master-1, master-2)'),
+      message: expect.stringContaining('(one of master-1, master-2)'),
       remedy: expect.stringContaining('--master NAME=192.0.2.11'),
     }),
   ]);

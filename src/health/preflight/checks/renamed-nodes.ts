@@ -16,8 +16,8 @@ export const renamedNodes: Judge<Survey> = ({ cluster, hosts }) =>
         severity: 'error',
         host: host.name,
         check: 'renamed-nodes',
-        message: `this host is a node of the cluster under another name (${former.join(', ')}), and nodes cannot be renamed`,
-        remedy: `use its former name in the cluster file, or as a flag: --master NAME=${host.address}`,
+        message: `this host was set up under another name (${former.length > 1 ? 'one of ' : ''}${former.join(', ')}), and nodes cannot be renamed`,
+        remedy: `use its former name in the cluster file, or as a flag: --master NAME=${host.address}. If it was replaced, and another host has that name now: reinstall it first`,
       },
     ];
   });
