@@ -81,7 +81,8 @@ async function returningNode(
   if (!known && living.nodes.some(({ internalAddress }) => internalAddress === host.internalAddress)) return undefined;
   const member = memberAt(living.members, host.internalAddress) ?? living.members.find(({ name }) => name === host.name);
   if (isReinstalled(cluster, state, known, member)) return wasReinstalled;
-  if (!state.completed) return undefined;
+  if (!state.completed)
+    return member === undefined && (await leftWhileJoining(cluster, living, host, state, read)) ? wasRemoved : undefined;
   // With a member, it must not leave without a quorum check.
   if (!host.roles.includes('master')) return known || member !== undefined ? undefined : isUnknown;
   // A running worker that the cluster file lists as a control-plane node: preflight refuses the new role.
@@ -90,6 +91,19 @@ async function returningNode(
   if (cluster.etcd.name === 'stacked' && (await hasForgotten(member, state.hasEtcdData, hasPanicked))) return hasLostData;
   const removed = cluster.etcd.name === 'stacked' ? member === undefined : !known || (await hasRecord(living.master, host, read));
   return removed ? wasRemoved : undefined;
+}
+
+/** Its join cannot resume: the host has fenced itself, or has the data of a learner that etcd has removed. */
+async function leftWhileJoining(
+  cluster: Cluster,
+  living: LivingCluster,
+  host: Host,
+  state: KubernetesState,
+  read: ReadFact,
+): Promise<boolean> {
+  // Preflight reports the files of another cluster.
+  if (!state.begun || !host.roles.includes('master') || (await read(host, clusterTraces)).clusterName !== cluster.name) return false;
+  return (cluster.etcd.name === 'stacked' && state.hasEtcdData) || hasRecord(living.master, host, read);
 }
 
 function isReinstalled(cluster: Cluster, state: KubernetesState, known: boolean, member: EtcdMember | undefined): boolean {

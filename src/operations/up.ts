@@ -10,7 +10,7 @@ import { foundersImages, images } from '../components/containerd/images.ts';
 import { etcdAccess, etcdAuthority, etcdCertificates, etcdMembers } from '../components/etcd/etcd-phases.ts';
 import { etcdRedundancy } from '../components/etcd/etcd-redundancy.ts';
 import { fencedBalancers } from '../components/fencing/balancer-fencing.ts';
-import { fencing } from '../components/fencing/fencing.ts';
+import { fencing, joinersFencing } from '../components/fencing/fencing.ts';
 import { machine } from '../components/host/host.ts';
 import { kernelState, restoredKernelState } from '../components/kernel-state/kernel-state.ts';
 import { firstMaster } from '../components/kubeadm/first-master.ts';
@@ -50,7 +50,7 @@ export const up: Operation = {
     parallel(firstMaster, images, staleLearners),
     rolling([replacedRuntime], servingChecks),
     ...settings,
-    parallel(joinMasters, joinWorkers, registeredNodes, addons),
+    parallel(joinersFencing, joinMasters, joinWorkers, registeredNodes, addons),
     parallel(podNetwork, fencing, certificateRenewal, backups),
     parallel(restoredKernelState, fencedBalancers, movableVip),
     parallel(finish, clusterFile),

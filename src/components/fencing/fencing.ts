@@ -2,10 +2,12 @@
 
 import { type Cluster, masters } from '../../model/cluster.ts';
 import type { Host } from '../../model/host.ts';
-import type { Phase } from '../../model/phase.ts';
+import type { Phase, PlanInput } from '../../model/phase.ts';
 import type { Step } from '../../model/step.ts';
 import { renewalConfigPath } from '../certificates/renewal-script.ts';
 import { removalRecord } from '../host/removal-record.ts';
+import { founder } from '../kubeadm/first-master.ts';
+import { kubernetesState } from '../kubeadm/kubernetes-state.ts';
 import { shellProgram } from '../shell-program.ts';
 import { balancerFencing, vipBalancers } from './balancer-fencing.ts';
 
@@ -23,24 +25,34 @@ export const fencing: Phase = {
     const { cluster, host } = input;
     if (!masters(cluster).includes(host)) return balancerFencing(input);
     if (masters(cluster).length === 1) return [];
-    const file = (id: string, path: string, content: string, mode: number): Step => ({
-      id: `fencing/${id}`,
-      host: host.name,
-      title: `write ${path}`,
-      action: { kind: 'file', path, content, mode, owner: 'root:root', restarts: unitName },
-    });
-    return [
-      file('program', program, fence(cluster, host), 0o755),
-      file('unit', `/etc/systemd/system/${unitName}`, fenceUnit, 0o644),
-      {
-        id: 'fencing/service',
-        host: host.name,
-        title: 'watch whether this host was removed',
-        action: { kind: 'service', unit: unitName, enabled: true, active: true },
-      },
-    ];
+    return fenceSteps(input, 'fencing', { starts: true });
   },
 };
+
+/** A host that dies while it joins may have a control plane already, and is removed like any other. */
+export const joinersFencing: Phase = {
+  name: 'joiners-fencing',
+  summary: 'let a joining control-plane node notice its removal, in case it dies',
+  usualSeconds: 1,
+  hosts: masters,
+  plan: async (input) => {
+    const { cluster, host, read } = input;
+    if ((await read(host, kubernetesState)).completed || host === (await founder(cluster, read))) return [];
+    return fenceSteps(input, 'joiners-fencing', { starts: false });
+  },
+};
+
+/** `starts`: now; otherwise at the next boot. */
+function fenceSteps({ cluster, host }: PlanInput, phase: string, { starts }: { readonly starts: boolean }): readonly Step[] {
+  const step = (id: string, title: string, action: Step['action']): Step => ({ id: `${phase}/${id}`, host: host.name, title, action });
+  const file = (id: string, path: string, content: string, mode: number) =>
+    step(id, `write ${path}`, { kind: 'file', path, content, mode, owner: 'root:root', ...(starts ? { restarts: unitName } : {}) });
+  return [
+    file('program', program, fence(cluster, host), 0o755),
+    file('unit', `/etc/systemd/system/${unitName}`, fenceUnit, 0o644),
+    step('service', 'watch whether this host was removed', { kind: 'service', unit: unitName, enabled: true, active: starts || undefined }),
+  ];
+}
 
 /** A program for sh. A round costs about 10 ms of CPU time. */
 export function fence(cluster: Cluster, host: Host): string {

@@ -20,6 +20,13 @@ my_turn() {
   done
 }
 
+# The manifest of an earlier attempt may name other members. A kubelet that has never reached an apiserver would not replace its pod.
+manifest=${manifest:-/etc/kubernetes/manifests/etcd.yaml}
+if [ -e "$manifest" ] && [ ! -e "${data:-/var/lib/etcd}/member" ]; then
+  rm -f "$manifest"
+  systemctl restart kubelet
+fi
+
 command -v etcdctl > /dev/null || exec kubeadm join phase etcd-join --config "$config"
 tries=0
 until my_turn $tries || [ $tries -ge 80 ]; do

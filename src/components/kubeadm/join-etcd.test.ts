@@ -14,6 +14,7 @@ function pausesBeforeJoin(...lists: readonly (readonly string[])[]): number {
     earlier: `${url(1)} ${url(2)}`,
     endpoints: url(1),
     config: 'x',
+    manifest: '/nonexistent',
   });
   const cases = lists.map((lines, index) => `${index === lists.length - 1 ? '*' : index + 1}) printf '${lines.join('\\n')}\\n' ;;`);
   const { status, calls } = runProgram(program, [], {

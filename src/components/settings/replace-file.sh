@@ -76,7 +76,7 @@ put() {
     restarted=$(restarts)
     systemctl restart kubelet
   fi
-  seconds=0 steady=0 last=
+  seconds=0 steady=0 absent=0 last=
   while [ $steady -lt 4 ]; do
     if [ $seconds -ge 180 ] || crashes; then return 1; fi
     sleep 1
@@ -84,6 +84,12 @@ put() {
     now=$(processes)
     if [ -n "$now" ] && [ "$now" != "$before" ] && [ "$now" = "$last" ] && healthy; then steady=$((steady + 1)); else steady=0; fi
     last=$now
+    [ -n "$now" ] || absent=$((absent + 1))
+    # A kubelet that has reached no apiserver since it started never ends the former pod, so it does not start the new one either.
+    if [ $absent -eq 30 ] && [ "$component" != kubelet ] && [ -z "$(new_logs)" ]; then
+      absent=31
+      systemctl restart kubelet
+    fi
   done
 }
 

@@ -16,6 +16,7 @@ afterEach(() => rmSync(directory, { recursive: true }));
 /** A file with the word `bad` makes the component end at once; the kubelet starts it again and again, each time with another log. */
 const kubelet = `#!/bin/sh
 cd "$(dirname "$0")/.." || exit
+[ ! -e stuck ] || exit 0
 [ "$(cat seen)" = "$(cat config.yaml)" ] || {
   cat config.yaml > seen
   echo $(($(cat generation) + 1)) > generation
@@ -33,7 +34,8 @@ elif [ ! -e "proc/$((100 + g))" ]; then
 fi
 `;
 
-function replace(text: string, before = 'former\n') {
+/** `stuck`: the component does not run, and the kubelet ignores its file until it is restarted. */
+function replace(text: string, before = 'former\n', { stuck = false } = {}) {
   const at = (name: string) => join(directory, name);
   for (const name of ['bin', 'proc/100', 'pods/kube-system_kube-scheduler-m1_0/kube-scheduler']) mkdirSync(at(name), { recursive: true });
   writeFileSync(at('proc/100/comm'), 'kube-scheduler\n');
@@ -42,6 +44,11 @@ function replace(text: string, before = 'former\n') {
   writeFileSync(at('generation'), '0');
   writeFileSync(at('bin/sleep'), kubelet);
   chmodSync(at('bin/sleep'), 0o755);
+  if (stuck) {
+    rmSync(at('proc/100'), { recursive: true });
+    writeFileSync(at('stuck'), '');
+    writeFileSync(at('bin/systemctl'), `#!/bin/sh\n[ "$*" = 'restart kubelet' ] && rm ${at('stuck')}\n`, { mode: 0o755 });
+  }
   const program = shellProgram('components/settings/replace-file.sh', {
     component: 'kube-scheduler',
     file: at('config.yaml'),
@@ -70,6 +77,10 @@ describe('replace-file.sh', () => {
       file: 'former\n',
       left: [],
     });
+  });
+
+  test('restarts a kubelet that does not start the new pod', () => {
+    expect(replace('wanted\n', 'bad\n', { stuck: true })).toMatchObject({ status: 0, stderr: '', file: 'wanted\n' });
   });
 
   test('reports a component that does not run with its former file either', () => {

@@ -12,7 +12,7 @@ import type { Connection } from '../../../src/model/connection.ts';
 import { Failure } from '../../../src/model/failure.ts';
 import type { Host } from '../../../src/model/host.ts';
 import { type Operation, parallel } from '../../../src/model/operation.ts';
-import { receiptPath } from '../../../src/model/receipt.ts';
+import { completedMarker, receiptPath } from '../../../src/model/receipt.ts';
 import { planRemoval } from '../../../src/operations/plan-removal.ts';
 import { remove, replace, withBackup } from '../../../src/operations/remove.ts';
 import { reset } from '../../../src/operations/reset.ts';
@@ -305,6 +305,16 @@ describe('hosts that return', () => {
     expect((await run(remove, target)).error).toBeUndefined();
     const gone = fake.machines.get('m3');
     expect(gone && visible(gone)).toEqual(before.get('m3'));
+  });
+
+  test('a host that died while it joined, and was removed, cannot resume: it is cleaned too', async () => {
+    const { fake, cluster, plan, run, read, powerOff, off } = await living();
+    fake.machines.get('m3')?.files.delete(completedMarker);
+    expect((await returningHosts(cluster, read())).hosts).toEqual([]);
+    powerOff('m3');
+    expect((await run(remove, (await plan(['m3'])).cluster)).error).toBeUndefined();
+    off.clear();
+    expect((await returningHosts(cluster, read())).hosts).toMatchObject([{ host: { name: 'm3' }, state: 'serving' }]);
   });
 
   test('a worker that the cluster no longer knows, as after a restore, is cleaned, and joins again', async () => {
