@@ -1,5 +1,6 @@
 /** Implements trivet remove: shows what it means for the quorum, asks, removes the hosts, and deletes their lines from the cluster file. */
 
+import { backupDirectory } from '../../components/backup/backup-paths.ts';
 import { factReader } from '../../engine/fact-reader.ts';
 import { settingsChecks } from '../../health/checks.ts';
 import type { Cluster, LeavingHost } from '../../model/cluster.ts';
@@ -42,8 +43,9 @@ export async function remove(hosts: readonly string[], options: RemoveOptions): 
       const off = cluster.leaving?.filter(({ state }) => state === 'unreachable').map(({ host }) => host.name) ?? [];
       const notes = [
         ...linesNote(names, file, edited),
-        ...(off.length === 0 ? [] : [`${off.join(', ')} could not be cleaned: reinstall it before you use it for something else`]),
+        ...(off.length === 0 ? [] : [`${off.join(', ')} could not be cleaned: it keeps the cluster's credentials until you reinstall it`]),
         ...(edited ? returnNote(cluster.leaving ?? []) : []),
+        ...backupsNote(cluster),
         ...kubectlNote(cluster),
         ...(moving ? ['the endpoint is still being moved: go on with trivet endpoint move, retire or rollback'] : []),
         ...(skipped.length === 0 ? [] : [`skipped: ${skipped.join(', ')} cannot be reached; run trivet up when it is back`]),
@@ -95,6 +97,13 @@ function workersNote({ hosts, leaving = [] }: Cluster): string {
 export function linesNote(names: readonly string[], file: string | undefined, edited: boolean): readonly string[] {
   const [whose, were] = names.length === 1 ? ['its line', 'was'] : ['their lines', 'were'];
   return [edited ? `${whose} ${were} deleted from ${file}` : `now delete ${whose} from ${file ?? 'your command line'}`];
+}
+
+/** They are not deleted: if the other control-plane nodes are new, no host has older ones. */
+export function backupsNote({ leaving = [], etcd }: Pick<Cluster, 'leaving' | 'etcd'>): readonly string[] {
+  const names = leaving.flatMap(({ host, state }) => (state === 'serving' && host.roles.includes('master') ? [host.name] : []));
+  if (names.length === 0 || etcd.name === 'foreign') return [];
+  return [`backups on ${names.join(', ')} stay, with the cluster's keys; before you give a host away: rm -r ${backupDirectory}`];
 }
 
 /** Only nodes join by flags; other hosts need their lines in the cluster file. */
