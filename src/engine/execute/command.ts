@@ -40,8 +40,8 @@ async function runOnce(session: HostSession, step: Step, action: CommandAction):
     quote(action.check),
     ...action.argv,
   );
-  // The limit counts twice: for the lock and for the command. Two checks take up to a minute each; the rest is for a busy host.
-  const result = await mustRun(session, step.title, argv, { stdin, timeoutSeconds: 2 * limit + 180 });
+  // The limit counts twice: for the lock and for the command. Four checks take up to a minute each; the rest is for a busy host.
+  const result = await mustRun(session, step.title, argv, { stdin, timeoutSeconds: 2 * limit + 300 });
   return judge(session, step, action, result);
 }
 

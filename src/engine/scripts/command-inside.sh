@@ -24,6 +24,11 @@ code=$?
 [ $code -eq 124 ] && result expired
 [ $code -eq 0 ] || result "failed $code"
 passes && result 'done'
+# Many checks ask an apiserver, which may be too busy to answer once.
+for pause in 1 2; do
+  sleep $pause
+  passes && result 'done'
+done
 # The check's output is the likely reason.
 cat -- "$run.check" >> "$log"
 result unchecked

@@ -202,6 +202,12 @@ describe.each(everyVariant(['dash', 'bash'] as const))('scripts in %s', (shell) 
     await until(() => !existsSync(stat) || / Z /.test(readFileSync(stat, 'utf8')));
   });
 
+  test('COMMAND: repeats a check that fails once after the command', async () => {
+    const check = ['sh', '-c', `echo >> '${at('checks')}'; [ "$(wc -l < '${at('checks')}')" -ge 4 ]`];
+    await apply(touch({ argv: ['true'], check }));
+    expect(readFileSync(at('checks'), 'utf8')).toBe('\n'.repeat(4));
+  });
+
   test('COMMAND: reports a check that still fails afterwards', async () => {
     await expect(apply(touch({ argv: ['true'] }))).rejects.toMatchObject({
       message: expect.stringContaining('true ran, but its check still fails'),
