@@ -4,21 +4,28 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { packageRoot } from '../local/package-root.ts';
 import { quote } from '../model/quote.ts';
+import { apiListFunction } from './kubeadm/api-list.ts';
+import { kubectl } from './kubeadm/kubectl.ts';
 
 /** By path. Every host gets most of them. */
 const texts = new Map<string, string>();
+
+const builtIn = { admin_kubectl: `admin_kubectl() { ${kubectl} "$@"; }\n`, api_list: apiListFunction };
 
 export type ShellParameters = Readonly<Record<string, string | number>>;
 
 /**
  * The program's text with `name='value'` lines after its first line, and then the functions of `libraries`. Paths are relative to src/, for
- * example `components/keepalived/vip-watch.sh`. The file names its parameters with `: "${name:?}"`.
+ * example `components/keepalived/vip-watch.sh`. The file names its parameters with `: "${name:?}"`. It may call `admin_kubectl` and
+ * `api_list`, which are defined for it.
  */
 export function shellProgram(path: string, parameters: ShellParameters, libraries: readonly string[] = []): string {
   const { interpreter, body } = read(path);
   const header = Object.entries(parameters).map(([name, value]) => `${name}=${quote([String(value)])}\n`);
   const functions = libraries.map((library) => read(library).body);
-  return `${interpreter}# Written by trivet: the next trivet up overwrites changes.\n${[...header, ...functions].join('')}${body}`;
+  const code = [...functions, body].join('');
+  const used = Object.entries(builtIn).flatMap(([name, text]) => (code.includes(`${name} `) ? [text] : []));
+  return `${interpreter}# Written by trivet: the next trivet up overwrites changes.\n${[...header, ...used].join('')}${code}`;
 }
 
 function read(path: string): { readonly interpreter: string; readonly body: string } {

@@ -1,11 +1,11 @@
 /** Simulates kubectl on a control-plane node of a fake cluster: nodes, labels, taints, readiness, manifests. */
 
+import { kubectl, kubectlArgv } from '../../src/components/kubeadm/kubectl.ts';
 import { clusterNodes } from '../../src/components/nodes/cluster-nodes.ts';
 import type { RunResult } from '../../src/model/connection.ts';
 import { appliedManifest, type FakeCluster, type FakeNode, readyNodes, serves } from './fake-cluster.ts';
 import type { Answer, FakeMachine } from './fake-machine.ts';
 
-const kubectl = 'kubectl --kubeconfig /etc/kubernetes/admin.conf';
 const nodesScript = clusterNodes([]).argv[2];
 
 export function kubectlAnswers(cluster: FakeCluster): Answer {
@@ -57,7 +57,7 @@ export function kubectlAnswers(cluster: FakeCluster): Answer {
     }
     if (inScript && name === 'labelled') return { code: labelled(cluster, args) ? 0 : 1 };
     if (inScript && (name === 'tainted' || name === 'untainted')) return { code: tainted(cluster, args) === (name === 'tainted') ? 0 : 1 };
-    return run(cluster, machine, argv.slice(3));
+    return run(cluster, machine, argv.slice(kubectlArgv.length));
   };
 }
 

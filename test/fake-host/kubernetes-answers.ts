@@ -4,6 +4,7 @@ import { ownPrograms } from '../../src/components/binaries/own-programs.ts';
 import { installedContainerd } from '../../src/components/containerd/installed-containerd.ts';
 import { hostClock } from '../../src/components/host/clock.ts';
 import { hostEnvironment } from '../../src/components/host/environment.ts';
+import { kubectl } from '../../src/components/kubeadm/kubectl.ts';
 import { installedPackages } from '../../src/components/packages/installed-packages.ts';
 import type { RunResult } from '../../src/model/connection.ts';
 import type { Host } from '../../src/model/host.ts';
@@ -294,10 +295,7 @@ function askProgram(cluster: FakeCluster, machine: FakeMachine, atom: string): b
     atom === `curl -sf --noproxy '*' -o /dev/null --max-time 3 --cacert /etc/kubernetes/pki/ca.crt https://${internalAddress}:6443/readyz`
   )
     return cluster.members.get(name)?.learner === false && machine.files.has('/etc/kubernetes/manifests/kube-apiserver.yaml');
-  if (
-    atom ===
-    `kubectl --kubeconfig /etc/kubernetes/admin.conf get node ${name} -o 'jsonpath={.metadata.labels}' | grep -q 'node-role.kubernetes.io/control-plane'`
-  )
+  if (atom === `${kubectl} get node ${name} -o 'jsonpath={.metadata.labels}' | grep -q 'node-role.kubernetes.io/control-plane'`)
     return cluster.nodes.get(name)?.labels['node-role.kubernetes.io/control-plane'] !== undefined;
   return undefined;
 }

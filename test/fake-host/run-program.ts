@@ -3,6 +3,7 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { quote } from '../../src/model/quote.ts';
 import { runSync } from './lasting-shell.ts';
 
 export interface ProgramRun {
@@ -30,4 +31,9 @@ export function runProgram(program: string, args: readonly string[], fakes: Read
   } finally {
     rmSync(directory, { recursive: true });
   }
+}
+
+/** For a fake curl: commands that print a response as api_list asks for it. */
+export function curlAnswer(status: number, body: unknown, header = 'content-type: application/json'): string {
+  return `printf 'HTTP/2 ${status}\\r\\n${header}\\r\\n\\r\\n%s\\n\\n==status ${status} 0.012\\n' ${quote([JSON.stringify(body)])}`;
 }

@@ -1,6 +1,7 @@
 /** A host's report for bug reports: system, services, journals, and the logs of the control plane. */
 
 import { readSections, sections } from '../../components/host/sections.ts';
+import { kubectl } from '../../components/kubeadm/kubectl.ts';
 import type { Connect } from '../../model/connection.ts';
 import { Failure } from '../../model/failure.ts';
 import type { Host } from '../../model/host.ts';
@@ -72,7 +73,6 @@ export async function hostReport(host: Host, connect: Connect, signal: AbortSign
 
 /** Events, nodes and pods, from a control-plane node that answers; none if no apiserver does. */
 export async function kubernetesReport(hosts: readonly Host[], connect: Connect, signal: AbortSignal): Promise<readonly Part[]> {
-  const kubectl = 'kubectl --kubeconfig /etc/kubernetes/admin.conf --request-timeout=20s';
   const argv = sections({
     events: `${kubectl} get events --all-namespaces --sort-by=.lastTimestamp | tail -n 1000`,
     objects: `${kubectl} get nodes --output=wide && ${kubectl} get pods --all-namespaces --output=wide`,

@@ -3,12 +3,13 @@
 import type { JsonObject } from '../../model/cluster.ts';
 import type { Host } from '../../model/host.ts';
 import type { CommandAction, Step } from '../../model/step.ts';
+import { kubectl } from '../kubeadm/kubectl.ts';
 
 export type Kind = 'deployment' | 'daemonset';
 
 /** Fails at once on a host that is not a control-plane node yet. */
 const prelude = `test -s /etc/kubernetes/admin.conf || exit 1
-k() { kubectl --kubeconfig /etc/kubernetes/admin.conf --request-timeout=10s -n kube-system "$@"; }
+k() { ${kubectl} -n kube-system "$@"; }
 try() { for i in 1 2 3 4; do "$@" && return; sleep 1; done; "$@"; }
 `;
 
@@ -58,10 +59,10 @@ export function createStep(host: Host, id: string, title: string, target: string
 /** Applies several objects, each in its own namespace. Done when the apiserver would change nothing. */
 export function applyStep(host: Host, id: string, title: string, objects: readonly JsonObject[]): Step {
   const list = JSON.stringify({ apiVersion: 'v1', kind: 'List', items: objects });
-  const kubectl = 'printf %s "$1" | kubectl --kubeconfig /etc/kubernetes/admin.conf --request-timeout=10s';
+  const piped = `printf %s "$1" | ${kubectl}`;
   return command(host, id, title, {
-    argv: [...script(`apply() { ${kubectl} apply -f -; }; try apply "$1"`), list],
-    check: [...script(`${kubectl} diff -f - > /dev/null`), list],
+    argv: [...script(`apply() { ${piped} apply -f -; }; try apply "$1"`), list],
+    check: [...script(`${piped} diff -f - > /dev/null`), list],
   });
 }
 

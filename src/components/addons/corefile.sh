@@ -4,7 +4,7 @@
 #   corefile         turns the forwarding in the Corefile into a comment
 set -u
 : "${resolv_conf:?shell command that prints the path of the resolv.conf of pods}"
-k() { KUBECONFIG=/etc/kubernetes/admin.conf kubectl "$@" -n kube-system --request-timeout=10s; }
+k() { admin_kubectl -n kube-system "$@"; }
 
 if grep -qs '^[[:space:]]*nameserver[[:space:]]' "$(sh -c "$resolv_conf")"; then exit 0; fi
 corefile=$(k get configmap coredns --ignore-not-found -o 'jsonpath={.data.Corefile}') || exit 1

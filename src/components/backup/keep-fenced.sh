@@ -9,7 +9,7 @@ set -eu
 : "${balancers?addresses of the load balancers in the cluster file}" "${removed?addresses of load balancers removed before the restore}"
 verb=${1:?}
 
-api() { kubectl --kubeconfig /etc/kubernetes/admin.conf --server="$server" --tls-server-name=kubernetes --request-timeout=20s "$@"; }
+api() { admin_kubectl --server="$server" --tls-server-name=kubernetes "$@"; }
 
 # Makes a change, or ends the check.
 change() {

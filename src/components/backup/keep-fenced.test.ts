@@ -44,7 +44,7 @@ async function run(
 esac`;
   const { status, calls, stderr } = runProgram(program, [verb], { kubectl });
   expect(stderr).toBe('');
-  const changes = calls.map((call) => call.replace(/^.*--request-timeout=\S+ /, '')).filter((call) => !/(^| )get /.test(call));
+  const changes = calls.map((call) => call.replace(/^.*--tls-server-name=\S+ /, '')).filter((call) => !/(^| )get /.test(call));
   return { status, changes };
 }
 

@@ -5,6 +5,7 @@ import type { Host } from '../../model/host.ts';
 import type { Phase, PlanInput } from '../../model/phase.ts';
 import type { Step } from '../../model/step.ts';
 import { ownApiCurl, ownApiserver } from '../kubeadm/api-curl.ts';
+import { kubectlAt } from '../kubeadm/kubectl.ts';
 import { restoreDirectory, restoredMarker } from './backup-paths.ts';
 import { dataDirectory, readEtcdManifest } from './restore-program.ts';
 import {
@@ -12,7 +13,6 @@ import {
   clean,
   deleteNodes,
   keepRemovedHosts,
-  kubectl,
   type Restore,
   readmitMembers,
   recordsOfMembers,
@@ -124,7 +124,7 @@ async function finishSteps(input: PlanInput, restore: Restore): Promise<readonly
             argv: [
               'sh',
               '-ec',
-              `${readmitMembers(host, await recordsOfMembers(cluster, read))}; ${kubectl(host)} -n kube-system delete lease --ignore-not-found ${leases.join(' ')}; touch ${marker}`,
+              `${readmitMembers(host, await recordsOfMembers(cluster, read))}; ${kubectlAt(host)} -n kube-system delete lease --ignore-not-found ${leases.join(' ')}; touch ${marker}`,
             ],
             check: ['test', '-e', marker],
             timeoutSeconds: 60,

@@ -7,6 +7,7 @@ import type { PlanInput } from '../../model/phase.ts';
 import { quote } from '../../model/quote.ts';
 import type { Action, Step } from '../../model/step.ts';
 import { machineId, recordsOf, removalRecord } from '../host/removal-record.ts';
+import { kubectlAt } from '../kubeadm/kubectl.ts';
 import { shellProgram } from '../shell-program.ts';
 import { backupSuffix, restoreDirectory, restoredMarker, snapshotDirectory, timeOf } from './backup-paths.ts';
 import { keepFenced, type Removals } from './keep-fenced.ts';
@@ -139,18 +140,13 @@ export async function recordsOfMembers(cluster: Cluster, read: ReadFact): Promis
 /** A command that deletes the restored records of hosts that were removed when the backup was made, but are members now. */
 export function readmitMembers(host: Host, records: readonly string[]): string {
   if (records.length === 0) return 'true';
-  return `${kubectl(host)} -n kube-system delete configmap --ignore-not-found ${quote(records)}`;
+  return `${kubectlAt(host)} -n kube-system delete configmap --ignore-not-found ${quote(records)}`;
 }
 
 /** A shell command that succeeds if there are no such records. */
 export function areReadmitted(host: Host, records: readonly string[]): string {
   if (records.length === 0) return 'true';
-  return `left=$(${kubectl(host)} -n kube-system get configmap --ignore-not-found -o name ${quote(records)}) && test -z "$left"`;
-}
-
-/** The apiserver on this host, because the endpoint may still be down. A certificate that was issued by hand may lack its address. */
-export function kubectl(host: Host): string {
-  return `kubectl --kubeconfig /etc/kubernetes/admin.conf --server=https://${host.internalAddress}:6443 --tls-server-name=kubernetes`;
+  return `left=$(${kubectlAt(host)} -n kube-system get configmap --ignore-not-found -o name ${quote(records)}) && test -z "$left"`;
 }
 
 export function clean(cluster: Cluster, host: Host, step: MakeStep, staticMembers?: StaticMembers): readonly Step[] {

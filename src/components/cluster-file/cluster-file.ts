@@ -8,6 +8,7 @@ import type { Step } from '../../model/step.ts';
 import { apiCurl } from '../kubeadm/api-curl.ts';
 import { founder } from '../kubeadm/first-master.ts';
 import { completedMaster } from '../kubeadm/joining.ts';
+import { kubectl } from '../kubeadm/kubectl.ts';
 
 /** In kube-system. The file is in its key cluster.yaml. */
 export const clusterSecret = 'trivet-cluster';
@@ -57,8 +58,7 @@ function secretStep(text: string, host: string, address: string): Step {
     metadata: { name: clusterSecret, namespace: 'kube-system', annotations: { [digestKey]: digest } },
     data: { 'cluster.yaml': Buffer.from(text).toString('base64') },
   };
-  const apply =
-    'kubectl --kubeconfig /etc/kubernetes/admin.conf --request-timeout=10s apply --server-side --force-conflicts --field-manager=trivet -f -';
+  const apply = `${kubectl} apply --server-side --force-conflicts --field-manager=trivet -f -`;
   return {
     id: 'cluster-file/secret',
     host,

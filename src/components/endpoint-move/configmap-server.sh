@@ -2,7 +2,7 @@
 # Changes the server of a kubeconfig in a ConfigMap. Does nothing if there is no such ConfigMap. Arguments: --check, or nothing.
 set -u
 : "${from:?HOST:PORT}" "${to:?HOST:PORT}" "${namespace:?}" "${map:?}"
-k() { kubectl --kubeconfig /etc/kubernetes/admin.conf --request-timeout=10s -n "$namespace" "$@"; }
+k() { admin_kubectl -n "$namespace" "$@"; }
 pattern=$(printf %s "$from" | sed 's/[.]/\\./g')
 # In JSON, the end of the line is \n.
 old="server: https://$pattern"'\\n'

@@ -7,6 +7,7 @@ import type { Phase, PlanInput } from '../../model/phase.ts';
 import type { Step } from '../../model/step.ts';
 import { clusterCa } from '../kubeadm/join-secrets.ts';
 import { completedMaster } from '../kubeadm/joining.ts';
+import { kubectlAt } from '../kubeadm/kubectl.ts';
 import { answeringCluster } from '../nodes/living-cluster.ts';
 import { shellProgram } from '../shell-program.ts';
 
@@ -134,7 +135,7 @@ export const recordBalancers: Phase = {
   plan: async ({ cluster, host, read }) => {
     const off = (cluster.leaving ?? []).filter(({ removedAt }) => removedAt !== undefined);
     if (off.length === 0 || (await answeringCluster(cluster, read)).master !== host) return [];
-    const kubectl = `kubectl --kubeconfig /etc/kubernetes/admin.conf --server=https://${host.internalAddress}:6443 --request-timeout=20s -n kube-public`;
+    const kubectl = `${kubectlAt(host)} -n kube-public`;
     return off.map((one) => {
       const record = recordOf(one.host.internalAddress);
       return {

@@ -6,7 +6,7 @@
 set -u
 : "${node:?}" "${server:?an apiserver that stays}" "${record:?name of the policy without the machine id}"
 
-api() { kubectl --kubeconfig /etc/kubernetes/admin.conf --server="$server" --request-timeout=20s "$@"; }
+api() { admin_kubectl --server="$server" "$@"; }
 
 machine=$(api get node "$node" --ignore-not-found -o 'jsonpath={.status.nodeInfo.machineID}') || exit 1
 # The kubelet reports it, so it may be anything.

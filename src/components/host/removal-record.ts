@@ -2,6 +2,7 @@
 
 import type { Fact } from '../../model/fact.ts';
 import { Failure } from '../../model/failure.ts';
+import { kubectlArgv } from '../kubeadm/kubectl.ts';
 import { lines } from './sections.ts';
 
 /**
@@ -30,18 +31,7 @@ export const machineId: Fact<string> = {
 /** The names of all records, with machine ids. Read from a control-plane node; empty if the API does not answer. */
 export const removalRecords: Fact<readonly string[]> = {
   name: 'removal-records',
-  argv: [
-    'kubectl',
-    '--kubeconfig',
-    '/etc/kubernetes/admin.conf',
-    '--request-timeout=10s',
-    '-n',
-    'kube-system',
-    'get',
-    'configmaps',
-    '-o',
-    'name',
-  ],
+  argv: [...kubectlArgv, '--request-timeout=10s', '-n', 'kube-system', 'get', 'configmaps', '-o', 'name'],
   parse: ({ stdout }) => lines(stdout.replaceAll('configmap/', '')).filter((name) => name.startsWith(removalRecord('').slice(0, -1))),
 };
 
@@ -50,9 +40,7 @@ export function readmitted(node: string, machine: string): Fact<true> {
   return {
     name: `readmitted ${node} ${machine}`,
     argv: [
-      'kubectl',
-      '--kubeconfig',
-      '/etc/kubernetes/admin.conf',
+      ...kubectlArgv,
       '-n',
       'kube-system',
       'delete',

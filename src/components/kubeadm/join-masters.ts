@@ -13,6 +13,7 @@ import { joinTogether } from './join-together.ts';
 import { completedMaster, joinFileSteps, kubeadmJoinPhase, kubeadmJoinRest, kubeadmPreflight } from './joining.ts';
 import { uploadCertsDocuments } from './kubeadm-config.ts';
 import { kubeletRestartedMarker } from './kubeadm-undo.ts';
+import { kubectl } from './kubectl.ts';
 import { kubernetesState } from './kubernetes-state.ts';
 
 /**
@@ -123,7 +124,7 @@ function etcdJoined(address: string): string {
 }
 
 function hasRoleLabel(node: string): string {
-  return `kubectl --kubeconfig /etc/kubernetes/admin.conf get node ${node} -o 'jsonpath={.metadata.labels}' | grep -q 'node-role.kubernetes.io/control-plane'`;
+  return `${kubectl} get node ${node} -o 'jsonpath={.metadata.labels}' | grep -q 'node-role.kubernetes.io/control-plane'`;
 }
 
 function serving(address: string): string {

@@ -5,7 +5,7 @@
 set -u
 : "${node:?}" "${server:?an apiserver that stays}" "${record?name of the record without the machine id; empty: none}"
 
-api() { kubectl --kubeconfig /etc/kubernetes/admin.conf --server="$server" --request-timeout=20s "$@"; }
+api() { admin_kubectl --server="$server" "$@"; }
 
 if [ "${1:-}" = check ]; then
   found=$(api get node "$node" --ignore-not-found -o name) && [ -z "$found" ] || exit 1

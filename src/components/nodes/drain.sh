@@ -3,7 +3,7 @@
 set -u
 : "${node:?}" "${server:?an apiserver that stays}" "${seconds:?for all evictions}"
 
-api() { kubectl --kubeconfig /etc/kubernetes/admin.conf --server="$server" "$@"; }
+api() { admin_kubectl --server="$server" "$@"; }
 drain() { api drain "$node" --ignore-daemonsets --delete-emptydir-data --force --timeout="${seconds}s" "$@"; }
 
 # Only a running kubelet confirms that a pod has ended. Without one, the pods are deleted together with the node.

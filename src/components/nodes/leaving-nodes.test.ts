@@ -21,7 +21,7 @@ esac`,
     const { status, calls } = run('evict');
     expect(status).toBe(0);
     expect(calls.at(-1)).toBe(
-      `kubectl --kubeconfig /etc/kubernetes/admin.conf --server=${server} drain m3 --ignore-daemonsets --delete-emptydir-data --force --timeout=60s`,
+      `kubectl --kubeconfig /etc/kubernetes/admin.conf --request-timeout=20s --server=${server} drain m3 --ignore-daemonsets --delete-emptydir-data --force --timeout=60s`,
     );
     expect(run('evict', { code: 1 }).status).toBe(1);
   });
@@ -44,7 +44,7 @@ describe('delete-node.sh', () => {
   *'-o name'*) printf %s '${node}' ;;
 esac`,
     });
-  const commands = (calls: readonly string[]) => calls.map((call) => call.replace(/.*--request-timeout=20s /, ''));
+  const commands = (calls: readonly string[]) => calls.map((call) => call.replace(/.*--server=\S+ /, ''));
 
   test('records the removal of a host that is off before it deletes the node', () => {
     expect(commands(run('delete', 'trivet-removed-m3-').calls).slice(2)).toEqual([

@@ -4,10 +4,9 @@ import { type Cluster, nodes, reachableHosts } from '../../model/cluster.ts';
 import type { Host, Taint } from '../../model/host.ts';
 import type { Step } from '../../model/step.ts';
 import { workerLabel } from '../addons/dns.ts';
+import { kubectl, kubectlArgv } from '../kubeadm/kubectl.ts';
 import { controlPlaneLabel } from './cluster-members.ts';
 import type { ClusterNode } from './cluster-nodes.ts';
-
-const kubectl = ['kubectl', '--kubeconfig', '/etc/kubernetes/admin.conf'];
 
 /** kubeadm's taint: keeps users' pods off control-plane nodes. */
 export const masterTaint = 'node-role.kubernetes.io/control-plane:NoSchedule';
@@ -46,7 +45,7 @@ export function labelSteps(on: Host, cluster: Cluster, known: readonly ClusterNo
             title: `${title}: ${labels.join(', ')}`,
             action: {
               kind: 'command',
-              argv: [...kubectl, 'label', '--overwrite', 'nodes', ...names, ...labels],
+              argv: [...kubectlArgv, 'label', '--overwrite', 'nodes', ...names, ...labels],
               check: ['sh', '-c', labelled, 'labelled', labels.join(','), ...names],
               timeoutSeconds: 60,
             },
@@ -56,7 +55,7 @@ export function labelSteps(on: Host, cluster: Cluster, known: readonly ClusterNo
 }
 
 /** A shell program. Arguments: a label selector, and the nodes that must match it. */
-export const labelled = `have=$(kubectl --kubeconfig /etc/kubernetes/admin.conf get nodes -l "$1" -o name) || exit 1
+export const labelled = `have=$(${kubectl} get nodes -l "$1" -o name) || exit 1
 shift; for n do printf '%s\\n' "$have" | grep -qxF -- "node/$n" || exit 1; done`;
 
 /** A control-plane node that is also a worker has no taint. Taints in the user's kubeadm configuration are left to kubeadm. */
@@ -90,12 +89,14 @@ export function taintStep(on: Host, host: Host, taint: string, wanted: boolean):
     title: wanted ? `taint ${host.name} with ${taint}` : `remove the taint ${taint} from ${host.name}`,
     action: {
       kind: 'command',
-      argv: wanted ? [...kubectl, 'taint', '--overwrite', 'node', host.name, taint] : [...kubectl, 'taint', 'node', host.name, `${taint}-`],
+      argv: wanted
+        ? [...kubectlArgv, 'taint', '--overwrite', 'node', host.name, taint]
+        : [...kubectlArgv, 'taint', 'node', host.name, `${taint}-`],
       check: ['sh', '-c', tainted, wanted ? 'tainted' : 'untainted', host.name, taint],
       timeoutSeconds: 60,
     },
   };
 }
 
-const tainted = `have=$(kubectl --kubeconfig /etc/kubernetes/admin.conf get node "$1" -o 'jsonpath={range .spec.taints[*]}{.key}{"="}{.value}{":"}{.effect}{"\\n"}{end}') || exit 1
+const tainted = `have=$(${kubectl} get node "$1" -o 'jsonpath={range .spec.taints[*]}{.key}{"="}{.value}{":"}{.effect}{"\\n"}{end}') || exit 1
 if printf '%s\\n' "$have" | sed 's/=:/:/' | grep -qxF -- "$2"; then test "$0" = tainted; else test "$0" = untainted; fi`;

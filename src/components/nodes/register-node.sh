@@ -5,7 +5,7 @@
 set -u
 : "${node:?}" "${server:?the apiserver on this host}" "${cni:?configuration of the built-in pod network}"
 
-api() { kubectl --kubeconfig /etc/kubernetes/admin.conf --server="$server" --request-timeout=20s "$@"; }
+api() { admin_kubectl --server="$server" "$@"; }
 has_range() { [ -n "$(api get node "$node" --ignore-not-found -o 'jsonpath={.spec.podCIDR}')" ]; }
 
 if [ "${1:-}" = check ]; then

@@ -5,10 +5,9 @@
 import { type Cluster, nodes, reachableHosts } from '../../model/cluster.ts';
 import type { Host } from '../../model/host.ts';
 import type { Step } from '../../model/step.ts';
+import { kubectl, kubectlArgv } from '../kubeadm/kubectl.ts';
 import type { ClusterNode } from './cluster-nodes.ts';
 import { labelled, masterTaint, taintStep, taintText } from './node-labels.ts';
-
-const kubectl = ['kubectl', '--kubeconfig', '/etc/kubernetes/admin.conf'];
 
 /** Keys of the labels, and taints as key:Effect, separated by commas. */
 const annotations = { labels: 'trivet.dev/labels', taints: 'trivet.dev/taints' };
@@ -41,7 +40,7 @@ function withoutLabels(on: Host, host: Host, node: ClusterNode): readonly Step[]
       title: `remove the labels ${gone.join(', ')} from ${host.name}`,
       action: {
         kind: 'command',
-        argv: [...kubectl, 'label', 'nodes', host.name, ...gone.map((key) => `${key}-`)],
+        argv: [...kubectlArgv, 'label', 'nodes', host.name, ...gone.map((key) => `${key}-`)],
         check: ['sh', '-c', labelled, 'labelled', gone.map((key) => `!${key}`).join(','), host.name],
         timeoutSeconds: 60,
       },
@@ -73,7 +72,7 @@ function recordSteps(on: Host, host: Host, node: ClusterNode | undefined): reado
       action: {
         kind: 'command',
         argv: [
-          ...kubectl,
+          ...kubectlArgv,
           ...['annotate', '--overwrite', 'nodes', host.name],
           ...[`${annotations.labels}=${wanted.labels}`, `${annotations.taints}=${wanted.taints}`],
         ],
@@ -84,7 +83,7 @@ function recordSteps(on: Host, host: Host, node: ClusterNode | undefined): reado
   ];
 }
 
-const annotated = `have=$(kubectl --kubeconfig /etc/kubernetes/admin.conf get node "$1" -o 'jsonpath={.metadata.annotations.trivet\\.dev/labels} {.metadata.annotations.trivet\\.dev/taints}') && test "$have" = "$2"`;
+const annotated = `have=$(${kubectl} get node "$1" -o 'jsonpath={.metadata.annotations.trivet\\.dev/labels} {.metadata.annotations.trivet\\.dev/taints}') && test "$have" = "$2"`;
 
 function recorded(node: ClusterNode, kind: keyof typeof annotations): readonly string[] {
   return (node.annotations[annotations[kind]] ?? '').split(',').filter((text) => text !== '');

@@ -8,6 +8,7 @@ import type { Step } from '../../model/step.ts';
 import { clusterTraces, cniPath } from '../host/cluster-traces.ts';
 import { keepStep } from '../kernel-state/kernel-state.ts';
 import { completedMaster } from '../kubeadm/joining.ts';
+import { kubectl } from '../kubeadm/kubectl.ts';
 import { kubernetesState } from '../kubeadm/kubernetes-state.ts';
 import { joinedNodes } from '../nodes/cluster-nodes.ts';
 import { registersLater } from '../nodes/registered-nodes.ts';
@@ -126,7 +127,6 @@ async function manifest({ cluster, host, read }: PlanInput): Promise<readonly St
   const applier = (await completedMaster(cluster, read)) ?? masters(cluster)[0];
   if (host !== applier) return [];
   const path = '/var/lib/trivet/cni.yaml';
-  const kubectl = 'kubectl --kubeconfig /etc/kubernetes/admin.conf';
   const byServer = '--server-side --force-conflicts';
   return [
     {

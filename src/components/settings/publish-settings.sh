@@ -12,7 +12,7 @@ cat > "$directory/kubeadm.yaml"
 
 publish() {
   kubeadm init phase upload-config all --config "$directory/kubeadm.yaml" &&
-    kubectl --kubeconfig /etc/kubernetes/admin.conf -n kube-system patch configmap kubeadm-config --type merge --patch-file "$directory/patch.json"
+    admin_kubectl -n kube-system patch configmap kubeadm-config --type merge --patch-file "$directory/patch.json"
 }
 # The endpoint may be moving.
 for _ in 1 2 3 4; do

@@ -12,14 +12,13 @@ import { addonWorkloads } from '../addons/addon-workloads.ts';
 import { isPatched } from '../addons/strategic-patch.ts';
 import { completedMaster } from '../kubeadm/joining.ts';
 import { type ClusterSettings, merge, settingsDocuments } from '../kubeadm/kubeadm-config.ts';
+import { kubectl } from '../kubeadm/kubectl.ts';
 import { shellProgram } from '../shell-program.ts';
 import { applyDifference, asObject } from './apply-difference.ts';
 import { currentSettings, type StoredKubeProxy, settingsAnnotation, storedSettings } from './cluster-settings.ts';
 import { describeDifference } from './describe-difference.ts';
 import { renderedSettings } from './rendered-settings.ts';
 import { sameSettings, wantedSettings } from './settings.ts';
-
-const kubectl = 'kubectl --kubeconfig /etc/kubernetes/admin.conf --request-timeout=10s -n kube-system';
 
 /**
  * A node without a record of its own has what the cluster stores. So nothing is stored while a node is off: the next run must still be able
@@ -56,7 +55,7 @@ function publishStep(host: Host, settings: ClusterSettings): Step {
       stdin: `${patch}\n${settingsDocuments(host, settings)}`,
       check: hasAnnotation('kubeadm-config', given),
       timeoutSeconds: 180,
-      hint: `${kubectl} get configmap kubeadm-config -o yaml`,
+      hint: `${kubectl} -n kube-system get configmap kubeadm-config -o yaml`,
     },
   };
 }
@@ -92,11 +91,11 @@ function changeStep(host: Host, record: string, config: string, text: string): S
     title: `change kube-proxy: ${describeDifference(parse(config), parse(text)).join(', ')}`,
     action: {
       kind: 'command',
-      argv: ['sh', '-c', `${kubectl} patch configmap kube-proxy --type merge --patch-file /dev/stdin`],
+      argv: ['sh', '-c', `${kubectl} -n kube-system patch configmap kube-proxy --type merge --patch-file /dev/stdin`],
       stdin: JSON.stringify({ metadata: { annotations: { [settingsAnnotation]: record } }, data: { 'config.conf': text } }),
       check: hasAnnotation('kube-proxy', record),
       timeoutSeconds: 60,
-      hint: `${kubectl} get configmap kube-proxy -o yaml`,
+      hint: `${kubectl} -n kube-system get configmap kube-proxy -o yaml`,
     },
   };
 }
@@ -138,13 +137,13 @@ export function restartSteps(host: Host, phase: string, version: JsonObject, off
         argv: [
           'sh',
           '-c',
-          `have=$(${kubectl} get daemonset kube-proxy -o 'jsonpath={.metadata.generation} {.status.observedGeneration} {.status.desiredNumberScheduled} {.status.updatedNumberScheduled} {.status.numberAvailable}') || exit 1
+          `have=$(${kubectl} -n kube-system get daemonset kube-proxy -o 'jsonpath={.metadata.generation} {.status.observedGeneration} {.status.desiredNumberScheduled} {.status.updatedNumberScheduled} {.status.numberAvailable}') || exit 1
 echo "generation, observed, wanted, updated, available: $have"
 set -- $have; test "$1" = "$2" && test "\${4:-0}" -ge $(($3 - ${off})) && test "\${5:-0}" -ge $(($3 - ${off}))`,
         ],
         everySeconds: 1,
         deadlineSeconds: 600,
-        hint: `${kubectl} logs -l k8s-app=kube-proxy --tail 5; correct spec.kubernetes.kubeadm.kubeProxyConfiguration and run trivet up again`,
+        hint: `${kubectl} -n kube-system logs -l k8s-app=kube-proxy --tail 5; correct spec.kubernetes.kubeadm.kubeProxyConfiguration and run trivet up again`,
       },
     },
   ];
@@ -152,7 +151,15 @@ set -- $have; test "$1" = "$2" && test "\${4:-0}" -ge $(($3 - ${off})) && test "
 
 function hasAnnotation(configMap: string, text: string): readonly string[] {
   const path = `jsonpath={.metadata.annotations.${settingsAnnotation.replaceAll('.', '\\.')}}`;
-  return ['sh', '-c', `${kubectl} get configmap "$1" -o "$2" | sha256sum | grep -q "^$3 "`, 'annotation', configMap, path, digest(text)];
+  return [
+    'sh',
+    '-c',
+    `${kubectl} -n kube-system get configmap "$1" -o "$2" | sha256sum | grep -q "^$3 "`,
+    'annotation',
+    configMap,
+    path,
+    digest(text),
+  ];
 }
 
 function digest(text: string): string {

@@ -3,6 +3,7 @@
 import { createHash } from 'node:crypto';
 import type { Fact } from '../../model/fact.ts';
 import { apiCurl, apiFunction, wholeLines } from '../kubeadm/api-curl.ts';
+import { kubectlArgv } from '../kubeadm/kubectl.ts';
 
 export interface DeprecatedApi {
   /** flowcontrol.apiserver.k8s.io/v1beta3 flowschemas */
@@ -74,7 +75,7 @@ function storageHash(groupVersion: string, kind: string): string {
 export const barePods: Fact<readonly { readonly node: string; readonly pod: string }[]> = {
   name: 'bare-pods',
   argv: [
-    ...['kubectl', '--kubeconfig', '/etc/kubernetes/admin.conf', '--request-timeout=20s', 'get', 'pods', '-A'],
+    ...[...kubectlArgv, 'get', 'pods', '-A'],
     ...['--field-selector=status.phase!=Succeeded,status.phase!=Failed', '-o'],
     'go-template={{range .items}}{{if not .metadata.ownerReferences}}{{.spec.nodeName}} {{.metadata.namespace}}/{{.metadata.name}}{{"\\n"}}{{end}}{{end}}',
   ],

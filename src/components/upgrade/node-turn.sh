@@ -6,9 +6,9 @@ set -u
 # On the node while it is cordoned by this program: a node that its admins have cordoned stays so.
 mark=trivet.dev/upgrade
 
-api() { kubectl --kubeconfig /etc/kubernetes/admin.conf --server="$server" --request-timeout=20s "$@"; }
+api() { admin_kubectl --server="$server" "$@"; }
 evict() {
-  kubectl --kubeconfig /etc/kubernetes/admin.conf --server="$server" \
+  admin_kubectl --server="$server" \
     drain "$node" --ignore-daemonsets --delete-emptydir-data --timeout="${seconds}s" "$@"
 }
 # Sets $running, $ready, $cordoned and $marked. Fails without an answer, which is neither yes nor no: a node must not stay cordoned, nor lose

@@ -4,9 +4,9 @@
 set -u
 : "${target:?daemonset/kube-proxy}" "${container:?}" "${image:?}" "${former:?image of the former version}" "${seconds:?}"
 
-k() { kubectl --kubeconfig /etc/kubernetes/admin.conf --request-timeout=20s -n kube-system "$@"; }
+k() { admin_kubectl -n kube-system "$@"; }
 current() { k get "$target" -o "jsonpath={.spec.template.spec.containers[?(@.name==\"$container\")].image}"; }
-finished() { kubectl --kubeconfig /etc/kubernetes/admin.conf -n kube-system rollout status "$target" --timeout="$1s"; }
+finished() { admin_kubectl --request-timeout=0 -n kube-system rollout status "$target" --timeout="$1s"; }
 
 if [ "${1-}" = --check ]; then
   [ "$(current)" = "$image" ] && finished 2 > /dev/null 2>&1

@@ -7,6 +7,7 @@ import { masters } from '../../model/cluster.ts';
 import type { Phase } from '../../model/phase.ts';
 import { isOlder } from '../../versions/upgrade-path.ts';
 import { completedMaster } from '../kubeadm/joining.ts';
+import { kubectlArgv } from '../kubeadm/kubectl.ts';
 
 const kubeconfig = ['--kubeconfig', '/etc/kubernetes/admin.conf'];
 
@@ -27,7 +28,7 @@ export const upgradeRights: Phase = {
           kind: 'command',
           // Only updates RBAC objects, in spite of its name.
           argv: ['kubeadm', 'upgrade', 'apply', 'phase', 'bootstrap-token', version, ...kubeconfig],
-          check: ['kubectl', ...kubeconfig, '--request-timeout=10s', 'get', 'clusterrolebinding', 'kubeadm:apiserver-kubelet-client'],
+          check: [...kubectlArgv, 'get', 'clusterrolebinding', 'kubeadm:apiserver-kubelet-client'],
           timeoutSeconds: 120,
         },
       },
