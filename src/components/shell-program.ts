@@ -15,22 +15,28 @@ const builtIn = { admin_kubectl: `admin_kubectl() { ${kubectl} "$@"; }\n`, api_l
 export type ShellParameters = Readonly<Record<string, string | number>>;
 
 /**
- * The program's text with `name='value'` lines after its first line, and then the functions of `libraries`. Paths are relative to src/, for
- * example `components/keepalived/vip-watch.sh`. The file names its parameters with `: "${name:?}"`. It may call `admin_kubectl` and
- * `api_list`, which are defined for it.
+ * The program's text with `name='value'` lines after its first line. Paths are relative to src/, for example
+ * `components/keepalived/vip-watch.sh`. The file names its parameters with `: "${name:?}"`, and files of functions with a line such as
+ * `# uses: deadline.sh etcd/x.sh`, relative to src/components. It may call `admin_kubectl` and `api_list`, which are defined for it.
  */
-export function shellProgram(path: string, parameters: ShellParameters, libraries: readonly string[] = []): string {
-  const { interpreter, body } = read(path);
+export function shellProgram(path: string, parameters: ShellParameters): string {
+  const { interpreter, body, uses } = read(path);
   const header = Object.entries(parameters).map(([name, value]) => `${name}=${quote([String(value)])}\n`);
-  const functions = libraries.map((library) => read(library).body);
-  const code = [...functions, body].join('');
+  const code = `${shellFunctions(...uses)}${body}`;
   const used = Object.entries(builtIn).flatMap(([name, text]) => (code.includes(`${name} `) ? [text] : []));
   return `${interpreter}# Written by trivet: the next trivet up overwrites changes.\n${[...header, ...used].join('')}${code}`;
 }
 
-function read(path: string): { readonly interpreter: string; readonly body: string } {
+/** The functions of these files in src/components, and of those that they use, for a script that is composed in TypeScript. */
+export function shellFunctions(...files: readonly string[]): string {
+  const withUsed = (file: string): readonly string[] => [...read(`components/${file}`).uses.flatMap(withUsed), file];
+  return [...new Set(files.flatMap(withUsed))].map((file) => read(`components/${file}`).body).join('');
+}
+
+function read(path: string): { readonly interpreter: string; readonly body: string; readonly uses: readonly string[] } {
   const text = texts.get(path) ?? readFileSync(join(packageRoot(), 'src', path), 'utf8');
   texts.set(path, text);
   const start = text.indexOf('\n') + 1;
-  return { interpreter: text.slice(0, start), body: text.slice(start) };
+  const [line = '', uses] = /^# uses: (.*)\n/m.exec(text) ?? [];
+  return { interpreter: text.slice(0, start), body: text.slice(start).replace(line, ''), uses: uses?.split(' ') ?? [] };
 }

@@ -1,6 +1,7 @@
 #!/bin/sh
 # Closes the apiserver on this host to clients while it has no etcd and another control-plane node has.
 # The reasons and measurements are in docs/decisions/0017-a-gate-before-an-apiserver-without-etcd.md.
+# uses: ask-while.sh
 set -u
 : "${address:?}" "${port:?}" "${peers:?the other control-plane nodes}" "${table:?in nftables, family inet}"
 clock=${clock:-/proc/uptime}

@@ -19,7 +19,7 @@ export interface ApiGateInput {
 /** A program for sh. */
 export function apiGate({ address, port, peers }: ApiGateInput): string {
   const parameters = { address, port, peers: peers.join(' '), table: apiGateTable };
-  return shellProgram('components/etcd/api-gate.sh', parameters, ['components/ask-while.sh']);
+  return shellProgram('components/etcd/api-gate.sh', parameters);
 }
 
 /** Removes the rule when the program ends. */

@@ -4,6 +4,7 @@
 #   -253  last resort: any other eligible host takes precedence
 #   -254  not eligible: keepalived releases the VIP at once
 # The reasons and measurements are in docs/decisions/0005-watcher-and-track-file.md.
+# uses: ask-while.sh
 set -u
 : "${what:?apiserver or balancer}" "${address:?}" "${port:?}" "${track_file:?}" "${vip:?}" "${pod_subnet:?}"
 : "${peers?hosts that may hold the VIP too}" "${socket?unix socket of the balancer here, or empty}" "${control_plane?yes or empty}"

@@ -33,5 +33,5 @@ export function vipWatch({ what, address, port, peers, vip, podSubnet, socket, o
     control_plane: onMaster ? 'yes' : '',
     track_file: trackFile,
   };
-  return shellProgram('components/keepalived/vip-watch.sh', parameters, ['components/ask-while.sh']);
+  return shellProgram('components/keepalived/vip-watch.sh', parameters);
 }

@@ -1,6 +1,7 @@
 #!/bin/sh
 # Replaces a configuration file of a component, and waits until the component runs with it. If it does not, restores the former file and
 # fails. Standard input: the new file.
+# uses: apiserver-ready.sh
 set -u
 : "${component:?kubelet, etcd, or another component of the control plane}" "${file:?}" "${address:?of this host}"
 former=${file%/*}/.${file##*/}.trivet-former

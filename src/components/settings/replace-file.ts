@@ -46,9 +46,7 @@ export function replaceFileStep(host: Host, { id, changes, title, hint, ...file 
 
 /** A program for sh, which reads the new file from its standard input. */
 export function replaceProgram({ internalAddress }: Host, { component, path }: Omit<NewFile, 'content'>): string {
-  return shellProgram('components/settings/replace-file.sh', { component, file: path, address: internalAddress }, [
-    'components/apiserver-ready.sh',
-  ]);
+  return shellProgram('components/settings/replace-file.sh', { component, file: path, address: internalAddress });
 }
 
 /** Returns argv that exits 0 if the components run with these files. */

@@ -1,6 +1,7 @@
 #!/bin/sh
 # Restarts a member of an external etcd with another version. If it does not run, restores the former one and fails.
 # Arguments: --check, or nothing.
+# uses: upgrade/restarts.sh
 set -u
 : "${program:?path of the new etcd}" "${unit:?}" "${member:?address of this host}" "${successor?address of a member that can lead etcd, or empty}"
 : "${apiserver?yes if the apiserver on this host uses no other member}" "${ca:?}" "${cert:?}" "${key:?}"

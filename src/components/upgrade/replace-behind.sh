@@ -3,6 +3,7 @@
 # The kubelet is stopped meanwhile: a running one would wait 10 to 15 s before it starts a pod that replaces another.
 # Arguments: the programs that replace each manifest (replace-file.sh), the apiserver's first. Standard input: the manifests in base64, a line
 # each; an empty line if etcd is elsewhere.
+# uses: upgrade/restarts.sh
 set -u
 : "${successor?address of a member that can lead etcd, or empty}"
 manifests=${manifests:-/etc/kubernetes/manifests}

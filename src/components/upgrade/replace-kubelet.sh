@@ -4,6 +4,7 @@
 # the apiserver serves: its clients would then wait for etcd. So the control plane on this host ends before, the apiserver first, while the
 # kubelet is stopped and cannot restart it. After a power loss in between, the next boot starts everything.
 # Arguments: --check, or nothing.
+# uses: upgrade/restarts.sh apiserver-ready.sh
 set -u
 : "${program:?path of the new kubelet}" "${address:?of this host}" "${control_plane?its static pods besides the apiserver, or empty}" "${successor?address of a member that can lead etcd, or empty}"
 link=${link:-/usr/local/bin/kubelet}

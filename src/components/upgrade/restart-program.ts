@@ -4,5 +4,5 @@ import { type ShellParameters, shellProgram } from '../shell-program.ts';
 
 /** The text of `file` in this folder, with the functions of restarts.sh. */
 export function restartProgram(file: string, parameters: ShellParameters): string {
-  return shellProgram(`components/upgrade/${file}`, parameters, ['components/upgrade/restarts.sh', 'components/apiserver-ready.sh']);
+  return shellProgram(`components/upgrade/${file}`, parameters);
 }
