@@ -27,6 +27,15 @@ export const suggestions: Readonly<Record<string, string>> = {
   logs: 'each run writes a log to ~/.local/state/trivet/logs, and errors name it; trivet support collects them with the journals of the hosts',
 };
 
+/** The same for subcommands. By spelling, the nearest one to pull is push, which does the opposite. */
+export const subcommandSuggestions: Readonly<Record<string, string>> = {
+  ...toEach('trivet bundle create', 'bundle pull'),
+  ...toEach('trivet certs renew', 'certs rotate', 'certs refresh', 'certs update', 'certs regenerate'),
+  ...toEach('trivet certs status', 'certs check-expiration', 'certs check', 'certs list', 'certs show'),
+  ...toEach('trivet backup now', 'backup create', 'backup save', 'backup snapshot'),
+  ...toEach('trivet restore', 'backup restore'),
+};
+
 /** In other tools these delete a cluster, or remove one host. They get an explanation, as a wrong suggestion loses data. */
 export const deletingWords = ['delete', 'destroy', 'uninstall', 'clean', 'rm', 'del-node', 'del-master', 'teardown', 'down'];
 

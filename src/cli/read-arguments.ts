@@ -2,6 +2,7 @@
 
 import type { Command, Option } from 'commander';
 import { Failure } from '../model/failure.ts';
+import { refuseClusterImage } from './cluster-image.ts';
 import { withRoles } from './host-arguments.ts';
 import { aliases, flagAliases, flagExplanations } from './other-tools.ts';
 import { isForPrograms } from './print-result.ts';
@@ -30,7 +31,7 @@ export function readArguments(program: Command, given: readonly string[]): Argum
   const args: string[] = [];
   let command = program;
   let named = false;
-  let refused: Failure | undefined;
+  let refused = refuseClusterImage(words);
   for (let index = 0; index < words.length; index += 1) {
     const word = words[index] ?? '';
     if (word === '--') {
@@ -55,6 +56,7 @@ export function readArguments(program: Command, given: readonly string[]): Argum
     args.push(value === undefined ? name : `${name}=${value}`, ...more);
     const takesValue = optionOf(command, name)?.required === true && value === undefined && more.length === 0;
     const next = words[index + 1];
+    refused ??= refuseRemote(optionOf(command, name), takesValue ? next : value);
     if (takesValue && next !== undefined) {
       args.push(next);
       index += 1;
@@ -80,6 +82,18 @@ function helpAsFlag(args: readonly string[], commands: readonly string[]): reado
   if (first !== 'help' || topic === undefined || topic === 'help' || topic.startsWith('-')) return args;
   if (commands.includes(topic) || equivalents.has(topic)) return [topic, ...rest, '--help'];
   return /^(exit-codes$|spec\b|[A-Z_]+$)/.test(topic) ? ['explain', topic] : [topic];
+}
+
+/** `s3://bucket/x` and `host:/backups` would become local folders with a colon in their names. */
+function refuseRemote(option: Option | undefined, value = ''): Failure | undefined {
+  const isLocal = option !== undefined && /<(directory|file|path)>/.test(option.flags);
+  if (!isLocal || !/^([\w.+-]{2,}:\/|[\w.-]+@[\w.-]+:)/.test(value)) return undefined;
+  return new Failure('USAGE', `${option.long} takes a path on this computer, not a URL or another host`, {
+    remedy:
+      option.long === '--pkg'
+        ? 'use --pkg-url URL --pkg-sha256 DIGEST'
+        : 'name a local or mounted path, and copy with a tool such as curl, rclone or scp',
+  });
 }
 
 function translated(command: Command, flag: string): readonly string[] | undefined {

@@ -5,6 +5,7 @@ import { Failure } from '../model/failure.ts';
 import { quote } from '../model/quote.ts';
 import { commandPath } from './help/command-path.ts';
 import { examplesOf } from './help/examples.ts';
+import { subcommandSuggestions } from './other-tools.ts';
 
 /** Formats that only some commands have. */
 const formats: Readonly<Record<string, string>> = {
@@ -20,11 +21,17 @@ export function usageFailure({ message }: CommanderError, command: Command): Fai
     .replace(/^(unknown option '--[\w-]+)=.*'/s, "$1'");
   const format = /--output <format>' argument '(\w+)'/.exec(text)?.[1] ?? '';
   const path = commandPath(command);
-  // By spelling, the nearest command is push, which does the opposite.
-  if (path === 'bundle' && text.startsWith("unknown command 'pull'")) {
-    return new Failure('USAGE', 'unknown command pull', { remedy: 'trivet bundle create' });
-  }
   const [file = ''] = command.args;
+  // A default subcommand, such as `certs status`, takes an unknown one for its argument.
+  const names = command.commands.map((each) => each.name());
+  if (names.length > 0 && !names.includes(file) && /^[a-z-]+$/.test(file) && /^(too many arguments|unknown command)/.test(text)) {
+    const known = new Map(Object.entries(subcommandSuggestions)).get(`${path} ${file}`);
+    if (known !== undefined || text.startsWith('too many')) {
+      return new Failure('USAGE', `unknown command ${file}`, {
+        remedy: known ?? names.map((name) => `trivet ${path} ${name}`).join(', or '),
+      });
+    }
+  }
   if (text.startsWith('too many arguments') && /\.ya?ml$/.test(file) && command.options.some(({ short }) => short === '-f')) {
     return new Failure('USAGE', 'a cluster file needs -f before it', { remedy: `trivet ${path} -f ${quote([file])}` });
   }
