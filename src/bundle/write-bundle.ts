@@ -1,7 +1,8 @@
 /** Writes the files of a bundle to a directory or a tar, unless it is there already. */
 
-import { mkdir, readFile, rename, rm } from 'node:fs/promises';
+import { readFile, rename, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
+import { makeDirectory } from '../local/directories.ts';
 import type { BuildContext } from './build-context.ts';
 import { unpackedDirectory } from './bundle-paths.ts';
 import { packTar } from './bundle-tar.ts';
@@ -29,7 +30,7 @@ export async function writeTarOf(
   output: string,
 ): Promise<void> {
   emit({ kind: 'progress', task: 'bundle', message: `writing ${output}`, usualSeconds: 3 });
-  await mkdir(dirname(output), { recursive: true });
+  makeDirectory(dirname(output));
   const temporary = `${output}.${process.pid}.part`;
   try {
     await packTar(directory, temporary, signal);

@@ -2,6 +2,7 @@
 
 import { constants, copyFile, mkdir, readdir, rename, rm, writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
+import { makeDirectory } from '../local/directories.ts';
 import { Failure } from '../model/failure.ts';
 import { fileProblem } from '../model/file-problem.ts';
 import type { BuildContext } from './build-context.ts';
@@ -19,7 +20,7 @@ export async function writeDirectory(
   await checkReplaceable(output);
   context.emit({ kind: 'progress', task: 'bundle', message: `writing ${output}`, usualSeconds: 3 });
   const parent = dirname(output);
-  await mkdir(parent, { recursive: true });
+  makeDirectory(parent);
   const temporary = join(parent, `.${basename(output)}.part`);
   await rm(temporary, { recursive: true, force: true });
   try {

@@ -3,6 +3,7 @@
 import { readFile, realpath, rename, stat, writeFile } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { Failure } from '../model/failure.ts';
+import { decodeText } from '../model/text.ts';
 import { parseClusterFile } from '../spec/parse-cluster-file.ts';
 import { formatProblem } from '../spec/problem.ts';
 import type { ClusterOptions } from './cluster-options.ts';
@@ -35,7 +36,7 @@ export async function planFileChange(
   edit: (text: string) => string | undefined,
 ): Promise<FileChange | undefined> {
   const absolute = resolve(path);
-  const before = await readFile(absolute, 'utf8');
+  const before = decodeText(await readFile(absolute));
   const after = edit(before);
   if (after === undefined) return undefined;
   const result = parseClusterFile(after, { path, directory: dirname(absolute), allowEven: true });
@@ -74,7 +75,7 @@ export async function withFileChange(
 /** Replaces the file, unless it has changed since the change was planned: returns false then. */
 export async function writeFileChange({ path, before, after }: FileChange): Promise<boolean> {
   const target = await realpath(path);
-  if ((await readFile(target, 'utf8')) !== before) return false;
+  if (decodeText(await readFile(target)) !== before) return false;
   if (after === before) return true;
   const { mode } = await stat(target);
   await writeFile(`${target}.new`, after, { mode: mode & 0o777 });

@@ -3,12 +3,13 @@
 import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { text } from 'node:stream/consumers';
+import { buffer } from 'node:stream/consumers';
+import { decodeText } from '../model/text.ts';
 
 let content: string | undefined;
 
 export async function readStandardInput(): Promise<string> {
-  content ??= await text(process.stdin);
+  content ??= decodeText(await buffer(process.stdin));
   return content;
 }
 

@@ -1,10 +1,11 @@
 /** Downloads a file from a host, atomically. */
 
 import { createHash, randomUUID } from 'node:crypto';
-import { type FileHandle, mkdir, open, rename, rm } from 'node:fs/promises';
+import { type FileHandle, open, rename, rm } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { Writable } from 'node:stream';
 import { finished } from 'node:stream/promises';
+import { makeDirectory } from '../local/directories.ts';
 import type { DownloadOptions, RunResult } from '../model/connection.ts';
 import { Failure, messageOf } from '../model/failure.ts';
 import type { Host } from '../model/host.ts';
@@ -23,7 +24,7 @@ export async function downloadFile(input: DownloadInput): Promise<string> {
   const { target, mode = 0o600 } = input;
   const partial = join(dirname(target), `.${basename(target)}.${randomUUID()}`);
   try {
-    await mkdir(dirname(target), { recursive: true });
+    makeDirectory(dirname(target));
     const file = await open(partial, 'wx', 0o600);
     try {
       const digest = await receive(input, file);
@@ -35,7 +36,7 @@ export async function downloadFile(input: DownloadInput): Promise<string> {
       await file.close();
     }
   } catch (cause) {
-    await rm(partial, { force: true });
+    await rm(partial).catch(() => undefined);
     throw cause instanceof Failure ? cause : localFailure(target, cause);
   }
 }

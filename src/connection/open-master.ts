@@ -1,7 +1,7 @@
 /** Opens the connection to a host: a long-lived ssh process that ends when this process ends or is killed. */
 
-import { mkdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { makeDirectory } from '../local/directories.ts';
 import { Failure } from '../model/failure.ts';
 import type { Host } from '../model/host.ts';
 import { openAskpass } from './askpass.ts';
@@ -37,7 +37,7 @@ export async function openMaster(context: MasterContext, host: Host, signal?: Ab
   const directory = context.directory();
   const name = context.nextName();
   const password = await context.passwords(host);
-  if (host.ssh.knownHosts !== undefined) mkdirSync(dirname(host.ssh.knownHosts), { recursive: true, mode: 0o700 });
+  if (host.ssh.knownHosts !== undefined) makeDirectory(dirname(host.ssh.knownHosts), 0o700);
   const askpass = password === undefined ? undefined : await openAskpass(directory, name, password);
   try {
     const socket = join(directory, name);

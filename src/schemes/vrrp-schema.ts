@@ -6,7 +6,7 @@ import type { ClusterSpec, VrrpOptions } from '../model/cluster.ts';
 const flag = () => z.boolean({ error: 'true or false' });
 const routerId = { error: 'a VRRP router id, 1–255' };
 const seconds = { error: 'seconds, 0.01–40.95' };
-const interfaceName = { error: 'the name of a network interface, at most 15 characters' };
+const interfaceName = { error: 'the name of a network interface, at most 15 letters, digits and _.@+-' };
 
 export const vrrpSchema = {
   preempt: flag()
@@ -28,7 +28,7 @@ export const vrrpSchema = {
     .describe('Seconds between VRRP adverts. After about three missing adverts the VIP moves. Default: 0.2, or 0.1 with profile good-lan.'),
   interface: z
     .string(interfaceName)
-    .regex(/^[^\s/:]{1,15}$/, interfaceName)
+    .regex(/^\w[\w.@+-]{0,14}$/, interfaceName)
     .optional()
     .describe("Network interface that carries the VIP. Default: the one of the host's internalAddress."),
   multicast: flag()

@@ -2,6 +2,7 @@
 
 import { isMap, isNode, isScalar, parseDocument, stringify, type YAMLMap } from 'yaml';
 import type { SchemeOptions } from '../model/scheme.ts';
+import { yamlStyle } from '../model/yaml-style.ts';
 import { endOf, type NewHost, withNewHosts, withoutHosts } from './edit-hosts.ts';
 import { record } from './record.ts';
 
@@ -59,7 +60,7 @@ export function withKey(text: string, key: string, value: unknown): string | und
   const isEmpty = typeof defined === 'object' && Object.keys(defined).length === 0;
   const line = isEmpty
     ? ''
-    : `${indent}${stringify({ [key]: defined }, { collectionStyle: 'block', lineWidth: 0 })
+    : `${indent}${stringify({ [key]: defined }, { ...yamlStyle, collectionStyle: 'block' })
         .trimEnd()
         .replaceAll('\n', `\n${indent}`)}\n`;
   const pair = spec.items.find((item) => isScalar(item.key) && item.key.value === key);

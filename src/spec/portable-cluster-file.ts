@@ -4,6 +4,7 @@ import { basename } from 'node:path';
 import { stringify } from 'yaml';
 import type { ClusterSpec, EtcdOptions, Json, JsonObject } from '../model/cluster.ts';
 import { isObject } from '../model/json.ts';
+import { yamlStyle } from '../model/yaml-style.ts';
 import { clusterFileData } from './cluster-file-data.ts';
 import { record } from './record.ts';
 
@@ -23,7 +24,7 @@ export function portableClusterFile(spec: ClusterSpec): string {
     lab: undefined,
   };
   // JSON drops the keys without a value.
-  return `# Kept by trivet up, for trivet status, doctor and kubeconfig --master IP.\n${stringify(record(JSON.parse(JSON.stringify(clusterFileData(portable)))), { lineWidth: 0 })}`;
+  return `# Kept by trivet up, for trivet status, doctor and kubeconfig --master IP.\n${stringify(record(JSON.parse(JSON.stringify(clusterFileData(portable)))), yamlStyle)}`;
 }
 
 /** The names of the files remain, so that the file is valid; only `up` reads them. */

@@ -39,3 +39,41 @@ test('readSpec: a directory instead of a file is a Failure', async () => {
   const directory = await temporaryDirectory();
   await expect(readSpec('.', { directory })).rejects.toMatchObject({ code: 'CLUSTER_FILE_MISSING', message: '. is a directory' });
 });
+
+const plain = `apiVersion: trivet.dev/v1alpha1
+kind: Cluster
+metadata:
+  name: shop # a\u00a0comment：any
+spec:
+  hosts:
+    - { name: m1, address: 192.0.2.11, roles: [master] }
+`;
+
+test.each([
+  ['CR', Buffer.from(`# first\n${plain}`.replaceAll('\n', '\r'))],
+  ['UTF-16', Buffer.from(`\uFEFF${plain.replaceAll('\n', '\r\n')}`, 'utf16le')],
+  ['UTF-16 of the other byte order', Buffer.from(`\uFEFF${plain}`, 'utf16le').swap16()],
+])('readSpec: reads a file with %s', async (_, bytes) => {
+  const directory = await temporaryDirectory();
+  await writeFile(join(directory, 'cluster.yaml'), bytes);
+  expect(await readSpec('cluster.yaml', { directory })).toMatchObject({ spec: { name: 'shop', hosts: [{ address: '192.0.2.11' }] } });
+});
+
+test.each([
+  ['kind: ', 'kind:\u00a0', 2, 6, 'U+00A0'],
+  ['  name: shop', '\u00a0\u00a0name: shop', 4, 1, 'U+00A0'],
+  ['- {', '-\u3000{', 7, 6, 'U+3000'],
+  ['11,', '11\u200b,', 7, 38, 'U+200B'],
+  ['kind: ', 'kind：', 2, 5, 'full-width colon'],
+  ['shop', '“shop”', 4, 9, 'typographic quote'],
+])('readSpec: %j typed as %j is named with its place', async (right, typed, line, column, cause) => {
+  expect(await readSpec('cluster.yaml', { text: plain.replace(right, typed) })).toMatchObject({
+    problems: expect.arrayContaining([expect.objectContaining({ line, column, message: expect.stringContaining(cause) })]),
+  });
+});
+
+test.each(['a"b#', 'a!b', '$x', '{', '-x'])("readSpec: refuses the interface %s, which is syntax in keepalived's file", async (name) => {
+  const text = `${plain.replace('m1,', `m1, interface: '${name}',`)}  scheme: {kind: vip-on-masters, interface: '${name}'}\n`;
+  const result = await readSpec('cluster.yaml', { text });
+  expect(result.kind === 'problems' && result.problems.filter(({ path }) => path.endsWith('.interface'))).toHaveLength(2);
+});

@@ -4,6 +4,7 @@ import { readFile } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { Failure } from '../model/failure.ts';
 import { fileProblem } from '../model/file-problem.ts';
+import { decodeText } from '../model/text.ts';
 import type { SshDefaults } from './cluster-spec.ts';
 import type { SpecResult } from './problem.ts';
 
@@ -28,7 +29,7 @@ export async function readSpec(path: string, options: ReadSpecOptions = {}): Pro
 
 async function readText(absolute: string, path: string): Promise<string> {
   try {
-    return await readFile(absolute, 'utf8');
+    return decodeText(await readFile(absolute));
   } catch (error) {
     throw new Failure('CLUSTER_FILE_MISSING', `${path} ${fileProblem(error)}`, {
       remedy: 'name the file with -f FILE, or create one: trivet init IP IP IP --worker IP; for a running cluster: trivet adopt root@HOST',

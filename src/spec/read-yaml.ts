@@ -2,6 +2,7 @@
 
 import { isAlias, isMap, isScalar, isSeq, LineCounter, type Node, type ParsedNode, parseAllDocuments, type YAMLError } from 'yaml';
 import type { Path } from './finding.ts';
+import { lookalikes } from './lookalikes.ts';
 
 /** Offsets into the text. */
 export interface Span {
@@ -45,7 +46,8 @@ export function readYaml(text: string): YamlText {
       problems.push(...[...document.errors, ...document.warnings].map((error) => fromYamlError(error, text)));
       return readDocument(document.contents, problems);
     });
-    return { documents, problems: withoutEchoes(text, problems) };
+    const typed = lookalikes(text, parsed).map((found) => ({ ...found, end: found.start + 1, breaks: true }));
+    return { documents, problems: typed.length > 0 ? typed : withoutEchoes(text, problems) };
   } catch (error) {
     // The parser recurses: thousands of nested brackets end in a RangeError.
     const message = error instanceof RangeError ? 'nested too deeply' : `not readable as YAML: ${String(error)}`;

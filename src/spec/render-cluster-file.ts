@@ -3,6 +3,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { Document, isMap, isPair, isScalar, isSeq, visit } from 'yaml';
 import type { ClusterSpec } from '../model/cluster.ts';
+import { yamlStyle } from '../model/yaml-style.ts';
 import { schemeOf } from '../schemes/schemes.ts';
 import { clusterFileData, usualSsh } from './cluster-file-data.ts';
 import type { SshDefaults } from './cluster-spec.ts';
@@ -26,7 +27,7 @@ export const schemaComment = '# yaml-language-server: $schema=';
 /** Parsing the text gives the same spec again. */
 export function renderClusterFile(spec: ClusterSpec, { full = false, schema, sshDefaults }: RenderOptions = {}): string {
   const data = clusterFileData(spec, usualSsh(spec.hosts));
-  const document = new Document(full ? data : shortened(data, spec, sshDefaults));
+  const document = new Document(full ? data : shortened(data, spec, sshDefaults), yamlStyle);
   if (full) describe(document, data);
   const hosts = document.getIn(['spec', 'hosts']);
   for (const host of isSeq(hosts) ? hosts.items : []) {
@@ -35,7 +36,7 @@ export function renderClusterFile(spec: ClusterSpec, { full = false, schema, ssh
   }
   const hint = full ? '' : ' trivet init --full lists all settings.';
   const editors = schema === undefined ? '' : `${schemaComment}${schema}\n`;
-  return `${editors}# trivet plan shows what would be done, trivet up does it.${hint}\n${document.toString({ lineWidth: 0 })}`;
+  return `${editors}# trivet plan shows what would be done, trivet up does it.${hint}\n${document.toString(yamlStyle)}`;
 }
 
 /** Three control-plane nodes and a worker, with addresses to replace. */

@@ -36,7 +36,7 @@ export const subnet = () =>
 const sanText = 'a DNS name or an IPv4 address';
 export const subjectName = () =>
   z.string(expects(sanText)).refine((value) => isIpv4(value) || isDomain(value.replace(/^\*\./, '')), expects(sanText));
-export const interfaceName = () => text('the name of a network interface, at most 15 characters', /^[^\s/:]{1,15}$/);
+export const interfaceName = () => text('the name of a network interface, at most 15 letters, digits and _.@+-', /^\w[\w.@+-]{0,14}$/);
 
 export const map = (expected = 'a map') => ({
   error: (issue: { readonly code?: string | undefined }) => (issue.code === 'invalid_type' ? expected : undefined),

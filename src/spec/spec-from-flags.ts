@@ -3,6 +3,7 @@
 import { readFile } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { resolve } from 'node:path';
+import { decodeText } from '../model/text.ts';
 import { defaultScheme, everyScheme, schemeOfShortForm } from '../schemes/schemes.ts';
 import { absolutePath, type SshDefaults } from './cluster-spec.ts';
 import { flagProblem, givenByFlag, problemOfFlag } from './flag-problem.ts';
@@ -80,7 +81,7 @@ async function readKubeadm(
 ): Promise<KubeadmConfigFile | undefined> {
   const { readKubeadmConfig } = await import('./kubeadm-config-file.ts');
   try {
-    const file = readKubeadmConfig(await readFile(absolutePath(path, context), 'utf8'), path);
+    const file = readKubeadmConfig(decodeText(await readFile(absolutePath(path, context))), path);
     problems.push(...file.problems);
     return file;
   } catch (error) {

@@ -4,6 +4,7 @@ import { readFile } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { Failure } from '../../model/failure.ts';
 import { Secret } from '../../model/secret.ts';
+import { decodeText } from '../../model/text.ts';
 import { readPlainYaml } from './kubeconfig-text.ts';
 
 export interface Credentials {
@@ -67,7 +68,7 @@ async function material(
 
 async function readIfThere(path: string): Promise<string | undefined> {
   try {
-    return await readFile(path, 'utf8');
+    return decodeText(await readFile(path));
   } catch (error) {
     if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return undefined;
     throw new Failure('KUBERNETES', `${path} cannot be read`, { cause: error, remedy: `check its permissions: ls -l ${path}` });

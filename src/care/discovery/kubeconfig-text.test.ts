@@ -34,6 +34,35 @@ users:
     expect(readPlainYaml(text)).toEqual(parse(text));
   });
 
+  it('reads long values, which kubectl folds, and values of several lines', () => {
+    const text = `users:
+- name: cloud
+  user:
+    exec:
+      args:
+      - one long
+        argument
+      installHint: |
+        Install it:
+
+          # as root
+          get login
+      plain: Ask the team that runs this cluster,
+        see https://example.org
+      single: 'Note: it''s
+        folded'
+      double: "tab\\t\\u00e9 \\"and\\"\\
+        \\ more
+        text"
+      folded: >-
+        a
+        b
+    token: t
+`;
+    expect(readPlainYaml(text)).toEqual(parse(text));
+    expect(readPlainYaml(`---\n${text}---\nignored: [`.replaceAll('\n', '\r\n'))).toEqual(parse(text));
+  });
+
   it('reads JSON and an empty file', () => {
     expect(readPlainYaml(' {"users": []}')).toEqual({ users: [] });
     expect(readPlainYaml('# nothing\n')).toBeNull();
@@ -42,15 +71,12 @@ users:
   it.each([
     ['a: &x b', 'line 1'],
     ['a: *x', 'line 1'],
-    ['a: |\n  secret', 'line 1'],
-    ['a: b\n  secret', 'line 2'],
+    ['a: b\n  c: secret', 'line 1'],
     ['a: {b: secret}', 'line 1'],
-    ['a: "b\\nsecret"', 'line 1'],
     ['a: 1\na: secret', 'line 2'],
     ['a:\n\tb: secret', 'line 2'],
     ['a:\n    b: 1\n  c: secret', 'line 3'],
     ['just a secret', 'line 1'],
-    ['a: 1\n---\nb: secret', 'line 2'],
   ])('refuses %j with its line, but does not quote it', (text, place) => {
     const refused = expect.objectContaining({
       code: 'KUBERNETES',
@@ -113,10 +139,10 @@ users:
     );
     fc.assert(
       fc.property(fc.array(piece, { maxLength: 14 }), (pieces) => {
-        const text = pieces.join('');
+        const text = pieces.join('').replaceAll(/^ +$/gm, '');
         const read = orRefused(text);
         if (read === 'refused') return;
-        expect(read).toEqual(plain(parse(text, { schema: 'failsafe', strict: false })));
+        expect(read).toEqual(plain(parse(text.replace(/(?<=\S.*)\n--- *( #[^\n]*)?(\n.*)?$/s, ''), { schema: 'failsafe', strict: false })));
       }),
       { numRuns: 1000 },
     );

@@ -1,14 +1,14 @@
 /** Implements trivet kubeconfig: gives kubectl on this computer access to the cluster. */
 
-import { readFile } from 'node:fs/promises';
 import { stringify } from 'yaml';
 import { Failure } from '../../model/failure.ts';
+import { yamlStyle } from '../../model/yaml-style.ts';
 import type { ClusterOptions } from '../cluster-options.ts';
 import { findControlPlaneNode } from '../find-control-plane-node.ts';
 import { fitTerminal } from '../fit-terminal.ts';
 import { adminKubeconfig } from '../kubeconfig/admin-kubeconfig.ts';
 import { type Access, adminConfPath, clusterAccess } from '../kubeconfig/cluster-access.ts';
-import { changeKubeconfig, kubeconfigPath, kubeconfigPaths } from '../kubeconfig/kubeconfig-file.ts';
+import { changeKubeconfig, kubeconfigPath, kubeconfigPaths, readKubeconfigFile } from '../kubeconfig/kubeconfig-file.ts';
 import { freeContextName, kubeconfigContents, mergeKubeconfig } from '../kubeconfig/merge-kubeconfig.ts';
 import { isForPrograms } from '../print-result.ts';
 import { withCluster } from '../with-cluster.ts';
@@ -35,12 +35,12 @@ export async function kubeconfig(options: KubeconfigOptions): Promise<void> {
     const make = (context: string) => adminKubeconfig({ adminConf, context, ...access });
     const wanted = options.context ?? cluster.name;
     if (options.output === '-') {
-      process.stdout.write(stringify(make(wanted), { lineWidth: 0 }));
+      process.stdout.write(stringify(make(wanted), yamlStyle));
       return;
     }
     const path = options.output ?? kubeconfigPath(process.env);
     const read = options.output === undefined ? kubeconfigPaths(process.env) : [];
-    const others = await Promise.all(read.filter((other) => other !== path).map((other) => readFile(other, 'utf8').catch(() => '')));
+    const others = await Promise.all(read.filter((other) => other !== path).map(readKubeconfigFile));
     let done = '';
     await changeKubeconfig(path, (text) => {
       const name = freeContextName(text, wanted, make, others);

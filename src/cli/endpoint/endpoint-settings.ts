@@ -4,6 +4,7 @@ import { readFile } from 'node:fs/promises';
 import type { ClusterSpec } from '../../model/cluster.ts';
 import { Failure } from '../../model/failure.ts';
 import type { Scheme } from '../../model/scheme.ts';
+import { decodeText } from '../../model/text.ts';
 import { spareLocalAddresses } from '../../operations/endpoint-move/find-route.ts';
 import { schemeOf, schemeOfShortForm, schemes, shortFormsOf } from '../../schemes/schemes.ts';
 import { type EndpointSettings, withEndpoint } from '../../spec/edit-endpoint.ts';
@@ -31,7 +32,7 @@ export async function planEndpointChange(file: string, spec: ClusterSpec, { to, 
   }
   // The file of an interrupted move may have options, a port or an address that the flags cannot repeat.
   if (scheme.variant === current.variant && (vip ?? spec.endpoint.address) === spec.endpoint.address && lb === undefined) {
-    const text = await readFile(file, 'utf8');
+    const text = decodeText(await readFile(file));
     return { path: file, before: text, after: text };
   }
   const chosen = vip ?? (roleOf(scheme) !== undefined && roleOf(scheme) === roleOf(current) ? spec.endpoint.address : undefined);

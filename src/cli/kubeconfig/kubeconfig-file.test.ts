@@ -71,3 +71,20 @@ test.runIf(process.getuid?.() === 0)('changeKubeconfig: under sudo, the file kee
   await changeKubeconfig(path, () => 'new');
   expect(statSync(path)).toMatchObject({ uid: 1000, gid: 1000 });
 });
+
+test('changeKubeconfig: reads UTF-16, as PowerShell writes it', async () => {
+  const path = join(directory, 'config');
+  writeFileSync(path, '\uFEFFkind: Config\r\n', 'utf16le');
+  await changeKubeconfig(path, (text) => text);
+  expect(readFileSync(path, 'utf8')).toBe('kind: Config\r\n');
+});
+
+test('changeKubeconfig: a path that cannot be created is a failure with a remedy', async () => {
+  writeFileSync(join(directory, 'file'), '');
+  for (const path of ['/proc/x/y', '/proc/x', join(directory, 'file/y'), join(directory, 'file/x/y')]) {
+    await expect(
+      changeKubeconfig(path, () => ''),
+      path,
+    ).rejects.toMatchObject({ remedy: expect.stringMatching(/^name /) });
+  }
+});

@@ -1,10 +1,12 @@
 /** The kubeconfig file that kubectl uses on this computer. */
 
 import { existsSync } from 'node:fs';
-import { chmod, mkdir, open, readFile, realpath, rename, rm, stat } from 'node:fs/promises';
+import { chmod, open, readFile, realpath, rename, rm, stat } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
-import { Failure } from '../../model/failure.ts';
+import { makeDirectory } from '../../local/directories.ts';
+import { Failure, messageOf } from '../../model/failure.ts';
+import { decodeText } from '../../model/text.ts';
 
 /** As kubectl chooses it: the first file of $KUBECONFIG that exists, else its last, else ~/.kube/config. */
 export function kubeconfigPath(environment: Readonly<Record<string, string | undefined>>): string {
@@ -18,22 +20,38 @@ export function kubeconfigPaths(environment: Readonly<Record<string, string | un
   return files.length === 0 ? [join(homedir(), '.kube', 'config')] : files;
 }
 
+/** The text of a kubeconfig; empty if it cannot be read. */
+export function readKubeconfigFile(path: string): Promise<string> {
+  return readFile(path).then(decodeText, () => '');
+}
+
 /**
  * Replaces the file's text by `change(text)`, with mode 0600, under the lock that kubectl uses too. A link stays a link. If
- * `change` throws, nothing is written.
+ * `change` throws, nothing is written. Throws a Failure if the file cannot be written.
  */
 export async function changeKubeconfig(path: string, change: (text: string) => string): Promise<void> {
-  await mkdir(dirname(path), { recursive: true, mode: 0o700 });
+  try {
+    await replace(path, change);
+  } catch (cause) {
+    if (!(cause instanceof Error && 'syscall' in cause)) throw cause;
+    throw new Failure('KUBECONFIG', `${path} cannot be written: ${messageOf(cause)}`, { remedy: anotherFile, cause });
+  }
+}
+
+const anotherFile = 'name another one: trivet kubeconfig --output FILE';
+
+async function replace(path: string, change: (text: string) => string): Promise<void> {
+  makeDirectory(dirname(path), 0o700);
   const file = existsSync(path) ? await realpath(path) : path;
   const before = await stat(file).catch(() => undefined);
   // With KUBECONFIG=/dev/null, root would replace the device.
   if (before?.isFile() === false) {
-    throw new Failure('KUBECONFIG', `${path} is not a regular file`, { remedy: 'name another one: trivet kubeconfig --output FILE' });
+    throw new Failure('KUBECONFIG', `${path} is not a regular file`, { remedy: anotherFile });
   }
   const unlock = await lock(file);
   const fresh = `${file}.trivet-${process.pid}`;
   try {
-    const text = change(existsSync(file) ? await readFile(file, 'utf8') : '');
+    const text = change(existsSync(file) ? decodeText(await readFile(file)) : '');
     const handle = await open(fresh, 'wx', 0o600);
     try {
       await handle.writeFile(text);

@@ -1,7 +1,6 @@
 /** Gives kubectl on this computer access to a cluster after `up`. Nobody has asked for it explicitly, so it only ever adds entries. */
 
 import { accessSync, constants } from 'node:fs';
-import { readFile } from 'node:fs/promises';
 import { delimiter, join } from 'node:path';
 import { formatSshCommand } from '../../connection/ssh-argv.ts';
 import { isAdopted, masters, reachableHosts } from '../../model/cluster.ts';
@@ -9,7 +8,7 @@ import { Failure, messageOf } from '../../model/failure.ts';
 import type { Session } from '../with-cluster.ts';
 import { adminKubeconfig, authorityOf, type Kubeconfig } from './admin-kubeconfig.ts';
 import { adminConfPath, clusterAccess } from './cluster-access.ts';
-import { changeKubeconfig, kubeconfigPath, kubeconfigPaths } from './kubeconfig-file.ts';
+import { changeKubeconfig, kubeconfigPath, kubeconfigPaths, readKubeconfigFile } from './kubeconfig-file.ts';
 import { kubeconfigContents, mergeKubeconfig } from './merge-kubeconfig.ts';
 
 export type Environment = Readonly<Record<string, string | undefined>>;
@@ -46,7 +45,7 @@ export async function addAccess(
 async function ensureContext(session: Hosts, isNew: boolean, environment: Environment) {
   const { cluster, signal } = session;
   const adminConf = await readAdminConf(session);
-  const seen = kubeconfigContents(await Promise.all(kubeconfigPaths(environment).map((path) => readFile(path, 'utf8').catch(() => ''))));
+  const seen = kubeconfigContents(await Promise.all(kubeconfigPaths(environment).map(readKubeconfigFile)));
   const ca = authorityOf(adminConf);
   const known = seen.contexts.filter((context) => context.ca === ca);
   const own = known.find(({ name }) => name === seen.current) ?? known[0];

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { parse } from 'yaml';
+import { parse, parseAllDocuments } from 'yaml';
 import { readKubeconfig } from '../../kubernetes/kubeconfig.ts';
 import { Failure } from '../../model/failure.ts';
 import { adminKubeconfig, type Server } from './admin-kubeconfig.ts';
@@ -108,4 +108,35 @@ test('adminKubeconfig: rejects an invalid admin.conf without quoting it', () => 
     adminKubeconfig({ adminConf: 'key: secret-content', context: 'c', serverName: undefined, servers: vip, current: 0 });
   expect(refused).toThrow(Failure);
   expect(refused).not.toThrow(/secret-content/);
+});
+
+test.each(['no', 'y', 'off', '1_000', '0b1', '0o17', '1e3'])(
+  'mergeKubeconfig: quotes the name %s, which kubectl would not read as text',
+  (name) => {
+    const merged = mergeKubeconfig(users, make(name));
+    expect(merged).toContain(`- name: "${name}"`);
+    expect(merged).toContain(`current-context: "${name}"`);
+  },
+);
+
+test('mergeKubeconfig: an unquoted yes of the user stays a boolean', () => {
+  expect(mergeKubeconfig(users.replace('server:', 'insecure-skip-tls-verify: yes, server:'), make('prod'))).toContain('verify: yes,');
+});
+
+test.each([
+  ['only a comment', '# mine\n', '# mine'],
+  ['only dashes', '# mine\n---\n', '# mine'],
+  ['null', 'null\n', 'kind: Config'],
+  ['dashes at the end', `${users}---\n`, 'do-not-lose'],
+  ['dashes at the start', `%YAML 1.1\n# mine\n---\n${users}...\n`, 'do-not-lose'],
+  ['a second document', `${users}---\nkind: [ignored\n`, '---\nkind: [ignored\n'],
+  ['two files in one', `${users}${users.replace('do-not-lose', 'other')}`, 'do-not-lose'],
+  ['merge keys', users.replace('- name: me', '- &me\n  name: me').replace('current-', '- {<<: *me, name: you}\ncurrent-'), '<<: *me'],
+  ['JSON', JSON.stringify(parse(users), undefined, '\t'), 'do-not-lose'],
+])('mergeKubeconfig: a file with %s gets the cluster where kubectl reads it, and loses nothing', (_, text, kept) => {
+  const merged = mergeKubeconfig(text, make('prod'));
+  expect(merged).toContain(kept);
+  const seen = parseAllDocuments(merged, { uniqueKeys: false })[0]?.toJS();
+  expect([seen['current-context'], seen.contexts.at(-1).name, seen.users.at(-1).name]).toEqual(['prod', 'prod', 'prod-admin']);
+  expect(mergeKubeconfig(merged, make('prod'))).toBe(merged);
 });

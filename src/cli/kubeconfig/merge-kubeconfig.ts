@@ -1,7 +1,8 @@
 /** Adds a cluster to the kubeconfig of a user who has others, and removes it. */
 
-import { type Document, isMap, isSeq, parseDocument, YAMLSeq } from 'yaml';
+import { type Document, isMap, isScalar, isSeq, Pair, parseDocument, stringify, YAMLSeq } from 'yaml';
 import { Failure } from '../../model/failure.ts';
+import { yamlStyle } from '../../model/yaml-style.ts';
 import type { Kubeconfig } from './admin-kubeconfig.ts';
 
 /**
@@ -14,16 +15,16 @@ export function mergeKubeconfig(text: string, own: Kubeconfig, { switches = true
     const list = listOf(document, key);
     for (const entry of own[key]) {
       const place = list.items.findIndex((item) => isMap(item) && item.get('name') === entry.name);
-      if (place < 0) list.items.push(document.createNode(entry));
+      if (place < 0) list.items.push(nodeOf(entry));
       else {
-        const namespace = list.getIn([place, 'context', 'namespace']);
-        list.items[place] = document.createNode(entry);
+        const namespace = list.getIn([place, 'context', 'namespace'], true);
+        list.items[place] = nodeOf(entry);
         if (namespace !== undefined) list.setIn([place, 'context', 'namespace'], namespace);
       }
     }
   }
-  if (switches) document.set('current-context', own['current-context']);
-  return document.toString({ lineWidth: 0 });
+  if (switches) pairOf(document, 'current-context').value = nodeOf(own['current-context']);
+  return written(document, text);
 }
 
 /**
@@ -95,8 +96,8 @@ export function withoutContexts(text: string, names: readonly string[]): string 
     const list = listOf(document, key);
     list.items = list.items.filter((item) => !(isMap(item) && isUnused(item.get('name'))));
   }
-  if (names.includes(current)) document.set('current-context', '');
-  return document.toString({ lineWidth: 0 });
+  if (names.includes(current)) pairOf(document, 'current-context').value = nodeOf('');
+  return written(document, text);
 }
 
 function textOf(value: unknown): string {
@@ -123,26 +124,58 @@ function field(value: unknown, key: string): unknown {
   return typeof value === 'object' && value !== null ? Object.entries(value).find(([name]) => name === key)?.[1] : undefined;
 }
 
+/** Only new values get quotes: in the user's own, an unquoted `yes` is a boolean for kubectl. */
+function nodeOf(value: unknown): unknown {
+  return parseDocument(stringify(value, yamlStyle)).contents;
+}
+
+function written(document: Document, before: string): string {
+  return `${document.toString({ lineWidth: 0 })}${splitDocuments(before).ignored}`;
+}
+
+/** kubectl reads the first document only. */
+function splitDocuments(text: string): { readonly first: string; readonly ignored: string } {
+  const start = /^(?!%)[^\S\n]*[^\s#]/m.exec(text)?.index ?? 0;
+  const end = Array.from(text.matchAll(/^(?:---|\.\.\.)(?!\S)/gm)).find(({ index }) => index > start)?.index ?? text.length;
+  return { first: text.slice(0, end), ignored: text.slice(end) };
+}
+
 function read(text: string): Document {
-  const document = parseDocument(text.trim() === '' ? '{apiVersion: v1, kind: Config}' : text);
-  if (document.errors.length > 0 || !isMap(document.contents)) throw notAKubeconfig('it is not a YAML map');
+  const document: Document = parseDocument(splitDocuments(text).first, { merge: true, uniqueKeys: false });
+  const [error] = document.errors;
+  if (error !== undefined) throw notAKubeconfig(`line ${error.linePos?.[0].line ?? 1} is not valid YAML`);
+  if (document.contents === null || (isScalar(document.contents) && document.contents.value === null)) {
+    const comments = [document.commentBefore, document.contents?.commentBefore, document.contents?.comment];
+    document.commentBefore = comments.filter(Boolean).join('\n') || null;
+    document.contents = document.createNode({ apiVersion: 'v1', kind: 'Config' });
+  }
+  if (!isMap(document.contents)) throw notAKubeconfig('it is not a YAML map');
   // With `-o cluster.yaml` instead of `-f`, the admin's key would end up in a file that people commit.
   if (!['Config', '', undefined].some((kind) => kind === document.get('kind'))) throw notAKubeconfig('its kind is not Config');
-  // Block style, as an empty document defaults to flow style.
+  // Block style, also for a file that was JSON.
   document.contents.flow = false;
   return document;
 }
 
+/** Adds the key if it is missing. Of a repeated key, as `cat a b > config` leaves them, kubectl reads the last. */
+function pairOf({ contents }: Document, key: string): Pair {
+  const pairs = isMap(contents) ? contents.items : [];
+  const pair = pairs.findLast((each) => String(each.key) === key) ?? new Pair(key);
+  if (!pairs.includes(pair)) pairs.push(pair);
+  return pair;
+}
+
 /** kubectl writes `clusters: null` where there are none. */
 function listOf(document: Document, key: string): YAMLSeq {
-  const found = document.get(key);
+  const pair = pairOf(document, key);
+  const found = isScalar(pair.value) ? pair.value.value : pair.value;
   if (isSeq(found)) {
     found.flow = false;
     return found;
   }
   if (found !== undefined && found !== null) throw notAKubeconfig(`${key} is not a list`);
   const list = new YAMLSeq();
-  document.set(key, list);
+  pair.value = list;
   return list;
 }
 

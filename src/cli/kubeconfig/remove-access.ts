@@ -1,11 +1,10 @@
 /** Removes a deleted cluster from the kubeconfig on this computer. Failures here never fail `reset`. */
 
-import { readFile } from 'node:fs/promises';
 import { isAdopted, masters } from '../../model/cluster.ts';
 import { messageOf } from '../../model/failure.ts';
 import type { Session } from '../with-cluster.ts';
 import { authorityOf } from './admin-kubeconfig.ts';
-import { changeKubeconfig, kubeconfigPaths } from './kubeconfig-file.ts';
+import { changeKubeconfig, kubeconfigPaths, readKubeconfigFile } from './kubeconfig-file.ts';
 import { type Environment, readAdminConf } from './kubectl-access.ts';
 import { kubeconfigContents, withoutContexts } from './merge-kubeconfig.ts';
 
@@ -23,7 +22,7 @@ export async function ownContexts(session: Pick<Session, 'cluster' | 'connect'>,
   const found = await Promise.all(
     kubeconfigPaths(environment).map(async (path) => {
       try {
-        const { contexts } = kubeconfigContents([await readFile(path, 'utf8')]);
+        const { contexts } = kubeconfigContents([await readKubeconfigFile(path)]);
         const named = contexts.filter(({ name, cluster: same, user }) => name === same && user === `${name.replace(/@[^@]+$/, '')}-admin`);
         const here = named.filter(({ server }) => addresses.some((address) => server.startsWith(`https://${address}:`)));
         if (here.length === 0) return [];

@@ -4,6 +4,7 @@ import { readFile } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { parseDocument } from 'yaml';
 import { Failure } from '../../model/failure.ts';
+import { decodeText } from '../../model/text.ts';
 import { withVersion } from '../../spec/edit-version.ts';
 import { parseClusterFile } from '../../spec/parse-cluster-file.ts';
 import type { RunOptions } from '../change-cluster.ts';
@@ -15,7 +16,11 @@ export async function statesVersion(options: RunOptions): Promise<boolean> {
   if (options.version !== undefined) return true;
   const file = options.file === '-' ? '-' : clusterFileOf(options);
   if (file === undefined) return false;
-  return parseDocument(await (file === '-' ? readStandardInput() : readFile(file, 'utf8'))).hasIn(['spec', 'kubernetes', 'version']);
+  return parseDocument(await (file === '-' ? readStandardInput() : readFile(file).then(decodeText))).hasIn([
+    'spec',
+    'kubernetes',
+    'version',
+  ]);
 }
 
 /** Returns what the operator should know, or has left to do. */

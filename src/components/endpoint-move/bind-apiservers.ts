@@ -5,6 +5,7 @@ import { type JsonObject, masters } from '../../model/cluster.ts';
 import type { Fact } from '../../model/fact.ts';
 import type { Host } from '../../model/host.ts';
 import type { Phase } from '../../model/phase.ts';
+import { asGoReads, yamlStyle } from '../../model/yaml-style.ts';
 import { kubernetesState } from '../kubeadm/kubernetes-state.ts';
 import { asList, asObject } from '../settings/apply-difference.ts';
 import { replaceFileStep } from '../settings/replace-file.ts';
@@ -33,7 +34,7 @@ export const bindApiservers: Phase = {
 /** Adds or removes the argument of the schemes' patch. An address that the user has chosen stays. */
 export function withBindAddress(text: string, { internalAddress }: Pick<Host, 'internalAddress'>, bound: boolean): string {
   const argument = `--bind-address=${internalAddress}`;
-  const pod: JsonObject = parse(text);
+  const pod: JsonObject = parse(text, asGoReads);
   const spec = asObject(pod.spec);
   const [apiserver, ...others] = asList(spec.containers).map(asObject);
   if (apiserver === undefined) return text;
@@ -41,5 +42,5 @@ export function withBindAddress(text: string, { internalAddress }: Pick<Host, 'i
   if (command.includes(argument) === bound) return text;
   const changed = bound ? [...command, argument] : command.filter((word) => word !== argument);
   const containers = [{ ...apiserver, command: changed }, ...others];
-  return stringify({ ...pod, spec: { ...spec, containers } }, { lineWidth: 0, aliasDuplicateObjects: false });
+  return stringify({ ...pod, spec: { ...spec, containers } }, { ...yamlStyle, aliasDuplicateObjects: false });
 }

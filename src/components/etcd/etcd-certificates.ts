@@ -3,6 +3,7 @@
 import { stringify } from 'yaml';
 import type { ClusterSpec, JsonObject } from '../../model/cluster.ts';
 import type { Host } from '../../model/host.ts';
+import { yamlStyle } from '../../model/yaml-style.ts';
 import { etcdDataDirectory, etcdKubeadmPath, etcdPki, etcdUser, issuedClientCertificate, issuedClientKey } from './etcd-paths.ts';
 
 /** Configuration for `kubeadm init phase certs etcd-…`, with the validity and key algorithm that the user has chosen. */
@@ -24,7 +25,7 @@ export function etcdCertificateDocuments(cluster: ClusterSpec, host: Host): stri
     etcd: { local: { dataDir: etcdDataDirectory, serverCertSANs: names, peerCertSANs: [...names] } },
     ...Object.fromEntries(userSettings),
   };
-  return [init, certificates].map((document) => stringify(document, { lineWidth: 0 })).join('---\n');
+  return [init, certificates].map((document) => stringify(document, yamlStyle)).join('---\n');
 }
 
 const userKeys = ['certificateValidityPeriod', 'caCertificateValidityPeriod', 'encryptionAlgorithm'];

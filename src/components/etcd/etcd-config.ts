@@ -3,6 +3,7 @@
 import { stringify } from 'yaml';
 import { type ClusterSpec, etcdHosts } from '../../model/cluster.ts';
 import type { Host } from '../../model/host.ts';
+import { yamlStyle } from '../../model/yaml-style.ts';
 import { etcdDataDirectory, etcdPki } from './etcd-paths.ts';
 import { etcdTiming } from './etcd-timing.ts';
 
@@ -38,7 +39,7 @@ export function etcdConfig(cluster: ClusterSpec, host: Host, founders = initialC
     'log-outputs': ['stderr'],
     ...Object.fromEntries(timing),
   };
-  return `# Written by trivet.\n${stringify(config, { lineWidth: 0 })}`;
+  return `# Written by trivet.\n${stringify(config, yamlStyle)}`;
 }
 
 /** The members in the cluster file's order: `e1=https://192.0.2.31:2380,…` */

@@ -1,6 +1,5 @@
 /** kubeadm's v1beta4 documents, as YAML. The user's configuration is merged over trivet's. */
 
-import { stringify } from 'yaml';
 import type { Cluster, Json, JsonObject } from '../../model/cluster.ts';
 import { masters } from '../../model/cluster.ts';
 import { Failure } from '../../model/failure.ts';
@@ -120,7 +119,7 @@ export function discoveryByFile(path: string, token: string): JsonObject {
 
 /** The file of discoveryByFile: a kubeconfig without credentials. */
 export function discoveryKubeconfig(cluster: Cluster, caCertificate: string): string {
-  return stringify({
+  return writeDocument({
     apiVersion: 'v1',
     kind: 'Config',
     clusters: [

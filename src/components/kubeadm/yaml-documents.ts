@@ -5,6 +5,7 @@
 
 import { parse, parseAllDocuments, stringify } from 'yaml';
 import type { Json, JsonObject } from '../../model/cluster.ts';
+import { yamlStyle } from '../../model/yaml-style.ts';
 
 /** The first document. Throws if the text is not YAML. */
 export const readDocument: (text: string) => JsonObject = keepResults((text) => parse(text) ?? {});
@@ -14,7 +15,7 @@ export const readDocuments: (text: string) => readonly JsonObject[] = keepResult
   parseAllDocuments(text).map((document): JsonObject => document.toJS() ?? {}),
 );
 
-const writeJson = keepResults((json) => stringify(JSON.parse(json), { lineWidth: 0, aliasDuplicateObjects: false }));
+const writeJson = keepResults((json) => stringify(JSON.parse(json), { ...yamlStyle, aliasDuplicateObjects: false }));
 
 /** Without anchors and line breaks in long values. */
 export function writeDocument(document: Json): string {

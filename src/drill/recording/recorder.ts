@@ -1,8 +1,9 @@
 /** Writes a recording. Each event is written before it is used. */
 
-import { closeSync, fsyncSync, mkdirSync, openSync, readFileSync, renameSync, rmSync, writeSync } from 'node:fs';
+import { closeSync, fsyncSync, openSync, readFileSync, renameSync, rmSync, writeSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { gzipSync } from 'node:zlib';
+import { makeDirectory } from '../../local/directories.ts';
 import type { RecordedEvent } from '../../model/event.ts';
 import { Failure, messageOf } from '../../model/failure.ts';
 import { countKey, type RecordingFooter, type RecordingHeader, recordingFormat } from './recording.ts';
@@ -20,7 +21,7 @@ export type HeaderInput = Omit<RecordingHeader, 'kind' | 'format'>;
 /** Creates the file, readable only by its owner. Throws DRILL_RECORDING if it exists or cannot be written. */
 export function drillRecorder(file: string, header: HeaderInput): DrillRecorder {
   let descriptor: number | undefined = attempt(file, () => {
-    mkdirSync(dirname(file), { recursive: true });
+    makeDirectory(dirname(file));
     return openSync(file, 'wx', 0o600);
   });
   const counts = new Map<string, number>();

@@ -4,6 +4,7 @@ import { open, readdir, readFile, stat } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
 import { Failure } from '../../model/failure.ts';
 import { fileProblem } from '../../model/file-problem.ts';
+import { decodeText } from '../../model/text.ts';
 import type { Source, SourceFile } from './foreign-cluster.ts';
 import { isIni, parseFile } from './parse-file.ts';
 
@@ -115,8 +116,8 @@ async function isFile(path: string): Promise<boolean> {
 async function readSmallText(path: string): Promise<string | undefined> {
   const found = await stat(path).catch(() => undefined);
   if (found?.isFile() !== true || found.size > mostBytes) return undefined;
-  const text = await readFile(path, 'utf8').catch((error: unknown) => unreadable(path, error));
-  return text.includes('\0') ? undefined : text.replace(/^\uFEFF/, '');
+  const text = await readFile(path).then(decodeText, (error: unknown) => unreadable(path, error));
+  return text.includes('\0') ? undefined : text;
 }
 
 /** Also of pipes and devices, which have no size. */
@@ -131,9 +132,9 @@ async function readText(absolute: string, shown: string): Promise<string> {
       if (bytesRead === 0 || length === buffer.length) break;
     }
     if (length > mostBytes) throw refusal(`${shown} is larger than ${mostBytes} bytes`);
-    const text = buffer.toString('utf8', 0, length);
+    const text = decodeText(buffer.subarray(0, length));
     if (text.includes('\0')) throw refusal(`${shown} is not a text`);
-    return text.replace(/^\uFEFF/, '');
+    return text;
   } finally {
     await file.close();
   }

@@ -1,0 +1,24 @@
+/** Options of the package yaml, which knows YAML 1.2, for files that Go programs read: kubectl, kubeadm and etcd know YAML 1.1. */
+
+const goBoolean = {
+  tag: 'tag:yaml.org,2002:bool',
+  default: true,
+  test: /^(?:[yYnN]|[yY]es|YES|[nN]o|NO|[oO]n|ON|[oO]ff|OFF)$/,
+  resolve: (text: string) => /^(y|on)/i.test(text),
+};
+
+const goNumber = {
+  tag: 'tag:yaml.org,2002:float',
+  default: true,
+  test: /^[-+]?(?:0_*x[\da-f_]+|0_*o[0-7_]+|0_*b[01_]+|(?:\d[\d_]*\.?|\.\d)[\d_]*(?:e[-+]?[\d_]+)?)$/i,
+  resolve: Number,
+};
+
+/**
+ * For writing: quotes strings such as no and 1_000, and folds no lines. The package's own schema for YAML 1.1 would also quote names such as
+ * e1, which changes the files of running hosts.
+ */
+export const yamlStyle = { compat: [goBoolean, goNumber], lineWidth: 0 };
+
+/** For reading a file that is written again: an unquoted `yes` stays a boolean. */
+export const asGoReads = { customTags: [goBoolean] };
