@@ -1,16 +1,15 @@
 import { expect, test } from 'vitest';
-import { connectTo, fakeHost } from '../../test/fake-host/fake-machine.ts';
+import { batchCommands, connectTo, fakeHost } from '../../test/fake-host/fake-machine.ts';
 import type { Connection } from '../model/connection.ts';
 import type { Fact } from '../model/fact.ts';
 import { batchingFactReader } from './fact-reader.ts';
-import { script } from './host-scripts.ts';
 
 const fact = (name: string): Fact<string> => ({ name, argv: [name], parse: ({ stdout }) => stdout });
 
 test('batchingFactReader: a command that hangs fails, and has no empty output; the others are read', async () => {
   const host = fakeHost('m1');
-  const run: Connection['run'] = async (argv) => {
-    const [separator, ...commands] = argv.slice(script('').length);
+  const run: Connection['run'] = async (argv, options) => {
+    const [separator, commands] = [argv.at(-1), batchCommands(String(options?.stdin))];
     const answer = (command: string) => (command === 'hangs' ? '124\n\n' : '0\nfine\n');
     return { code: 0, stdout: commands.map((command) => `${separator} ${answer(command)}`).join(''), stderr: '' };
   };

@@ -49,7 +49,8 @@ done
 `;
 
 /**
- * Runs commands in parallel, each for at most a minute. Arguments: a separator, then each command as one shell-quoted word.
+ * Runs commands, 24 at a time, each for at most a minute. Argument: a separator. Standard input: each command as one shell-quoted word, then
+ * the separator.
  * Prints for each command a line with the separator and its exit status, then its output; then, if there are any, a line with the separator
  * and a colon, and its error messages.
  */

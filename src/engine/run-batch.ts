@@ -1,6 +1,7 @@
 /** Runs several read-only commands in one round trip: checking ten steps takes no longer than checking one. */
 
 import { randomUUID } from 'node:crypto';
+import { chunks } from '../model/chunks.ts';
 import type { RunResult } from '../model/connection.ts';
 import { quote } from '../model/quote.ts';
 import { BATCH, script } from './host-scripts.ts';
@@ -10,7 +11,10 @@ import { commandFailure } from './must-run.ts';
 /** The exit status of a command that was killed after one minute. */
 export const timedOut = 124;
 
-/** Returns the results in the order of the commands. Standard input is empty. */
+/** The time limit is for a round trip, so it must not have more commands than a host runs in some seconds. */
+const commandsPerTrip = 96;
+
+/** Returns the results in the order of the commands, whose standard input is empty. */
 export async function runBatch(
   { connection, signal }: Pick<HostSession, 'connection' | 'signal'>,
   what: string,
@@ -18,9 +22,15 @@ export async function runBatch(
   timeoutSeconds = 90,
 ): Promise<readonly RunResult[]> {
   if (commands.length === 0) return [];
+  if (commands.length > commandsPerTrip) {
+    const results: RunResult[] = [];
+    for (const some of chunks(commands, commandsPerTrip))
+      results.push(...(await runBatch({ connection, signal }, what, some, timeoutSeconds)));
+    return results;
+  }
   const separator = `trivet-${randomUUID()}`;
-  const argv = script(BATCH, separator, ...commands.map(quote));
-  const { code, stdout, stderr } = await connection.run(argv, { signal, timeoutSeconds });
+  const stdin = quote([...commands.map(quote), separator]);
+  const { code, stdout, stderr } = await connection.run(script(BATCH, separator), { stdin, signal, timeoutSeconds });
   // Not the output: that of a command may be secret.
   if (code !== 0) throw commandFailure(connection.host.name, what, stderr.trim() || `exit status ${code}`);
   const parts = stdout.split(`${separator} `).slice(1);

@@ -13,6 +13,7 @@ import { patiently } from './patience.ts';
 
 /** How long a phase waits for the API before it fails. */
 const planningSeconds = 90;
+const stepsCheckedAgain = 24;
 
 export interface HostResult {
   readonly changed: number;
@@ -36,10 +37,10 @@ export async function runHost(
     planSteps(phase, attempt === 0 ? input : { ...input, read: reader() }),
   );
   const report = reporter(session.emit, phase);
-  let done = await checkSteps(session, steps);
+  const done = new Set(await checkSteps(session, steps));
   if (mode === 'plan') return reportPlan(session.emit, { phase, steps, done });
   // A change can outdate earlier checks: a package installs a file, a new configuration makes a check fail.
-  let stale = false;
+  let checkedUpTo = steps.length;
   let changed = 0;
   for (let index = 0; index < steps.length; ) {
     session.signal.throwIfAborted();
@@ -47,16 +48,19 @@ export async function runHost(
     index += group.length;
     const [step] = group;
     if (step === undefined) break;
-    if (stale && done.has(step)) {
-      done = await checkSteps(session, steps.slice(index - 1));
-      stale = false;
+    if (index > checkedUpTo && done.has(step)) {
+      // Not all the others: with a step for each node, the checks would grow with the square of their number.
+      const next = steps.slice(index - 1, index - 1 + stepsCheckedAgain);
+      const still = await checkSteps(session, next);
+      for (const one of next) done[still.has(one) ? 'add' : 'delete'](one);
+      checkedUpTo = index - 1 + next.length;
     }
     if (done.has(step)) report(step, 'unchanged');
     else {
       await beforeChange?.();
       const made = await applyGroup(session, group, report);
       changed += made;
-      stale ||= made > 0;
+      if (made > 0) checkedUpTo = 0;
     }
   }
   return { changed, planned: [] };

@@ -1,10 +1,12 @@
 /** A strict in-memory fake of a host: it supports the engine's scripts and the answers of the test, and throws for any other command. */
 
 import { readFile, writeFile } from 'node:fs/promises';
+import { forLoginShell, rootCommandLine } from '../../src/connection/remote-script.ts';
 import { BATCH, COMMAND, script } from '../../src/engine/host-scripts.ts';
 import type { Connect, Connection, RunResult } from '../../src/model/connection.ts';
 import { Failure } from '../../src/model/failure.ts';
 import type { Host } from '../../src/model/host.ts';
+import { quote } from '../../src/model/quote.ts';
 import { reveal } from '../../src/model/secret.ts';
 import { runEngineScript } from './engine-scripts.ts';
 import { digest, type FakeFile, type FakeUnit, type MachineState, machineState } from './machine-state.ts';
@@ -21,7 +23,7 @@ export interface FakeMachineInput {
   /** Names of installed packages, for the test's own answers. */
   readonly packages?: readonly string[];
   /**
-   * Tried in order for every command that is not one of the engine's scripts. The first one is also offered a complete BATCH or COMMAND, which
+   * Tried in order for every command that is not one of the engine's scripts. The first one is also offered a complete BATCH, with its commands as arguments, or COMMAND, which
    * a real shell runs in a fraction of the time (see sandbox.ts).
    */
   readonly answers?: readonly Answer[];
@@ -50,8 +52,9 @@ export function fakeMachine(input: FakeMachineInput = {}): FakeMachine {
     host: fakeHost(input.host?.name ?? 'm1', input.host),
     run: async (argv, options = {}) => {
       const stdin = reveal(options.stdin ?? '');
+      refuseLongCommand(argv);
       if (argv[2] === COMMAND) return complete(runCommand(machine, input.answers ?? [], argv, stdin, changing, together));
-      if (argv[2] === BATCH) return complete({ stdout: runBatch(argv, simulated, answered, together) });
+      if (argv[2] === BATCH) return complete({ stdout: runBatch(batchCommands(stdin), argv.at(-1) ?? '', simulated, answered, together) });
       return complete(simulated(argv, stdin) ?? answered(argv, stdin));
     },
     write: async (path, content, { mode, owner }) => {
@@ -141,12 +144,13 @@ function runCommand(
 
 /** Returns what BATCH prints. Commands that are not simulated are first offered together, then run one by one. */
 function runBatch(
-  argv: readonly string[],
+  commands: readonly string[],
+  separator: string,
   simulated: (argv: readonly string[], stdin: string) => Partial<RunResult> | undefined,
   answered: (argv: readonly string[], stdin: string) => RunResult,
   together: (argv: readonly string[]) => string,
 ): string {
-  const [separator = '', ...commands] = argv.slice(script('').length);
+  for (const command of commands) refuseLongArgument(command);
   const print = ({ code, stdout }: RunResult) => `${separator} ${code}\n${stdout}\n`;
   const results = commands.map((command) => {
     const result = simulated(unquote(command), '');
@@ -156,6 +160,24 @@ function runBatch(
   const parts = others.length < 2 ? [] : together(script(BATCH, separator, ...others)).split(new RegExp(`^(?=${separator} )`, 'm'));
   const rest = parts.length === others.length ? parts : others.map((command) => print(answered(unquote(command), '')));
   return results.map((result) => result ?? rest.shift()).join('');
+}
+
+/** The quoted commands in the standard input of BATCH. */
+export function batchCommands(stdin: string): readonly string[] {
+  return wordsOf(stdin).slice(0, -1);
+}
+
+/** The whole command is one argument of ssh, and of the host's login shell; for fish in base64. */
+function refuseLongCommand(argv: readonly string[]): void {
+  // Saves time: quoting cannot make it that much longer.
+  if (argv.reduce((sum, word) => sum + word.length + 1, 0) < 6000) return;
+  const line = rootCommandLine({ token: 'trivet-0123456789abcdef', root: 'sudo-with-password', script: quote(argv), timeoutSeconds: 60 });
+  refuseLongArgument(forLoginShell('/usr/bin/fish', line));
+}
+
+/** MAX_ARG_STRLEN of Linux. */
+function refuseLongArgument(argument: string): void {
+  if (Buffer.byteLength(argument) >= 131_072) throw new Error(`E2BIG: an argument of ${Buffer.byteLength(argument)} bytes`);
 }
 
 /** By text: hosts get the same commands again and again. */

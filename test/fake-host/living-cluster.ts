@@ -5,7 +5,7 @@ import { etcdUnit } from '../../src/components/etcd/etcd-paths.ts';
 import { etcdRedundancy } from '../../src/components/etcd/etcd-redundancy.ts';
 import { clusterTraces } from '../../src/components/host/cluster-traces.ts';
 import { factReader } from '../../src/engine/fact-reader.ts';
-import { BATCH, COMMAND, REMAINING, REMOVE, script } from '../../src/engine/host-scripts.ts';
+import { BATCH, COMMAND, REMAINING, REMOVE } from '../../src/engine/host-scripts.ts';
 import { hostReceipt } from '../../src/engine/receipt.ts';
 import type { Bundle } from '../../src/model/bundle.ts';
 import type { Cluster } from '../../src/model/cluster.ts';
@@ -14,10 +14,11 @@ import { Failure } from '../../src/model/failure.ts';
 import type { Host } from '../../src/model/host.ts';
 import type { Operation } from '../../src/model/operation.ts';
 import { receiptDirectory, receiptPath } from '../../src/model/receipt.ts';
+import { reveal } from '../../src/model/secret.ts';
 import { planRemoval } from '../../src/operations/plan-removal.ts';
 import { up } from '../../src/operations/up.ts';
 import { copyCluster, type FakeCluster, fakeCluster, memberData, memberLog } from './fake-cluster.ts';
-import type { FakeMachine } from './fake-machine.ts';
+import { batchCommands, type FakeMachine } from './fake-machine.ts';
 import { kubernetesMachine } from './kubernetes-answers.ts';
 import { bind, rehearse, specOf, visible } from './rehearsal.ts';
 import { inSandbox } from './sandbox.ts';
@@ -149,7 +150,7 @@ function cleaning({ machine, before, cleaned, hasMember }: Cleaning): Connection
       return { code: 0, stdout: 'done\n', stderr: '' };
     }
     if (argv[2] === BATCH) {
-      const [separator, ...commands] = argv.slice(script('').length);
+      const [separator, commands] = [argv.at(-1), batchCommands(reveal(options?.stdin ?? ''))];
       const removed = (command: string) => !command.includes(receiptDirectory) || machine.files.has(receiptPath);
       const answer = (command: string) => (command === 'true' || (clean && removed(command)) ? 0 : 1);
       return {

@@ -2,15 +2,28 @@
 # See BATCH in ../host-scripts.ts.
 
 separator=$1
-shift
+input=$(cat)
+case $input in *" $separator") ;; *) echo 'the input ended early' >&2; exit 1 ;; esac
+eval "set -- ${input% *}"
 directory=$(mktemp -d /run/trivet-check.XXXXXX) || exit 1
 # dash runs no EXIT trap when a signal kills it: without the second trap the directory would be left behind.
 trap 'rm -rf -- "$directory"' EXIT
 trap 'exit 143' HUP INT TERM PIPE
-number=0
-for command do
-  number=$((number + 1))
-  { timeout -k 5 60 sh -c "$command" < /dev/null > "$directory/$number" 2> "$directory/$number.errors"; echo $? > "$directory/$number.status"; } &
+# Runs every command that no other worker has taken. With noclobber, only one of them can create its file.
+work() {
+  set -C
+  number=0
+  for command do
+    number=$((number + 1))
+    { true > "$directory/$number"; } 2> /dev/null || continue
+    timeout -k 5 60 sh -c "$command" < /dev/null >> "$directory/$number" 2> "$directory/$number.errors"
+    echo $? > "$directory/$number.status"
+  done
+}
+workers=0
+while [ $workers -lt $# ] && [ $workers -lt 24 ]; do
+  workers=$((workers + 1))
+  work "$@" &
 done
 wait
 number=0

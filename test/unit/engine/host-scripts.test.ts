@@ -12,7 +12,7 @@ import { realClock } from '../../../src/engine/clock.ts';
 import { writeFiles } from '../../../src/engine/execute/file.ts';
 import { executeStep } from '../../../src/engine/execute/step.ts';
 import { fileStatesArgv, parseFileStates } from '../../../src/engine/file-states.ts';
-import { COMMAND, COMMAND_INSIDE, HOLD_LOCK, RECORD, SET_UNIT, script, WRITE_FILES } from '../../../src/engine/host-scripts.ts';
+import { BATCH, COMMAND, COMMAND_INSIDE, HOLD_LOCK, RECORD, SET_UNIT, script, WRITE_FILES } from '../../../src/engine/host-scripts.ts';
 import type { HostSession } from '../../../src/engine/host-session.ts';
 import { parseReceipt } from '../../../src/engine/receipt.ts';
 import { originalPath, receiptOf } from '../../../src/engine/record.ts';
@@ -136,6 +136,20 @@ describe.each(everyVariant(['dash', 'bash'] as const))('scripts in %s', (shell) 
       { code: 0, stdout: "it's\n", stderr: '' },
       { code: 0, stdout: 'no newline', stderr: '' },
     ]);
+  });
+
+  test('BATCH: runs more commands than fit into an argument, each once, and at most 24 at a time', async () => {
+    const count = 'mkdir "$1/$2" && touch "$1/$2.runs" && sleep 0.05 && ls "$1" | grep -c runs; rm "$1/$2.runs"; echo $2 >&2';
+    mkdirSync(at('batch'));
+    const commands = Array.from({ length: 100 }, (_, index) => ['sh', '-c', count, 'x'.repeat(2000), at('batch'), String(index)]);
+    const answers = await runBatch(session, 'ask', commands);
+    expect(answers.map(({ stderr }) => stderr)).toEqual(commands.map((_, index) => `${index}\n`));
+    expect(Math.max(...answers.map(({ stdout }) => Number(stdout)))).toBeLessThanOrEqual(24);
+  });
+
+  test('BATCH: runs nothing if its input is cut off', async () => {
+    const { code } = await connection.run(script(BATCH, 'end'), { stdin: `'touch ${at('cut')}' 'true'` });
+    expect([code, existsSync(at('cut'))]).toEqual([1, false]);
   });
 
   test('LINK: creates and replaces a link', async () => {
