@@ -65,6 +65,7 @@ test('findCluster: a cluster that was set up by hand, from the records of kubead
     section('addresses', '192.0.2.110') +
     section('server', 'https://cluster-endpoint:6443') +
     section('server-address', '192.0.2.220') +
+    section('nodes', `${JSON.stringify(byHand.at(-1))}\n==list listed`) +
     section('objects', byHand.map((object) => JSON.stringify(object)).join('\n'));
   const spec = await findCluster({ given: named('203.0.113.7'), options: { master: ['203.0.113.7'] }, connect: reading(stdout) });
   expect(spec).toMatchObject({

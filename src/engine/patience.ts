@@ -48,6 +48,7 @@ export function isTemporary(error: unknown): error is Failure {
   switch (error.code) {
     case 'QUORUM_LOST':
     case 'KUBERNETES_UNREACHABLE':
+    case 'KUBERNETES_BUSY':
       return true;
     case 'BACKUP':
     case 'KUBERNETES':
@@ -87,6 +88,7 @@ const temporary = new RegExp(
     'apiserver (not ready|is shutting down)',
     'the object has been modified',
     'curl: \\((7|28|35|52|55|56)\\)',
+    'Too many requests',
     'returned error: (429|50[0-4])',
   ].join('|'),
   'i',

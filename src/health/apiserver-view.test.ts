@@ -9,6 +9,6 @@ test('an answer that curl cut off counts as none', () => {
   };
   const list = JSON.stringify({ kind: 'NodeList', items: [node] });
   const parse = (answer: string) => apiserverView('192.0.2.11').parse({ code: 28, stdout: `1795257621.5\n${answer}\n`, stderr: '' }).nodes;
-  expect(parse(list)).toMatchObject([{ name: 'm1', kubeletVersion: 'v1.34.4' }]);
+  expect(parse(`${list}\n==list listed`)).toMatchObject([{ name: 'm1', kubeletVersion: 'v1.34.4' }]);
   expect(parse(list.slice(0, -30))).toEqual([]);
 });

@@ -1,7 +1,7 @@
 /** What the apiserver on a control-plane node reports: the nodes, and the leaders among the controllers. */
 
-import { ownApiCurl, ownApiserver, wholeLines } from '../components/kubeadm/api-curl.ts';
-import { type ClusterNode, parseNodes } from '../components/nodes/cluster-nodes.ts';
+import { briefListFunction, listSeconds, parseList } from '../components/kubeadm/api-list.ts';
+import { type ClusterNode, type NodeObject, nodeOf } from '../components/nodes/cluster-nodes.ts';
 import type { Fact } from '../model/fact.ts';
 import { type LeaderLease, parseLeases } from './leader-leases.ts';
 
@@ -23,6 +23,8 @@ export interface ApiserverView {
   /** Empty if the apiserver does not answer. */
   readonly nodes: readonly NodeDetail[];
   readonly leaders: readonly LeaderLease[];
+  /** Why an apiserver that works has not listed the nodes. */
+  readonly busy?: string;
 }
 
 /** `address`: of the apiserver on this host, so that the answer does not depend on the endpoint. */
@@ -33,40 +35,38 @@ export function apiserverView(address: string): Fact<ApiserverView> {
     argv: [
       'sh',
       '-c',
-      `date +%s.%N; ${ownApiCurl} -w '\\n' ${ownApiserver}/api/v1/nodes -w '\\n' ${ownApiserver}/${leases}`,
+      `${briefListFunction}date +%s.%N; api_address=$1; api_list /api/v1/nodes && api_seconds=5 api_list /${leases}`,
       'apiserver-view',
       address,
     ],
+    timeoutSeconds: listSeconds,
     parse: ({ stdout }) => {
       const now = stdout.split('\n', 1)[0] ?? '';
-      const lines = wholeLines(stdout);
-      const nodes = lines.find((line) => line.startsWith('{"kind":"NodeList"'));
-      const held = lines.find((line) => line.startsWith('{"kind":"LeaseList"'));
+      const nodes = parseList<NodeObject & NodeDetails>(stdout);
+      const held = parseList(stdout, 1);
       return {
-        nodes: nodes === undefined ? [] : parseDetails(nodes),
-        leaders: held === undefined ? [] : parseLeases(`${now}\n${held}`),
+        nodes: nodes.kind === 'listed' ? nodes.items.map(detailOf) : [],
+        leaders: held.kind === 'listed' ? parseLeases(`${now}\n${JSON.stringify(held)}`) : [],
+        ...(nodes.kind === 'busy' ? { busy: nodes.reason } : {}),
       };
     },
   };
 }
 
-function parseDetails(json: string): readonly NodeDetail[] {
-  const { items }: { readonly items: readonly NodeObject[] } = JSON.parse(json);
-  return parseNodes(json).map((node, index) => {
-    const { spec, status } = items[index] ?? {};
-    return {
-      ...node,
-      kubeletVersion: status?.nodeInfo?.kubeletVersion ?? '',
-      runtimeVersion: status?.nodeInfo?.containerRuntimeVersion ?? '',
-      os: status?.nodeInfo?.osImage ?? '',
-      kernel: status?.nodeInfo?.kernelVersion ?? '',
-      cordoned: spec?.unschedulable ?? false,
-      pressures: (status?.conditions ?? []).filter(({ type, status }) => type !== 'Ready' && status === 'True').map(({ type }) => type),
-    };
-  });
+function detailOf(node: NodeObject & NodeDetails): NodeDetail {
+  const { spec, status }: NodeDetails = node;
+  return {
+    ...nodeOf(node),
+    kubeletVersion: status?.nodeInfo?.kubeletVersion ?? '',
+    runtimeVersion: status?.nodeInfo?.containerRuntimeVersion ?? '',
+    os: status?.nodeInfo?.osImage ?? '',
+    kernel: status?.nodeInfo?.kernelVersion ?? '',
+    cordoned: spec?.unschedulable ?? false,
+    pressures: (status?.conditions ?? []).filter(({ type, status }) => type !== 'Ready' && status === 'True').map(({ type }) => type),
+  };
 }
 
-interface NodeObject {
+interface NodeDetails {
   readonly spec?: { readonly unschedulable?: boolean };
   readonly status?: {
     readonly conditions?: readonly { readonly type: string; readonly status: string }[];

@@ -28,7 +28,7 @@ function output({ name }: Host, fact: string): string {
     return serves + section('units', 'active\nactive\nactive') + addresses + section('kernel', 'active');
   }
   if (fact.startsWith('apiserver-view')) {
-    return `1795257621.5\n${JSON.stringify({ kind: 'NodeList', items: nodes })}\n${JSON.stringify({ kind: 'LeaseList', items: leases })}\n`;
+    return `1795257621.5\n${JSON.stringify({ kind: 'NodeList', items: nodes })}\n==list listed\n${JSON.stringify({ kind: 'LeaseList', items: leases })}\n==list listed\n`;
   }
   if (fact.startsWith('etcd-view')) return `${members}\n${statuses}\n`;
   return '';

@@ -18,6 +18,8 @@ export interface ClusterFacts {
   readonly hosts: ReadonlyMap<string, HostHealth | string>;
   /** Empty when no apiserver lists them. */
   readonly nodes: readonly NodeDetail[];
+  /** Why an apiserver that works has not listed the nodes. */
+  readonly busy?: string | undefined;
   /** Empty when no member answers. */
   readonly members: readonly MemberDetail[];
   readonly leaders: readonly LeaderLease[];
@@ -29,7 +31,8 @@ export interface ClusterFacts {
 
 /** With a batching reader, a healthy cluster costs one round trip. */
 export async function clusterFacts({ cluster, hosts, read }: CheckInput): Promise<ClusterFacts> {
-  const among = (wanted: readonly Host[]) => wanted.filter((host) => hosts.includes(host));
+  const checked = new Set(hosts);
+  const among = (wanted: readonly Host[]) => wanted.filter((host) => checked.has(host));
   const controlPlane = among(masters(cluster));
   const health = new Map<string, HostHealth | string>();
   const balancers = new Map<string, BalancerHealth>();
@@ -64,6 +67,7 @@ export async function clusterFacts({ cluster, hosts, read }: CheckInput): Promis
   return {
     hosts: health,
     nodes: views.find(({ nodes }) => nodes.length > 0)?.nodes ?? [],
+    busy: views.find(({ busy }) => busy !== undefined)?.busy,
     members: fullest(etcd),
     leaders: views.find(({ leaders }) => leaders.length > 0)?.leaders ?? [],
     balancers,

@@ -4,6 +4,7 @@ import { certificateProblems } from '../components/certificates/judge-certificat
 import { missingFileProblems } from '../components/certificates/needed-files.ts';
 import { kernelStateUnit } from '../components/kernel-state/kernel-state.ts';
 import { missingStateProblems } from '../components/kernel-state/missing-state.ts';
+import { busyRemedy, slowEtcdRemedy } from '../components/kubeadm/api-list.ts';
 import type { Judge, Problem } from '../model/check.ts';
 import { type Cluster, masters, nodes } from '../model/cluster.ts';
 import type { Host } from '../model/host.ts';
@@ -29,8 +30,11 @@ export const clusterJudges: Readonly<Record<string, Judge<Observed>>> = {
       return [error('reachable', host, `unreachable: ${reason}`, `${remedy}${gone}`)];
     }),
 
-  nodes: ({ cluster, hosts, nodes: known }) => {
+  nodes: ({ cluster, hosts, nodes: known, busy }) => {
     const checked = nodes(cluster).filter(({ name }) => hosts.has(name));
+    if (known.length === 0 && busy !== undefined) {
+      return [{ severity: 'error', check: 'nodes', message: `the nodes were not checked: ${busy}`, remedy: busyRemedy }];
+    }
     if (known.length === 0 && checked.length > 0) {
       const remedy = unlessBlind(hosts, 'fix the apiservers and etcd first');
       return [{ severity: 'error', check: 'nodes', message: 'no apiserver lists the nodes', remedy }];
@@ -158,13 +162,14 @@ export const clusterJudges: Readonly<Record<string, Judge<Observed>>> = {
     });
   },
 
-  etcd: ({ cluster, hosts, members }) => {
+  etcd: ({ cluster, hosts, members, nodes: known, busy }) => {
     const expected = cluster.etcd.members(cluster);
     const problem = (message: string, remedy: string): Problem => ({ severity: 'error', check: 'etcd', message, remedy });
     // memberProblems() reports a member that has never started.
     const named = members.filter(({ name }) => name !== '');
     if (members.length === 0) {
-      const remedy = unlessBlind(hosts, 'start a majority of its hosts; if their data are lost: trivet restore');
+      const isUsed = known.length > 0 || busy !== undefined;
+      const remedy = isUsed ? slowEtcdRemedy : unlessBlind(hosts, 'start a majority of its hosts; if their data are lost: trivet restore');
       return [problem(`etcd: no member answers (${expected} expected)`, remedy)];
     }
     return [

@@ -38,3 +38,14 @@ export function parseOnce<T>(parse: (result: RunResult) => T): (result: RunResul
     return known.value;
   };
 }
+
+/** Wraps a function of facts about all hosts, which the plan of each host calls: it runs once for each reader, cluster and host. */
+export function oncePerReader<C, T>(derive: (cluster: C, host: Host, read: ReadFact) => T): typeof derive {
+  const results = new WeakMap<ReadFact, Map<Host, { readonly cluster: C; readonly value: T }>>();
+  return (cluster, host, read) => {
+    const ofReader = results.get(read) ?? new Map();
+    results.set(read, ofReader);
+    if (ofReader.get(host)?.cluster !== cluster) ofReader.set(host, { cluster, value: derive(cluster, host, read) });
+    return ofReader.get(host).value;
+  };
+}

@@ -35,7 +35,8 @@ export function kubectlAnswers(cluster: FakeCluster): Answer {
       )
     )
       return undefined;
-    if (!machine.files.has('/etc/kubernetes/admin.conf') || !serves(cluster)) return { code: 1, stderr: 'connection refused\n' };
+    if (!machine.files.has('/etc/kubernetes/admin.conf') || !serves(cluster))
+      return { code: 1, stdout: name === 'nodes' ? '==list silent connection refused\n' : '', stderr: 'connection refused\n' };
     if (line.endsWith(' get configmaps -o name')) return { stdout: [...cluster.applied].map((name) => `configmap/${name}\n`).join('') };
     if (line.includes(' delete configmap,')) {
       for (const name of argv) cluster.applied.delete(name);
@@ -45,7 +46,8 @@ export function kubectlAnswers(cluster: FakeCluster): Answer {
     if (name === 'nodes-at' && cluster.nodes.get(machine.host.name)?.address !== args[0]) return { code: 60 };
     if (script === nodesScript || name === 'nodes-at') return { stdout: nodesJson(cluster) };
     if (name === 'nodes-ready') {
-      const waiting = args.filter((node) => !readyNodes(cluster).includes(node));
+      const ready = new Set(readyNodes(cluster));
+      const waiting = args.filter((node) => !ready.has(node));
       return waiting.length === 0 ? {} : { code: 1, stdout: `not Ready: ${waiting.join(' ')}\n` };
     }
     if (name === 'apply-manifest') return run(cluster, machine, ['apply', '-f', /-f (\S+)/.exec(script)?.[1] ?? '']);
@@ -116,10 +118,11 @@ function tainted(cluster: FakeCluster, [name = '', taint = '']: readonly string[
 }
 
 function nodesJson(cluster: FakeCluster): string {
-  return JSON.stringify({ items: [...cluster.nodes].map(([name, node]) => nodeObject(cluster, name, node)) });
+  const ready = new Set(readyNodes(cluster));
+  return `${JSON.stringify({ items: [...cluster.nodes].map(([name, node]) => nodeObject(name, node, ready.has(name))) })}\n==list listed\n`;
 }
 
-function nodeObject(cluster: FakeCluster, name: string, { podCidr, labels, annotations, taints, address, machineId }: FakeNode) {
+function nodeObject(name: string, { podCidr, labels, annotations, taints, address, machineId }: FakeNode, ready: boolean) {
   return {
     metadata: { name, labels, annotations },
     spec: {
@@ -132,7 +135,7 @@ function nodeObject(cluster: FakeCluster, name: string, { podCidr, labels, annot
     status: {
       nodeInfo: { machineID: machineId },
       addresses: [{ type: 'InternalIP', address }],
-      conditions: [{ type: 'Ready', status: readyNodes(cluster).includes(name) ? 'True' : 'False' }],
+      conditions: [{ type: 'Ready', status: ready ? 'True' : 'False' }],
     },
   };
 }

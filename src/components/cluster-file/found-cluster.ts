@@ -5,7 +5,8 @@ import type { Fact } from '../../model/fact.ts';
 import { fieldsOf } from '../../model/json.ts';
 import { lines, readSections, sections } from '../host/sections.ts';
 import { apiCurl, jsonLines } from '../kubeadm/api-curl.ts';
-import { type ClusterNode, parseNodes } from '../nodes/cluster-nodes.ts';
+import { briefListFunction, itemsOf, listSeconds, parseList } from '../kubeadm/api-list.ts';
+import { type ClusterNode, type NodeObject, nodeOf } from '../nodes/cluster-nodes.ts';
 import { clusterFilePath, clusterSecret } from './cluster-file.ts';
 
 export interface FoundCluster {
@@ -51,18 +52,20 @@ export const foundCluster: Fact<FoundCluster> = {
     'server-address':
       'getent ahostsv4 "$(sed -n \'s|^ *server: *https://\\([^:/]*\\).*|\\1|p\' /etc/kubernetes/admin.conf)" | head -n 1 | cut -d " " -f 1',
     objects: `local=$(sed -n 's/^ *server: *//p' /etc/kubernetes/controller-manager.conf)
-all=$(${apiCurl} -w '\\n' "$local/api/v1/namespaces/kube-system/secrets/${clusterSecret}" "$local/api/v1/namespaces/kube-system/configmaps/kubeadm-config" "$local/api/v1/nodes")
+all=$(${apiCurl} -w '\\n' "$local/api/v1/namespaces/kube-system/secrets/${clusterSecret}" "$local/api/v1/namespaces/kube-system/configmaps/kubeadm-config")
 printf '%s\\n' "$all"`,
+    nodes: `${briefListFunction}api_server=$local; api_list /api/v1/nodes`,
     // In JSON, quotation marks and line ends have a backslash.
     'named-address': String.raw`named=$(printf '%s\n' "$all" | grep -o 'controlPlaneEndpoint: [\"]*[^:\" ]*' | head -n 1 | sed 's/.*[ \"]//')
 [ -n "$named" ] && getent ahostsv4 "$named" | head -n 1 | cut -d ' ' -f 1`,
   }),
+  timeoutSeconds: listSeconds,
   parse: ({ stdout }) => {
     const section = readSections(stdout);
     const objects = jsonLines(section('objects')).map(fieldsOf);
     const data = (name: string) => fieldsOf(objects.find(({ metadata }) => fieldsOf(metadata).name === name)?.data);
     const kept = data(clusterSecret)['cluster.yaml'];
-    const nodes = objects.find(({ kind }) => kind === 'NodeList');
+    const nodes = parseList<NodeObject>(section('nodes'));
     const configuration = data('kubeadm-config').ClusterConfiguration;
     return {
       otherKind: section('other').split('\n')[0] || undefined,
@@ -73,7 +76,7 @@ printf '%s\\n' "$all"`,
       server: section('server') || undefined,
       serverAddress: section('server-address') || undefined,
       namedAddress: section('named-address') || undefined,
-      nodes: nodes === undefined ? [] : parseNodes(JSON.stringify(nodes)),
+      nodes: nodes.kind === 'silent' || nodes.kind === 'refused' ? [] : itemsOf(nodes, 'the nodes').map(nodeOf),
       configuration: typeof configuration === 'string' ? fieldsOf(parse(configuration)) : {},
     };
   },

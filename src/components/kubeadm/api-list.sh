@@ -3,16 +3,16 @@
 #   busy      the apiserver works, but throttles the requests or answers too slowly
 #   silent    no answer, or an apiserver that is not ready: it may have lost its etcd
 #   refused   an HTTP error; the reason begins with its status
-# Asks the apiserver at $api_address, or else the endpoint. The first attempt is short, so that a dead apiserver costs little time. /readyz
-# tells slow from dead: it checks etcd, and is never throttled.
+# Asks the apiserver at $api_address, or the URL $api_server, or else the endpoint; begins no request after $api_seconds. The first attempt is
+# short, so that a dead apiserver costs little time. /readyz tells slow from dead: it checks etcd, and is never throttled.
 api_list() (
-  path=$1 token='' seconds=3 waited=0 end=$(($(date +%s) + 120))
+  path=$1 token='' seconds=3 waited=0 end=$(($(date +%s) + ${api_seconds:=120}))
   shift
   if [ -n "${api_address:-}" ]; then
     server=https://kubernetes:6443
     set -- --connect-to "kubernetes:6443:$api_address:6443" "$@"
   else
-    server=$(sed -n 's/^ *server: //p' /etc/kubernetes/admin.conf)
+    server=${api_server:-$(sed -n 's/^ *server: //p' /etc/kubernetes/admin.conf)}
   fi
   case $path in *\?*) path="$path&" ;; *) path="$path?" ;; esac
   give_up() {
@@ -50,5 +50,5 @@ api_list() (
       *) give_up silent "$(part sed -n 's/.*curl: ([0-9]*) //p')" ;;
     esac
   done
-  give_up busy 'the apiserver is ready, but needs more than 120 s for the list'
+  give_up busy "the apiserver is ready, but needs more than $api_seconds s for the list"
 )

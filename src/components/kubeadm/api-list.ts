@@ -16,6 +16,9 @@ export const apiListFunction = `api_curl() { ${apiCurl} "$@"; }\n${hostScript('c
 /** One call of `api_list` ends within this time. */
 export const listSeconds = 150;
 
+/** For a fact that is read together with others, which have a minute: the same function, with less time. */
+export const briefListFunction = `api_seconds=25\n${apiListFunction}`;
+
 /** `path` may have a query. `address`: of the apiserver to ask; default: the endpoint. */
 export function apiList<Item>(path: string, address = ''): Fact<ApiList<Item>> {
   return {
@@ -46,3 +49,6 @@ export function itemsOf<Item>(list: ApiList<Item>, what: string): readonly Item[
 
 export const busyRemedy =
   'run the same command again when the load has fallen; kubectl get --raw /debug/api_priority_and_fairness/dump_priority_levels shows the queues';
+
+export const slowEtcdRemedy =
+  'an apiserver still reads from etcd, so it has its quorum and may only be slow: check the load and the disks of its hosts, then try again';

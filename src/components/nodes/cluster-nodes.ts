@@ -1,10 +1,10 @@
 /** The cluster's nodes, read from the API on a control-plane node. */
 
 import { type Cluster, nodes, reachableHosts } from '../../model/cluster.ts';
-import type { Fact, ReadFact } from '../../model/fact.ts';
-import { Failure } from '../../model/failure.ts';
+import { type Fact, oncePerReader, parseOnce, type ReadFact } from '../../model/fact.ts';
 import type { Host } from '../../model/host.ts';
-import { apiCurl, apiFunction } from '../kubeadm/api-curl.ts';
+import { apiFunction } from '../kubeadm/api-curl.ts';
+import { briefListFunction, itemsOf, listSeconds, parseList } from '../kubeadm/api-list.ts';
 import { kubernetesState } from '../kubeadm/kubernetes-state.ts';
 
 export interface ClusterNode {
@@ -22,67 +22,48 @@ export interface ClusterNode {
 }
 
 /** `master`: a complete control-plane node. With the built-in pod network, waits until every node that has joined has a pod range. */
-export async function joinedNodes(cluster: Cluster, master: Host, read: ReadFact): Promise<readonly ClusterNode[]> {
-  if (cluster.network.podNetwork.kind !== 'builtin') return read(master, clusterNodes([]));
-  const hosts = reachableHosts(cluster, nodes(cluster));
-  const joined = await Promise.all(hosts.map(async (host) => ((await read(host, kubernetesState)).completed ? [host.name] : [])));
-  return read(master, clusterNodes(joined.flat()));
-}
+export const joinedNodes = oncePerReader(async (cluster: Cluster, master: Host, read: ReadFact): Promise<readonly ClusterNode[]> => {
+  const hosts = cluster.network.podNetwork.kind === 'builtin' ? reachableHosts(cluster, nodes(cluster)) : [];
+  const [known, states] = await Promise.all([
+    read(master, clusterNodes([])),
+    Promise.all(hosts.map((host) => read(host, kubernetesState))),
+  ]);
+  const ranged = new Set(known.filter(({ podCidr }) => podCidr !== undefined).map(({ name }) => name));
+  const late = hosts.filter(({ name }, index) => states[index]?.completed && !ranged.has(name));
+  return late.length === 0 ? known : read(master, clusterNodes(late.map(({ name }) => name)));
+});
 
-/** Shell function: reads a list of nodes, and prints the name of each node with a quotation mark and the rest of its JSON on a line. */
-const eachNode = `each_node() { sed 's/{"metadata":{"name":"/\\n/g'; }`;
+/** Shell function: `lacking PATTERN NAME…` prints the names for which the list in $have has no node whose JSON matches the pattern. */
+const lacking = String.raw`lacking() {
+  pattern=$1; shift
+  { printf '%s\n' "$have" | sed 's/{"metadata":{"name":"/\n/g' | sed -n "/$pattern/s/\".*//p"; echo /; printf '%s\n' "$@"; } |
+    awk '$0 == "/" { wanted = 1; next } !wanted { found[$0] } wanted && $0 != "" && !($0 in found) { printf " %s", $0 }'
+}`;
 
 /** Waits up to 30 s until all of `expected` are registered and have a pod range. Readiness may be some seconds old. */
 export function clusterNodes(expected: readonly string[]): Fact<readonly ClusterNode[]> {
+  const script = `${briefListFunction}${lacking}
+set -- $(cat)
+end=$(($(date +%s) + 30))
+while have=$(api_list /api/v1/nodes); [ $# -gt 0 ] && [ -n "$(lacking '"podCIDR":"[0-9]' "$@")" ] && [ "$(date +%s)" -lt $end ]; do sleep 0.5; done
+printf '%s\\n' "$have"`;
   return {
     name: `cluster-nodes ${expected.join(',')}`,
     lasting: true,
-    argv: [
-      'sh',
-      '-c',
-      `${apiFunction}
-${eachNode}
-i=0
-while :; do
-  have=$(api /api/v1/nodes)
-  code=$?
-  ranges=$(printf '%s\\n' "$have" | each_node | sed -n 's/^\\([^"]*\\)".*"podCIDR":"[0-9].*/\\1/p')
-  missing=0; for n in "$@"; do case "
-$ranges
-" in *"
-$n
-"*) ;; *) missing=1 ;; esac; done
-  i=$((i + 1)); [ $missing = 1 ] && [ $i -lt 60 ] || break
-  sleep 0.5
-done
-printf '%s\\n' "$have"
-exit $code`,
-      'nodes',
-      ...expected,
-    ],
-    timeoutSeconds: 60,
-    parse: ({ code, stdout, stderr }) => {
-      if (code !== 0) {
-        throw new Failure('KUBERNETES_UNREACHABLE', `the nodes cannot be listed: ${stderr.trim().split('\n').at(-1) ?? ''}`, {
-          remedy: 'on that host: kubectl --kubeconfig /etc/kubernetes/admin.conf get nodes',
-        });
-      }
-      return parseNodes(stdout);
-    },
+    argv: ['sh', '-c', script, 'nodes'],
+    ...(expected.length === 0 ? {} : { stdin: expected.join('\n') }),
+    timeoutSeconds: listSeconds,
+    parse: parseClusterNodes,
   };
 }
 
+const parseClusterNodes = parseOnce(({ stdout }) => itemsOf(parseList<NodeObject>(stdout), 'the nodes').map(nodeOf));
+
 /** Returns argv that exits 0 if the nodes are Ready, and names the others. For a control-plane node. */
 export function nodesReady(names: readonly string[]): readonly string[] {
-  const script = `${apiFunction}
-${eachNode}
-have=$(api /api/v1/nodes) || exit 1
-ready=$(printf '%s\\n' "$have" | each_node | sed -n '/"type":"Ready","status":"True"/s/".*//p')
-missing=; for n do case "
-$ready
-" in *"
-$n
-"*) ;; *) missing="$missing $n" ;; esac; done
+  const script = `${briefListFunction}${lacking}
+have=$(api_list /api/v1/nodes) || exit 1
+missing=$(lacking '"type":"Ready","status":"True"' "$@")
 [ -z "$missing" ] || { echo "not Ready:$missing"; exit 1; }`;
   return ['sh', '-c', script, 'nodes-ready', ...names];
 }
@@ -99,19 +80,27 @@ case $found in *'"clusterIP":'*'"ready":true'*) ;; *'"clusterIP":'*) echo 'no DN
   'dns-serves',
 ];
 
-/** Lists the nodes through the apiserver on this host, because the endpoint may be down. undefined: it does not answer. */
+/**
+ * Lists the nodes through the apiserver on this host, because the endpoint may be down. undefined: it does not answer, or not at this address.
+ * Throws KUBERNETES_BUSY if it works, but is throttled or slow.
+ */
 export function nodesAt(address: string): Fact<readonly ClusterNode[] | undefined> {
   return {
     name: `nodes-at ${address}`,
-    argv: ['sh', '-c', `${apiCurl} -f "https://$1:6443/api/v1/nodes"`, 'nodes-at', address],
-    parse: ({ code, stdout }) => (code === 0 ? parseNodes(stdout) : undefined),
+    argv: ['sh', '-c', `${briefListFunction}api_server=https://$1:6443; api_list /api/v1/nodes`, 'nodes-at', address],
+    timeoutSeconds: listSeconds,
+    parse: parseNodesAt,
   };
 }
 
-/** A list of nodes, from the API or `kubectl get nodes -o json`. */
-export function parseNodes(json: string): readonly ClusterNode[] {
-  const list: { readonly items: readonly NodeObject[] } = JSON.parse(json);
-  return list.items.map((node) => ({
+const parseNodesAt = parseOnce(({ stdout }) => {
+  const list = parseList<NodeObject>(stdout);
+  return list.kind === 'silent' || list.kind === 'refused' ? undefined : itemsOf(list, 'the nodes').map(nodeOf);
+});
+
+/** An item of the API's list of nodes. */
+export function nodeOf(node: NodeObject): ClusterNode {
+  return {
     name: node.metadata.name,
     internalAddress: node.status?.addresses?.find((address) => address.type === 'InternalIP')?.address,
     machineId: node.status?.nodeInfo?.machineID || undefined,
@@ -120,10 +109,10 @@ export function parseNodes(json: string): readonly ClusterNode[] {
     labels: node.metadata.labels ?? {},
     annotations: node.metadata.annotations ?? {},
     taints: (node.spec?.taints ?? []).map((taint) => `${taint.key}${taint.value ? `=${taint.value}` : ''}:${taint.effect}`),
-  }));
+  };
 }
 
-interface NodeObject {
+export interface NodeObject {
   readonly metadata: {
     readonly name: string;
     readonly labels?: Readonly<Record<string, string>>;

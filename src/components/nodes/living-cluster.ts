@@ -17,20 +17,29 @@ export interface LivingCluster {
   readonly members: readonly EtcdMember[];
 }
 
-/** undefined: no apiserver answers on the control-plane nodes that stay. Unreachable hosts must be in `skipped`. */
+/**
+ * undefined: no apiserver answers on the control-plane nodes that stay. Unreachable hosts must be in `skipped`. Throws
+ * KUBERNETES_BUSY if the only ones that work are throttled or slow.
+ */
 export async function livingCluster(cluster: Cluster, read: ReadFact): Promise<LivingCluster | undefined> {
   const leaving = new Set(cluster.leaving?.map(({ host }) => host.name));
   const control = reachableHosts(cluster, masters(cluster)).filter(({ name }) => !leaving.has(name));
   const states = await Promise.all(control.map((host) => read(host, kubernetesState)));
+  let busy: Failure | undefined;
   for (const master of control.filter((_, index) => states[index]?.completed && states[index].hasAdminKubeconfig)) {
     const [nodes, members] = await Promise.all([
-      read(master, nodesAt(master.internalAddress)),
+      read(master, nodesAt(master.internalAddress)).catch((error: unknown) => {
+        if (!(error instanceof Failure) || error.code !== 'KUBERNETES_BUSY') throw error;
+        busy = error;
+        return undefined;
+      }),
       cluster.etcd.name === 'foreign' ? [] : read(master, etcdMembers(membershipAccess(cluster, master))),
     ]);
     if (nodes === undefined) continue;
     if (cluster.etcd.name !== 'foreign' && members.length === 0) continue;
     return { master, nodes, members };
   }
+  if (busy !== undefined) throw busy;
   return undefined;
 }
 

@@ -18,7 +18,7 @@ async function problems(dead?: string): Promise<readonly string[]> {
   const read: ReadFact = async (host, fact) => {
     const answers: Readonly<Record<string, string>> = {
       'host-health': section('requests', `endpoint 200\napiserver ${host.name === dead ? '000' : '200'}`),
-      'apiserver-view': `1795257621.5\n${JSON.stringify({ kind: 'NodeList', items })}\n`,
+      'apiserver-view': `1795257621.5\n${JSON.stringify({ kind: 'NodeList', items })}\n==list listed\n`,
       'etcd-view': `${JSON.stringify({ members })}\n${alive.map(({ ID }) => JSON.stringify({ header: { member_id: ID }, version: '3.6.5', leader: '1' })).join('\n')}\n`,
     };
     return fact.parse({ code: 0, stdout: answers[fact.name.split(' ')[0] ?? ''] ?? '', stderr: '' });

@@ -15,7 +15,7 @@ export const failedApiservers: Phase = {
     // Nothing may be newer than an apiserver. Of all other components, the controllers are the first to go forward and the last to go back.
     const versions = await Promise.all(masters(cluster).flatMap((master) => controllerVersions.map((fact) => read(master, fact))));
     if (versions.includes(cluster.upgradesFrom)) return [];
-    const { nodes } = await read(host, apiserverView(host.internalAddress));
-    return nodes.length > 0 ? [] : upgradeApiservers.plan(input);
+    const { nodes, busy } = await read(host, apiserverView(host.internalAddress));
+    return nodes.length > 0 || busy !== undefined ? [] : upgradeApiservers.plan(input);
   },
 };
