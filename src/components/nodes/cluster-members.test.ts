@@ -50,7 +50,7 @@ function nodeList(list: NonNullable<Living['nodes']>): string {
     metadata: { name, labels: role === 'worker' ? {} : { 'node-role.kubernetes.io/control-plane': '' } },
     status: { addresses: [{ type: 'InternalIP', address }] },
   }));
-  return JSON.stringify({ items });
+  return `${JSON.stringify({ items })}\n==list listed\n`;
 }
 
 const without = (name: string, living: Living = {}) => problems(file, living, name);

@@ -8,7 +8,7 @@ import { etcdMembers } from '../etcd/etcd-members.ts';
 import { membershipAccess } from '../etcd/members-seen-by.ts';
 import { hostsFile } from '../host/hosts-file.ts';
 import { kubernetesState } from '../kubeadm/kubernetes-state.ts';
-import { nodesAt } from './cluster-nodes.ts';
+import { nodeLists } from './cluster-nodes.ts';
 
 export const controlPlaneLabel = 'node-role.kubernetes.io/control-plane';
 
@@ -42,9 +42,7 @@ export const clusterMembers: Check = {
 
 /** Reads the members from the first apiserver that answers; without one, from the hosts that the last `up` wrote to /etc/hosts. */
 async function membersOf(cluster: Cluster, complete: readonly Host[], read: ReadFact): Promise<readonly Member[]> {
-  for (const host of complete) {
-    const known = await read(host, nodesAt(host.internalAddress));
-    if (known === undefined) continue;
+  for await (const [host, known] of nodeLists(complete, read)) {
     const etcd = cluster.etcd.name === 'foreign' ? [] : await read(host, etcdMembers(membershipAccess(cluster, host)));
     const others = etcd.filter(({ name }) => name !== '' && (!known.some((node) => node.name === name) || lacksEtcd(cluster, name)));
     const listed = known.map(({ name, internalAddress, labels }) => ({

@@ -2,6 +2,7 @@
 
 import { type Cluster, nodes, reachableHosts } from '../../model/cluster.ts';
 import { type Fact, oncePerReader, parseOnce, type ReadFact } from '../../model/fact.ts';
+import { Failure } from '../../model/failure.ts';
 import type { Host } from '../../model/host.ts';
 import { apiFunction } from '../kubeadm/api-curl.ts';
 import { briefListFunction, itemsOf, listSeconds, parseList } from '../kubeadm/api-list.ts';
@@ -91,6 +92,21 @@ export function nodesAt(address: string): Fact<readonly ClusterNode[] | undefine
     timeoutSeconds: listSeconds,
     parse: parseNodesAt,
   };
+}
+
+/** The list of each control-plane node whose apiserver answers, one after another. If one was busy, throws KUBERNETES_BUSY after the last. */
+export async function* nodeLists(masters: readonly Host[], read: ReadFact): AsyncGenerator<readonly [Host, readonly ClusterNode[]]> {
+  let busy: Failure | undefined;
+  for (const master of masters) {
+    try {
+      const known = await read(master, nodesAt(master.internalAddress));
+      if (known !== undefined) yield [master, known];
+    } catch (error) {
+      if (!(error instanceof Failure) || error.code !== 'KUBERNETES_BUSY') throw error;
+      busy = error;
+    }
+  }
+  if (busy !== undefined) throw busy;
 }
 
 const parseNodesAt = parseOnce(({ stdout }) => {

@@ -7,7 +7,7 @@ import type { Host } from '../../model/host.ts';
 import { type EtcdMember, etcdMembers } from '../etcd/etcd-members.ts';
 import { membershipAccess } from '../etcd/members-seen-by.ts';
 import { kubernetesState } from '../kubeadm/kubernetes-state.ts';
-import { type ClusterNode, nodesAt } from './cluster-nodes.ts';
+import { type ClusterNode, nodeLists } from './cluster-nodes.ts';
 
 export interface LivingCluster {
   /** A control-plane node that stays, and whose own apiserver answers. */
@@ -25,21 +25,11 @@ export async function livingCluster(cluster: Cluster, read: ReadFact): Promise<L
   const leaving = new Set(cluster.leaving?.map(({ host }) => host.name));
   const control = reachableHosts(cluster, masters(cluster)).filter(({ name }) => !leaving.has(name));
   const states = await Promise.all(control.map((host) => read(host, kubernetesState)));
-  let busy: Failure | undefined;
-  for (const master of control.filter((_, index) => states[index]?.completed && states[index].hasAdminKubeconfig)) {
-    const [nodes, members] = await Promise.all([
-      read(master, nodesAt(master.internalAddress)).catch((error: unknown) => {
-        if (!(error instanceof Failure) || error.code !== 'KUBERNETES_BUSY') throw error;
-        busy = error;
-        return undefined;
-      }),
-      cluster.etcd.name === 'foreign' ? [] : read(master, etcdMembers(membershipAccess(cluster, master))),
-    ]);
-    if (nodes === undefined) continue;
-    if (cluster.etcd.name !== 'foreign' && members.length === 0) continue;
-    return { master, nodes, members };
+  const complete = control.filter((_, index) => states[index]?.completed && states[index].hasAdminKubeconfig);
+  for await (const [master, nodes] of nodeLists(complete, read)) {
+    const members = cluster.etcd.name === 'foreign' ? [] : await read(master, etcdMembers(membershipAccess(cluster, master)));
+    if (cluster.etcd.name === 'foreign' || members.length > 0) return { master, nodes, members };
   }
-  if (busy !== undefined) throw busy;
   return undefined;
 }
 
