@@ -9,6 +9,7 @@ import type { Emit } from '../model/event.ts';
 import { Failure } from '../model/failure.ts';
 import { fileProblem } from '../model/file-problem.ts';
 import { Secret } from '../model/secret.ts';
+import type { LocalFiles } from '../operations/decision.ts';
 import { schemeOf } from '../schemes/schemes.ts';
 import { readControlPlaneFiles } from './control-plane-files.ts';
 import { readEtcdCertificates } from './etcd-certificates.ts';
@@ -34,6 +35,19 @@ export async function bindCluster(spec: ClusterSpec, emit: Emit, { plans = false
     ...(plans
       ? { controlPlaneFiles: await readControlPlaneFiles(spec), registries: await readRegistries(spec), keptFile: await keptFile(spec) }
       : {}),
+  };
+}
+
+/** Loads the code for bundles only when a decision needs it. */
+export function localFiles(spec: LocalFiles['spec'], emit: Emit, signal: AbortSignal): LocalFiles {
+  return {
+    spec,
+    bind: (given) => bindCluster(given, emit, { plans: true }),
+    findBundle: async (version, current) => (await import('../bundle/find-bundle.ts')).findBundle(version, current),
+    openBundle: async (path, version, trust) =>
+      (await import('../bundle/open-bundle.ts')).openBundle(path, { emit, signal, version, trust }),
+    careExecutable: () => findCareExecutable(emit),
+    controlPlaneFiles: readControlPlaneFiles,
   };
 }
 

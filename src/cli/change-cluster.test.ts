@@ -1,11 +1,12 @@
 import { expect, test } from 'vitest';
 import { connectTo, fakeMachine } from '../../test/fake-host/fake-machine.ts';
+import { siteOf } from '../../test/fake-host/site.ts';
 import { phase, smallCluster } from '../../test/fake-host/small-operation.ts';
 import { clusterTraces } from '../components/host/cluster-traces.ts';
 import { Failure } from '../model/failure.ts';
 import { parallel } from '../model/operation.ts';
-import { changeCluster, type Prepared } from './change-cluster.ts';
-import { tracesOf } from './run-preflight.ts';
+import { tracesOf } from '../operations/preflight/run-preflight.ts';
+import { changeCluster } from './change-cluster.ts';
 import type { Session } from './with-cluster.ts';
 
 const record = '/var/lib/trivet/cluster';
@@ -27,19 +28,19 @@ test.each([true, false])('changeCluster: changes nothing if another operator was
       return { firstLine: 'held', ended: new Promise(() => undefined), release: async () => undefined };
     },
   });
-  const signal = new AbortController().signal;
-  const session: Session = {
-    ...{ cluster, connect, signal, emit: () => undefined, abort: () => undefined, logFile: '/dev/null' },
-    tunnel: () => Promise.reject(new Error('no tunnel')),
-  };
+  const session: Session = { ...siteOf(cluster, connect), abort: () => undefined, logFile: '/dev/null' };
   const change = phase('change', { file: { kind: 'file', path: '/etc/thing.conf', content: 'ours', mode: 0o644, owner: 'root:root' } });
-  const prepare = async (): Promise<Prepared> => {
+  const decide = async () => {
     if (machine.files.has(record)) throw new Failure('FOREIGN_CLUSTER', 'm1 belongs to another cluster');
     const operation = { name: 'change', summary: '', needs: 'every-host', stages: [parallel(change)] } as const;
-    return { operation, cluster, ahead, traces: await tracesOf(cluster, session), question: 'Change it?' };
+    return { operation, cluster, ahead, traces: await tracesOf(cluster, session), outcome: undefined, destroys: [] };
   };
   const report = () => ({ text: '', json: {} });
-  const changed = changeCluster({ yes: true }, { command: 'change', bundle: false, prepare, report }, (_, __, work) => work(session));
+  const changed = changeCluster(
+    { yes: true },
+    { command: 'change', bundle: false, decide, present: () => ({ question: 'Change it?' }), report },
+    (_, __, work) => work(session),
+  );
   await expect(changed).rejects.toMatchObject({ code: 'FOREIGN_CLUSTER' });
   expect(machine.changes).toEqual([]);
 });

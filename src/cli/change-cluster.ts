@@ -1,20 +1,18 @@
 /** Runs an operation that changes a cluster: check, show the plan, ask, lock, check again, run. */
 
 import { hostname, userInfo } from 'node:os';
-import { realClock } from '../engine/clock.ts';
 import { lockHosts } from '../engine/lock.ts';
 import { patiently } from '../engine/patience.ts';
-import { type RunOperationResult, runOperation } from '../engine/run-operation.ts';
-import { type Cluster, masters } from '../model/cluster.ts';
+import { type RunOperationInput, type RunOperationResult, runOperation } from '../engine/run-operation.ts';
+import { masters } from '../model/cluster.ts';
 import { Failure } from '../model/failure.ts';
-import type { Host } from '../model/host.ts';
-import type { Operation } from '../model/operation.ts';
+import type { Decision } from '../operations/decision.ts';
+import { changedSince } from '../operations/preflight/run-preflight.ts';
 import type { ClusterOptions } from './cluster-options.ts';
 import { fitTerminal } from './fit-terminal.ts';
-import { briefPlanText, planData, planText } from './plan-text.ts';
+import { briefPlanText, destroysData, destroysText, planData, planText } from './plan-text.ts';
 import { isForPrograms, type OutputFormat, printResult } from './print-result.ts';
 import { confirm } from './prompt.ts';
-import { changedSince } from './run-preflight.ts';
 import { showEvents } from './show-events.ts';
 import { type Session, withCluster } from './with-cluster.ts';
 
@@ -35,24 +33,10 @@ export interface RunOptions extends ClusterOptions {
 /** Contains no process id, so that a run can take over the lock of an earlier one that was killed. */
 export const operator = `${userInfo().username}@${hostname()}`;
 
-/** What a command is about to do. */
-export interface Prepared {
-  readonly operation: Operation;
-  /** With `skipped` set to the hosts that this run does not change. */
-  readonly cluster: Cluster;
-  /** Traces of clusters on the hosts, from tracesOf(). Compared again under the lock. Absent: not compared. */
-  readonly traces?: string;
-  /** Plans all stages at once first, because there may be nothing to change. */
-  readonly ahead?: boolean;
-  /** The control-plane nodes of which a majority is locked. Default: all in the cluster file. */
-  readonly lockOn?: readonly Host[];
-  /**
-   * The state of the cluster that the operator agrees to change. Decides again under the lock, and refuses if it differs: another operator may
-   * have repaired the cluster while this one was asked.
-   */
-  readonly agreedState?: string;
+/** How a command shows a decision, and what it watches while that runs. */
+export interface Presentation {
   /** Started before the operation, and released after it. The run ends if `lost` settles. */
-  readonly guard?: (session: Session) => Promise<Guard>;
+  readonly watch?: (session: Session) => Promise<Watch>;
   /** Shown above the plan: what the change means, such as the quorum before and after. Ends with a newline. */
   readonly explanation?: string;
   readonly question: string;
@@ -62,12 +46,12 @@ export interface Prepared {
   readonly shows?: 'steps' | 'explanation';
 }
 
-export interface Guard {
+export interface Watch {
   readonly lost: Promise<Failure>;
   readonly release: () => Promise<void>;
 }
 
-export interface Change {
+export interface Change<Outcome> {
   /** For the name of the log: remove. */
   readonly command: string;
   /** Whether the bundle is opened and verified first. */
@@ -79,9 +63,10 @@ export interface Change {
   /** As in SessionNeeds. */
   readonly direct?: boolean;
   /** Reads the hosts and decides what to do. Throws a Failure to refuse. Called again under the lock if the hosts have changed. */
-  readonly prepare: (session: Session) => Promise<Prepared>;
+  readonly decide: (session: Session) => Promise<Decision<Outcome>>;
+  readonly present: (decision: Decision<Outcome>) => Presentation;
   /** Returns what to print after a successful run: a text for people, or data for `-o json` and `-o yaml`. undefined: the caller prints. */
-  readonly report: (prepared: Prepared, result: RunOperationResult, session: Session) => Report | Promise<Report | undefined>;
+  readonly report: (decision: Decision<Outcome>, result: RunOperationResult, session: Session) => Report | Promise<Report | undefined>;
 }
 
 export interface Report {
@@ -93,30 +78,34 @@ export interface Report {
 /** How long a refusal waits for an etcd or an apiserver that does not answer. */
 const decidingSeconds = 25;
 
-/** `open`: opens the session; a parameter for tests. */
-export async function changeCluster(
+/** Returns the outcome of the decision that was run, or shown in a dry run. `open`: opens the session; a parameter for tests. */
+export async function changeCluster<Outcome>(
   options: RunOptions,
-  { command, bundle, finds = false, everyHost = false, direct = false, prepare, report }: Change,
+  { command, bundle, finds = false, everyHost = false, direct = false, decide: decideOnce, present, report }: Change<Outcome>,
   open = withCluster,
-): Promise<void> {
+): Promise<Outcome> {
+  type Prepared = Decision<Outcome> & Presentation;
   const format = options.output;
   const json = isForPrograms(format);
   const screen = showEvents({ stream: process.stderr, tty: process.stderr.isTTY === true, verbose: options.verbose ?? false });
   const needs = { bundle, finds, everyHost, direct, listeners: json ? [] : [screen.listen], beforeAsking: screen.pause, command };
-  const input = (session: Session, { operation, cluster, ahead }: Prepared) => {
+  const run = async (session: Session, { operation, cluster, ahead }: Prepared, how: Pick<RunOperationInput, 'mode' | 'verify'>) => {
+    if (operation === undefined) return { changed: 0, planned: [], seconds: 0, skipped: [] };
     const only = options.only === undefined ? undefined : [options.only];
     const { connect, emit, signal } = session;
-    return { operation, cluster, connect, emit, signal, operator, from: options.from, only, ahead };
+    return runOperation({ operation, cluster, connect, emit, signal, operator, from: options.from, only, ahead, ...how });
   };
-  // A refusal must not be due to a pause of etcd or of an apiserver.
-  const decide = (session: Session) =>
-    patiently({ ...session, clock: realClock, task: 'preflight', limitSeconds: decidingSeconds }, () => prepare(session));
+  const decide = async (session: Session): Promise<Prepared> => {
+    // A refusal must not be due to a pause of etcd or of an apiserver.
+    const decision = await patiently({ ...session, task: 'preflight', limitSeconds: decidingSeconds }, () => decideOnce(session));
+    return { ...decision, ...present(decision) };
+  };
   /** Shows what would be done and asks, unless `-y` was given. */
   const confirmed = async (session: Session): Promise<Prepared> => {
     const prepared = await decide(session);
     const explain = () => {
       screen.pause();
-      if (!json && prepared.explanation !== undefined) process.stderr.write(fitTerminal(prepared.explanation, process.stderr));
+      if (!json) process.stderr.write(fitTerminal(`${prepared.explanation ?? ''}${destroysText(prepared.destroys)}`, process.stderr));
     };
     if (options.yes && !options.dryRun) {
       explain();
@@ -128,15 +117,16 @@ export async function changeCluster(
         screen.pause();
         process.stderr.write('Planning; nothing is changed yet.\n');
       }
-      const { planned, skipped } = await runOperation({ ...input(session, prepared), mode: 'plan' });
+      const { planned, skipped } = await run(session, prepared, { mode: 'plan' });
       // A long plan would scroll the explanation away.
       const explainsLast = options.dryRun === true && planned.length > 0;
       if (explainsLast) screen.pause();
       else explain();
       const plan = { steps: planned, skipped, whyEmpty: prepared.whyEmpty };
-      if (options.dryRun) await printResult(format, { data: planData(plan), text: () => fitTerminal(planText(plan), process.stdout) });
+      const data = { ...planData(plan), ...destroysData(prepared.destroys) };
+      if (options.dryRun) await printResult(format, { data, text: () => fitTerminal(planText(plan), process.stdout) });
       else {
-        const phases = prepared.operation.stages.flatMap((stage) => stage.phases);
+        const phases = prepared.operation?.stages.flatMap((stage) => stage.phases) ?? [];
         process.stderr.write(fitTerminal(briefPlanText(plan, phases), process.stderr));
       }
       if (explainsLast) explain();
@@ -147,9 +137,9 @@ export async function changeCluster(
     return prepared;
   };
   try {
-    await open(options, needs, async (session) => {
+    return await open(options, needs, async (session) => {
       const first = await confirmed(session);
-      if (options.dryRun) return;
+      if (options.dryRun) return first.outcome;
       const { connect, emit, signal } = session;
       const { cluster } = first;
       const lock = await lockHosts({ hosts: first.lockOn ?? masters(cluster), skipped: cluster.skipped, connect, operator, signal });
@@ -166,7 +156,7 @@ export async function changeCluster(
               remedy: 'run the same command again',
             });
           }
-        } else if (first.ahead && first.guard === undefined && options.starts === undefined) {
+        } else if (first.ahead && first.watch === undefined && options.starts === undefined) {
           // Saves a round trip: planning only reads.
           verify = async () => {
             if (await isChanged(first)) throw changed;
@@ -176,19 +166,24 @@ export async function changeCluster(
           prepared = await confirmed(session);
         }
         options.starts?.();
-        const guard = await prepared.guard?.(session);
-        void guard?.lost.then(session.abort);
-        const result = await runOperation({ ...input(session, prepared), mode: 'apply', verify })
+        const watch = await prepared.watch?.(session);
+        void watch?.lost.then(session.abort);
+        const result = await run(session, prepared, { mode: 'apply', verify })
           .catch(async (error: unknown) => {
             if (error !== changed) throw error;
             emit({ kind: 'warning', message: changed.message });
             prepared = await confirmed(session);
-            return runOperation({ ...input(session, prepared), mode: 'apply' });
+            return run(session, prepared, { mode: 'apply' });
           })
-          .finally(() => guard?.release());
+          .finally(() => watch?.release());
         screen.close();
         const printed = await report(prepared, result, session);
-        if (printed !== undefined) await printResult(format, { data: printed.json, text: () => fitTerminal(printed.text, process.stdout) });
+        if (printed !== undefined)
+          await printResult(format, {
+            data: { ...printed.json, ...destroysData(prepared.destroys) },
+            text: () => fitTerminal(printed.text, process.stdout),
+          });
+        return prepared.outcome;
       } finally {
         await lock.release();
       }

@@ -27,6 +27,15 @@ export function planData({ steps, skipped }: Plan) {
   return { steps: steps.map(({ id, host, title, action }) => ({ id, host, title, kind: action.kind })), skipped };
 }
 
+/** Above the question. */
+export function destroysText(destroys: readonly string[]): string {
+  return destroys.length === 0 ? '' : `This destroys:\n${destroys.map((line) => `  ${line}\n`).join('')}`;
+}
+
+export function destroysData(destroys: readonly string[]): { readonly destroys?: readonly string[] } {
+  return destroys.length === 0 ? {} : { destroys };
+}
+
 function skippedText({ skipped }: Plan): string {
   return skipped.length === 0 ? '' : `Skipped, because they cannot be reached: ${skipped.join(', ')}.\n`;
 }

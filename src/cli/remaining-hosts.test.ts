@@ -1,9 +1,10 @@
 import { expect, test } from 'vitest';
 import { bind, clusterFile, specOf } from '../../test/fake-host/rehearsal.ts';
 import type { Cluster } from '../model/cluster.ts';
+import { keepingHosts } from '../operations/members/decide-remove.ts';
 import { withoutHosts } from '../spec/edit-hosts.ts';
 import { portableClusterFile } from '../spec/portable-cluster-file.ts';
-import { keepingHosts, kubectlNote } from './remaining-hosts.ts';
+import { kubectlNote } from './remaining-hosts.ts';
 
 const text = clusterFile({ masters: 3, workers: 1 });
 const cluster = bind(specOf(text), undefined);

@@ -2,15 +2,9 @@
 
 import { type Cluster, isNodeLocal } from '../model/cluster.ts';
 import type { Host } from '../model/host.ts';
-import { portableClusterFile } from '../spec/portable-cluster-file.ts';
 import type { ClusterOptions } from './cluster-options.ts';
 import { clusterFileOf } from './edit-cluster-file.ts';
 import { keepOnThisComputer, keepOrigin } from './kept-clusters.ts';
-
-/** The run keeps a cluster file with `hosts` in the cluster: `status --master` would otherwise look for hosts that have left. */
-export function keepingHosts(cluster: Cluster, hosts: readonly Host[]): Cluster {
-  return { ...cluster, keptFile: portableClusterFile({ ...cluster, hosts }) };
-}
 
 /** Updates the copy on this computer. */
 export async function keepRemainingHosts(cluster: Cluster, hosts: readonly Host[], options: ClusterOptions): Promise<void> {

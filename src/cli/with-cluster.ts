@@ -2,27 +2,21 @@
 
 import { existsSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { openConnections, type Tunnel } from '../connection/open-connections.ts';
+import { openConnections } from '../connection/open-connections.ts';
+import { realClock } from '../engine/clock.ts';
 import { recorder } from '../engine/event-recorder.ts';
 import { stateDirectory } from '../local/directories.ts';
-import type { Cluster } from '../model/cluster.ts';
-import type { Connect } from '../model/connection.ts';
-import type { Emit, Event } from '../model/event.ts';
+import type { Event } from '../model/event.ts';
 import { Failure } from '../model/failure.ts';
-import { bindCluster } from './bind-cluster.ts';
+import type { Site } from '../operations/decision.ts';
+import { bindCluster, localFiles } from './bind-cluster.ts';
 import { type ClusterOptions, readClusterSpec } from './cluster-options.ts';
 import { enterLab, sshAccess } from './enter-lab.ts';
 import { findCluster } from './find-cluster.ts';
 import { keptFile, originOf } from './kept-clusters.ts';
 import { askSecret } from './prompt.ts';
 
-export interface Session {
-  readonly cluster: Cluster;
-  readonly connect: Connect;
-  /** Opens a TCP connection from a host. */
-  readonly tunnel: Tunnel;
-  readonly emit: Emit;
-  readonly signal: AbortSignal;
+export interface Session extends Site {
   /** Ends the run, as Ctrl-C does. */
   readonly abort: (why: Failure) => void;
   /** The log of this run: every event, as NDJSON. */
@@ -82,6 +76,8 @@ export async function withCluster<T>(options: ClusterOptions, needs: SessionNeed
       tunnel: connections.tunnel,
       emit,
       signal: interrupt.signal,
+      clock: realClock,
+      files: localFiles(() => readClusterSpec(chosen, () => undefined), emit, interrupt.signal),
       abort: (why) => interrupt.abort(why),
       logFile,
     });

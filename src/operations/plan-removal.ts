@@ -16,10 +16,10 @@ import type { Host, Role } from '../model/host.ts';
 import type { MembershipChange } from '../model/membership.ts';
 import { unknownHost } from '../model/unknown-host.ts';
 import { expiredOnControlPlane } from './expired-on-control-plane.ts';
+import { refuseOtherCluster } from './guard/file-fits.ts';
 import { refuseRunningHosts } from './refuse-running-hosts.ts';
 import { refuseSilentBalancers } from './refuse-silent-balancers.ts';
 import { refuseUnreachableCluster } from './refuse-unreachable-cluster.ts';
-import { refuseOtherHosts } from './refuse-wrong-file.ts';
 import { refuseWrongMachines } from './refuse-wrong-machines.ts';
 import { lastControlPlane, lastMember, lostRemedy, newVoters, safeMembership } from './safe-membership.ts';
 
@@ -51,11 +51,7 @@ export async function planRemoval(cluster: Cluster, request: RemovalRequest, rea
   const reach = new Map(await Promise.all(cluster.hosts.map(async (host) => [host, await reaches(host, read)] as const)));
   const skipped = others.filter((host) => !reach.get(host));
   if (![...reach.values()].includes(true)) await refuseUnreachableCluster(cluster, read);
-  await refuseOtherHosts(
-    cluster,
-    cluster.hosts.filter((host) => reach.get(host)),
-    read,
-  );
+  await refuseOtherCluster({ ...cluster, hosts: cluster.hosts.filter((host) => reach.get(host)) }, read);
   const moving = await isMoving(
     masters(cluster).filter((host) => reach.get(host)),
     read,
@@ -147,7 +143,7 @@ async function stateOfLeaving(leaver: Leaver, read: ReadFact): Promise<LeavingHo
   if (!(await reaches(host, read))) return { host, state: 'unreachable', drainSeconds: 0, ...(await removalTime(leaver, read)) };
   const [state, traces] = await Promise.all([read(host, kubernetesState), read(host, clusterTraces)]);
   // Its line may be gone.
-  await refuseOtherHosts(cluster, [host], read);
+  await refuseOtherCluster({ ...cluster, hosts: [host] }, read);
   // Its line may lack the marker, or be gone: its receipt alone would not remove Kubernetes.
   const leaving: Host = traces.byHand ? { ...host, adopted: true } : host;
   return { host: leaving, state: traces.hasReceipt || state.begun ? 'serving' : 'reinstalled', drainSeconds };

@@ -3,6 +3,7 @@
 import { membersSeenBy } from '../components/etcd/members-seen-by.ts';
 import { clusterTraces } from '../components/host/cluster-traces.ts';
 import { type KubernetesState, kubernetesState } from '../components/kubeadm/kubernetes-state.ts';
+import { etcdTopology } from '../health/preflight/checks/etcd-topology.ts';
 import type { Problem } from '../model/check.ts';
 import { type Cluster, masters } from '../model/cluster.ts';
 import type { ReadFact } from '../model/fact.ts';
@@ -12,7 +13,6 @@ import type { Operation } from '../model/operation.ts';
 import { majority, quorumOf } from '../model/quorum.ts';
 import { expiredOnControlPlane } from './expired-on-control-plane.ts';
 import { lostQuorum } from './lost-quorum.ts';
-import { otherTopology } from './refuse-wrong-file.ts';
 
 export interface SkippedHosts {
   readonly skipped: readonly Host[];
@@ -24,13 +24,15 @@ export interface SkippedHosts {
  * Skips no host in a new cluster: the unreachable one might be where the cluster was created. Does not skip a host that rejects the login
  * (key, password, sudo) either: preflight reports it.
  */
-export async function skippedHosts(cluster: Cluster, { needs }: Operation, read: ReadFact): Promise<SkippedHosts> {
+export async function skippedHosts(cluster: Cluster, { needs }: Pick<Operation, 'needs'>, read: ReadFact): Promise<SkippedHosts> {
   const hosts = await Promise.all(cluster.hosts.map(async (host) => ({ host, state: await stateOf(host, read) })));
   const skipped = hosts.filter(({ state }) => state === 'unreachable').map(({ host }) => host);
   const complete = hosts.filter(({ state }) => typeof state === 'object' && state.completed).map(({ host }) => host);
   const control = masters(cluster).filter((host) => complete.includes(host));
   if (needs === 'every-host' || control.length === 0) return { skipped: [], problems: [] };
-  const topology = await otherTopology(cluster, control, read);
+  // Where the cluster file looks for etcd, a healthy cluster of another topology has no members and no data.
+  const traced = await Promise.all(control.map(async (host) => ({ host, traces: await read(host, clusterTraces) })));
+  const topology = etcdTopology({ cluster, hosts: traced });
   if (topology.length > 0) return { skipped, problems: topology };
   if (skipped.length === 0) {
     const isRefused = hosts.some(({ state }) => state === 'refused');

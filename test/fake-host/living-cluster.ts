@@ -116,7 +116,7 @@ export async function livingCluster(text: string, bundle: Bundle) {
     machine?.packages.clear();
     for (const unit of machine?.units.keys() ?? []) Object.assign(machine?.units.get(unit) ?? {}, { enabled: false, active: false });
   };
-  return { fake, cluster, before, plan, run, read, powerOff, off, real, machineOf, loseData, reinstall };
+  return { fake, cluster, before, plan, run, read, connect, powerOff, off, real, machineOf, loseData, reinstall };
 }
 
 type Visible = ReturnType<typeof visible>;

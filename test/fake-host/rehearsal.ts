@@ -98,7 +98,7 @@ export function withoutGates(operation: Operation): Operation {
 }
 
 /** A clock that advances only during sleep(). */
-function hastyClock(): Clock {
+export function hastyClock(): Clock {
   let now = 0;
   return {
     now: () => now,

@@ -3,18 +3,11 @@
 import { readFile } from 'node:fs/promises';
 import type { HostCertificates } from '../../components/certificates/host-certificates.ts';
 import { certificateProblems, timeOf } from '../../components/certificates/judge-certificates.ts';
-import { clientHasExpired } from '../../components/certificates/kubelet-renewal.ts';
 import { missingFileProblems } from '../../components/certificates/needed-files.ts';
-import { refuseRenewal } from '../../components/certificates/refuse-renewal.ts';
 import { validitySeconds } from '../../components/certificates/renewal-schedule.ts';
-import { clusterMembers } from '../../components/nodes/cluster-members.ts';
-import { fixedSettings } from '../../components/settings/fixed-settings.ts';
-import { batchingFactReader } from '../../engine/fact-reader.ts';
-import { clusterChecks } from '../../health/checks.ts';
-import { refuseAsUp, refuseOtherHosts } from '../../operations/refuse-wrong-file.ts';
-import { renewCertificates } from '../../operations/renew-certificates.ts';
+import { decideRenewal, isOurs } from '../../operations/certificates/decide.ts';
+import { readCertificates } from '../../operations/certificates/read-certificates.ts';
 import { certificatesText, timeLeft } from '../certificates/certificates-text.ts';
-import { readCertificates } from '../certificates/read-certificates.ts';
 import { renewedCertificates } from '../certificates/renewed-certificates.ts';
 import { changeCluster, type RunOptions } from '../change-cluster.ts';
 import type { ClusterOptions } from '../cluster-options.ts';
@@ -50,35 +43,22 @@ export async function certsStatus(options: ClusterOptions & { readonly output?: 
 }
 
 export async function certsRenew(options: RunOptions): Promise<void> {
-  let before: ReadonlyMap<string, HostCertificates> = new Map();
   await changeCluster(options, {
     command: 'certs-renew',
     bundle: false,
-    prepare: async (session) => {
-      const { hosts, unreachable } = await readCertificates(session.cluster, session);
-      const reached = session.cluster.hosts.filter(({ name }) => hosts.has(name));
-      const read = batchingFactReader(session);
-      await refuseOtherHosts(session.cluster, reached, read);
-      refuseRenewal(hosts);
-      before = hosts;
-      const skipped = unreachable.map(({ host }) => host);
-      const expired = [...hosts].flatMap(([host, seen]) => (hasExpired(seen) ? [host] : []));
-      const kubelets = [...hosts].flatMap(([host, seen]) => (clientHasExpired(seen) ? [host] : []));
-      const cluster = skipped.length === 0 ? session.cluster : { ...session.cluster, skipped };
-      // The timers get their configuration from the file. Without an API, nothing must delay the repair.
-      if (expired.length + kubelets.length === 0) await refuseAsUp([clusterMembers, fixedSettings], cluster, read);
+    decide: (session) => decideRenewal(session, undefined),
+    present: ({ cluster, outcome: { kubelets } }) => {
+      const { skipped = [] } = cluster;
       const renewing = skipped.length === 0 ? '' : `; not on ${skipped.map(({ name }) => name).join(', ')}, which cannot be reached`;
       const requesting = kubelets.length === 0 ? '' : `Kubelets with expired certificates request new ones: ${kubelets.join(', ')}.\n`;
-      const validity = timeLeft(validitySeconds(session.cluster) * 1000);
+      const validity = timeLeft(validitySeconds(cluster) * 1000);
       return {
-        operation: renewCertificates({ expired, gate: servingChecks }),
-        cluster,
         explanation: `New certificates are valid for ${validity}${renewing}. Apiservers and etcd keep running; controller managers and schedulers restart.\n${requesting}`,
         question: 'Renew the certificates?',
         whyEmpty: 'all certificates are new already',
       };
     },
-    report: async ({ cluster }, { changed, seconds, skipped }, session) => {
+    report: async ({ cluster, outcome: { before } }, { changed, seconds, skipped }, session) => {
       const { hosts } = await readCertificates(cluster, session);
       const until = Math.min(...[...hosts.values()].flatMap(({ certificates }) => certificates.filter(isOurs).map((each) => each.until)));
       const renewed = renewedCertificates(before, hosts).length;
@@ -93,17 +73,6 @@ export async function certsRenew(options: RunOptions): Promise<void> {
       };
     },
   });
-}
-
-/** Before each host, the others must serve; a worker that is down delays no renewal. */
-const servingChecks = clusterChecks.filter(({ name }) => name === 'apiservers' || name === 'leaders');
-
-function isOurs({ renewedBy }: HostCertificates['certificates'][number]): boolean {
-  return renewedBy === 'trivet';
-}
-
-function hasExpired({ certificates, now }: HostCertificates): boolean {
-  return certificates.some((certificate) => isOurs(certificate) && certificate.until <= now);
 }
 
 interface AccessFromHere {

@@ -4,7 +4,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { batchingFactReader } from '../../engine/fact-reader.ts';
 import { doctorChecks } from '../../health/checks.ts';
 import { runChecks } from '../../model/check.ts';
-import { fix, safeToFix } from '../../operations/fix.ts';
+import { decideFix } from '../../operations/fix/decide.ts';
 import { changeCluster, type RunOptions } from '../change-cluster.ts';
 import { type Diagnosis, doctorExitCode, doctorJson, doctorText, lastingAfter } from '../doctor-text.ts';
 import { fitTerminal } from '../fit-terminal.ts';
@@ -29,20 +29,12 @@ async function fixCluster(options: RunOptions): Promise<void> {
     command: 'doctor',
     bundle: false,
     finds: true,
-    prepare: async (session) => {
-      const { problems } = await diagnose(session);
-      const unreachable = new Set(problems.flatMap(({ check, host }) => (check === 'reachable' && host !== undefined ? [host] : [])));
-      const skipped = session.cluster.hosts.filter(({ name }) => unreachable.has(name));
-      const cluster = skipped.length === 0 ? session.cluster : { ...session.cluster, skipped };
-      const { safe, explanation } = await safeToFix(cluster, problems, batchingFactReader(session));
-      return {
-        operation: fix(safe),
-        cluster,
-        explanation,
-        question: 'Apply these fixes?',
-        whyEmpty: 'doctor has found nothing that it can fix',
-      };
-    },
+    decide: async (session) => decideFix(session, (await diagnose(session)).problems),
+    present: ({ outcome: { leftAlone } }) => ({
+      explanation: leftAlone.map(({ host, reason }) => `${host.name} ${reason}, so it is left alone: trivet up joins it again\n`).join(''),
+      question: 'Apply these fixes?',
+      whyEmpty: 'doctor has found nothing that it can fix',
+    }),
     report: async (_, { changed }, session) => {
       const left = await diagnose(session);
       process.exitCode = doctorExitCode(left.problems);

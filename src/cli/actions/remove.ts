@@ -1,21 +1,14 @@
 /** Implements trivet remove: shows what it means for the quorum, asks, removes the hosts, and deletes their lines from the cluster file. */
 
 import { backupDirectory } from '../../components/backup/backup-paths.ts';
-import { factReader } from '../../engine/fact-reader.ts';
-import { settingsChecks } from '../../health/checks.ts';
 import type { Cluster, LeavingHost } from '../../model/cluster.ts';
 import type { Host } from '../../model/host.ts';
-import { refuseFormerEndpoint } from '../../operations/endpoint-move/refuse-former-endpoint.ts';
-import { planRemoval } from '../../operations/plan-removal.ts';
-import { refuseAsUp } from '../../operations/refuse-wrong-file.ts';
-import { remove as operation, removeWhileMoving, withBackup } from '../../operations/remove.ts';
+import { decideRemove } from '../../operations/members/decide-remove.ts';
 import { withoutHosts } from '../../spec/edit-hosts.ts';
-import { changeCluster, type Prepared, type RunOptions } from '../change-cluster.ts';
-import { clusterFileOf, type FileChange, planFileChange, writeFileChange } from '../edit-cluster-file.ts';
+import { changeCluster, type RunOptions } from '../change-cluster.ts';
+import { clusterFileOf, planFileChange, writeFileChange } from '../edit-cluster-file.ts';
 import { quorumText } from '../quorum-text.ts';
-import { keepingHosts, keepRemainingHosts, kubectlNote } from '../remaining-hosts.ts';
-import { tracesOf } from '../run-preflight.ts';
-import type { Session } from '../with-cluster.ts';
+import { keepRemainingHosts, kubectlNote } from '../remaining-hosts.ts';
 
 export interface RemoveOptions extends RunOptions {
   /** Seconds; 0: pods are not evicted. */
@@ -25,21 +18,23 @@ export interface RemoveOptions extends RunOptions {
 export async function remove(hosts: readonly string[], options: RemoveOptions): Promise<void> {
   const names = [...new Set(hosts)];
   const file = clusterFileOf(options);
-  let change: FileChange | undefined;
-  let moving = false;
   await changeCluster(options, {
     command: 'remove',
     bundle: true,
-    prepare: async (session) => {
-      const removal = await prepareRemoval(session, names, options.drainTimeout);
-      moving = removal.moving;
-      change =
+    decide: async (session) => {
+      const decision = await decideRemove(session, { names, drainSeconds: options.drainTimeout });
+      const change =
         file === undefined ? undefined : await planFileChange(file, `without ${names.join(' and ')}`, (text) => withoutHosts(text, names));
-      return removal;
+      return { ...decision, outcome: { ...decision.outcome, change } };
     },
-    report: async ({ cluster }, { seconds, skipped }, session) => {
+    present: ({ cluster, outcome: { quorum } }) => ({
+      explanation: `${(cluster.leaving ?? []).map(leavingLine).join('')}${workersNote(cluster)}${quorum === undefined ? '' : quorumText(quorum)}`,
+      question: `Remove ${names.join(' and ')} from the cluster ${cluster.name}?`,
+      shows: 'explanation',
+    }),
+    report: async ({ cluster, outcome: { change, moving, remaining } }, { seconds, skipped }) => {
       const edited = change !== undefined && (await writeFileChange(change));
-      if (!moving) await keepRemainingHosts(cluster, hostsWithout(session.cluster, names), options);
+      if (!moving) await keepRemainingHosts(cluster, remaining, options);
       const off = cluster.leaving?.filter(({ state }) => state === 'unreachable').map(({ host }) => host.name) ?? [];
       const notes = [
         ...linesNote(names, file, edited),
@@ -56,37 +51,6 @@ export async function remove(hosts: readonly string[], options: RemoveOptions): 
       };
     },
   });
-}
-
-/** `moving`: the endpoint is being moved. Throws as planRemoval() does. */
-export async function prepareRemoval(
-  session: Session,
-  names: readonly string[],
-  drainSeconds: number,
-): Promise<Prepared & { readonly moving: boolean }> {
-  const read = factReader({ ...session, mode: 'apply' });
-  const { cluster, leaving, quorum, moving } = await planRemoval(session.cluster, { names, drainSeconds }, read);
-  if (!moving) {
-    await refuseFormerEndpoint(cluster, read);
-    await refuseAsUp(settingsChecks, cluster, read);
-  }
-  return {
-    operation: withBackup(
-      moving ? removeWhileMoving : operation,
-      leaving.map(({ host }) => host),
-    ),
-    cluster: keepingHosts(cluster, hostsWithout(session.cluster, names)),
-    traces: await tracesOf(cluster, session, read),
-    explanation: `${leaving.map(leavingLine).join('')}${workersNote(cluster)}${quorum === undefined ? '' : quorumText(quorum)}`,
-    question: `Remove ${names.join(' and ')} from the cluster ${cluster.name}?`,
-    shows: 'explanation',
-    moving,
-  };
-}
-
-/** Also those that have not joined yet: their lines stay. */
-function hostsWithout({ hosts }: Cluster, names: readonly string[]): readonly Host[] {
-  return hosts.filter(({ name }) => !names.includes(name));
 }
 
 function workersNote({ hosts, leaving = [] }: Cluster): string {

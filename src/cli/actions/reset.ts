@@ -1,18 +1,13 @@
 /** Implements trivet reset: removes everything that the receipts list, and verifies that it is gone. */
 
 import { backupDirectory } from '../../components/backup/backup-paths.ts';
-import { deletedBackups } from '../../components/backup/backups.ts';
 import { storedBackups } from '../../components/backup/stored-backups.ts';
-import { factReader } from '../../engine/fact-reader.ts';
 import { isAdopted } from '../../model/cluster.ts';
-import { type Operation, parallel } from '../../model/operation.ts';
-import { refuseAdopted } from '../../operations/reset/adopted-cluster.ts';
-import { unlistedHosts } from '../../operations/reset/unlisted-hosts.ts';
-import { resetWith } from '../../operations/reset.ts';
-import { fromControlPlane } from '../backup/reachable.ts';
+import { decideReset } from '../../operations/reset/decide.ts';
+import { fromControlPlane } from '../../operations/restore/reachable.ts';
 import { changeCluster, type RunOptions } from '../change-cluster.ts';
 import { forgetOnThisComputer } from '../kept-clusters.ts';
-import { type OwnContext, ownContexts, removeAccess } from '../kubeconfig/remove-access.ts';
+import { ownContexts, removeAccess } from '../kubeconfig/remove-access.ts';
 import type { Session } from '../with-cluster.ts';
 
 export interface ResetOptions extends RunOptions {
@@ -20,25 +15,22 @@ export interface ResetOptions extends RunOptions {
 }
 
 export async function reset(options: ResetOptions): Promise<void> {
-  let contexts: readonly OwnContext[] = [];
   await changeCluster(options, {
     command: 'reset',
     bundle: false,
-    prepare: async ({ cluster, connect, emit, signal }) => {
-      const { moving, balancers, warnings } = await unlistedHosts(cluster, factReader({ connect, signal, mode: 'apply' }));
-      refuseAdopted(cluster, { moving });
-      for (const message of warnings) emit({ kind: 'warning', message });
+    decide: async (session) => {
+      const decision = await decideReset(session, { deleteBackups: options.deleteBackups ?? false });
       // Afterwards, the hosts no longer have the CA by which the contexts are recognised.
-      contexts = await ownContexts({ cluster, connect }, process.env);
-      const operation = resetWith(balancers);
-      const all: Operation = options.deleteBackups ? { ...operation, stages: [...operation.stages, parallel(deletedBackups)] } : operation;
-      const names = [...cluster.hosts, ...balancers].map((host) => host.name).join(', ');
+      return { ...decision, outcome: { ...decision.outcome, contexts: await ownContexts(session, process.env) } };
+    },
+    present: ({ cluster, outcome: { hosts } }) => {
+      const names = hosts.map((host) => host.name).join(', ');
       const question = isAdopted(cluster)
         ? `Undo what trivet changed on ${names}? The cluster ${cluster.name} keeps running.`
         : `Remove the cluster ${cluster.name} and all its data from ${names}?`;
-      return { operation: all, cluster, question, shows: 'explanation' };
+      return { question, shows: 'explanation' };
     },
-    report: async ({ cluster }, { changed, seconds }, session) => {
+    report: async ({ cluster, outcome: { contexts } }, { changed, seconds }, session) => {
       await forgetOnThisComputer(cluster);
       const access = (await removeAccess(contexts)).map((line) => `  ${line}\n`).join('');
       const backups = await keptBackups(session);

@@ -1,28 +1,19 @@
 /** Implements trivet up and trivet plan: preflight, plan, confirmation, run. */
 
-import { batchingFactReader } from '../../engine/fact-reader.ts';
-import { combineFailures } from '../../engine/failures.ts';
 import { phaseNames, type RunOperationResult, refuseUnknownPhases } from '../../engine/run-operation.ts';
-import { requestSurvey } from '../../health/preflight/gather-survey.ts';
 import { type Cluster, isNodeLocal, reachableHosts } from '../../model/cluster.ts';
-import type { ReadFact } from '../../model/fact.ts';
-import { Failure, isUnreachable } from '../../model/failure.ts';
-import type { Host } from '../../model/host.ts';
-import { refuseEmptyCluster } from '../../operations/refuse-empty-cluster.ts';
+import { Failure } from '../../model/failure.ts';
 import { replace, withBackup } from '../../operations/remove.ts';
-import { renumberedHosts } from '../../operations/renumbered-hosts.ts';
-import { type Returning, returningHosts } from '../../operations/returning-hosts.ts';
-import { membershipAfterUp } from '../../operations/safe-membership.ts';
+import { decideUp, type UpOutcome } from '../../operations/up/decide.ts';
 import { up as operation } from '../../operations/up.ts';
-import { changeCluster, type Prepared, type Report, type RunOptions } from '../change-cluster.ts';
+import { changeCluster, type Presentation, type Report, type RunOptions } from '../change-cluster.ts';
 import { clusterFileOf } from '../edit-cluster-file.ts';
+import { continueMove, presentMove, reportMove } from '../endpoint/run-move.ts';
 import { directEndpoints, endpointLines } from '../endpoint-lines.ts';
 import { keepOnThisComputer, keepOrigin } from '../kept-clusters.ts';
 import { addAccess, type KubectlAccess } from '../kubeconfig/kubectl-access.ts';
 import { quorumText } from '../quorum-text.ts';
-import { refuse, runPreflight } from '../run-preflight.ts';
 import { count } from '../run-view.ts';
-import type { Session } from '../with-cluster.ts';
 
 export interface UpOptions extends RunOptions {
   /** How long evicting the pods of a host with a new address may take, in seconds. Default: 300. */
@@ -35,19 +26,13 @@ export interface UpOptions extends RunOptions {
   readonly kubeconfig?: boolean;
 }
 
-/** Ends a run before its first change: a move does all that `up` does, in another order. */
-const otherEndpoint = new Error('the cluster file has another endpoint');
-
 export async function up(options: UpOptions): Promise<void> {
   const left = await upOnce(options).catch(async (error: unknown) => {
     if (options.dryRun && error instanceof Failure && error.code === 'BUNDLE_MISSING') {
       const { withOffer } = await import('../offer-bundle.ts');
       throw withOffer(error, 'trivet up');
     }
-    if (error !== otherEndpoint) throw error;
-    const { runMove } = await import('../endpoint/run-move.ts');
-    await runMove(options, {});
-    return 0;
+    throw error;
   });
   if (left > 0 && !options.dryRun) await renumberOthers(options, left);
 }
@@ -90,82 +75,39 @@ export async function renumberOthers(options: UpOptions, hosts: number): Promise
 
 /** Returns the number of hosts whose new addresses the next runs must apply. */
 export async function upOnce(options: UpOptions): Promise<number> {
-  let later: readonly string[] = [];
-  let twofold: readonly string[] = [];
-  await changeCluster(options, {
+  const { drainTimeout: drainSeconds = 300, mayMoveEndpoint, joining } = options;
+  const done = await changeCluster(options, {
     command: options.dryRun ? 'plan' : 'up',
     bundle: true,
     everyHost: true,
-    prepare: async (given) => {
-      await refuseUnreachable(given, given.cluster.hosts, options.joining);
-      const read = batchingFactReader(given);
-      requestSurvey({ hosts: given.cluster.hosts, read });
-      const renumbered = await renumberedHosts(given.cluster, options.drainTimeout ?? 300, read);
-      refuse(renumbered.problems);
-      ({ later, twofold } = renumbered);
-      const session = { ...given, cluster: renumbered.cluster };
-      const returning = await returningHosts(session.cluster, read);
-      const others = returning.hosts.filter(({ host }) => !renumbered.hosts.some((one) => one.host.name === host.name));
-      const hosts = [...renumbered.hosts, ...others];
-      if (hosts.length > 0) return rejoin(session, { ...returning, hosts }, later, read);
-      await refuseEmptyCluster(session.cluster, read);
-      const checked = await runPreflight(session, operation, read).catch(async (error: unknown) => {
-        if (!options.mayMoveEndpoint || !(error instanceof Failure) || error.code !== 'PREFLIGHT') throw error;
-        const { needsMove } = await import('../endpoint/needs-move.ts');
-        // If the hosts cannot be read, preflight has named the reason.
-        throw (await needsMove(session.cluster, read).catch(() => false)) ? otherEndpoint : error;
-      });
-      // Preflight has skipped it: the host has gone since the first check.
-      await refuseUnreachable(session, checked.cluster.skipped ?? [], options.joining);
-      const reached = reachableHosts(checked.cluster, checked.cluster.hosts);
-      const quorum = membershipAfterUp(checked.cluster, returning.members, []);
-      return {
-        ...checked,
-        operation,
-        ahead: checked.complete,
-        ...(quorum === undefined ? {} : { explanation: quorumText(quorum) }),
-        question: `Apply these changes to ${count(reached.length, 'host')}?`,
-      };
-    },
-    report: async ({ cluster, ahead }, result, session) => {
+    decide: (session) => decideUp(session, { drainSeconds, mayMoveEndpoint, joining }),
+    present: ({ outcome, ...decision }) =>
+      outcome.kind === 'move' ? presentMove({ ...decision, outcome }, options) : present(decision.cluster, outcome),
+    report: async ({ outcome, ...decision }, result, session) => {
+      if (outcome.kind === 'move') return reportMove({ ...decision, outcome }, result, session);
+      const { cluster, ahead } = decision;
       const kept = await keepOnThisComputer(cluster);
       if (kept !== cluster.name && ahead === false)
         process.stderr.write(`this computer knows another cluster named ${cluster.name}; select this one with --cluster ${kept}\n`);
       await keepOrigin(cluster, options.file === '-' ? undefined : clusterFileOf(options));
       const kubectl = options.kubeconfig ? await addAccess({ ...session, cluster }, { isNew: ahead === false }, process.env) : undefined;
-      return report(cluster, result, session.logFile, twofold, kubectl);
+      return report(cluster, result, session.logFile, outcome.twofold, kubectl);
     },
   });
-  return later.length;
+  if (done.kind === 'up') return done.later.length;
+  await continueMove(options, done);
+  return 0;
 }
 
-/** Throws the reason, such as a refused connection, for a host among `names`. Preflight reports logins that fail. */
-async function refuseUnreachable({ connect, signal }: Session, hosts: readonly Host[], names: readonly string[] = []): Promise<void> {
-  const attempts = await Promise.allSettled(hosts.filter(({ name }) => names.includes(name)).map((host) => connect(host, signal)));
-  const failure = combineFailures(attempts.flatMap((one) => (one.status === 'rejected' && isUnreachable(one.reason) ? [one.reason] : [])));
-  if (failure !== undefined) throw failure;
-}
-
-/** Hosts that etcd and Kubernetes know, but that cannot go on as they are, leave the cluster and join again. */
-async function rejoin(
-  session: Session,
-  { hosts: leaving, members }: Returning,
-  later: readonly string[],
-  read: ReadFact,
-): Promise<Prepared> {
-  const checked = await runPreflight({ ...session, cluster: { ...session.cluster, leaving } }, { ...replace, name: 'up' }, read);
-  const names = leaving.map(({ host }) => host.name).join(' and ');
-  const quorum = membershipAfterUp(checked.cluster, members, leaving);
-  const reasons = leaving.map(({ host, reason }) => `${host.name} ${reason}: it leaves the cluster, and joins again as a new member\n`);
+function present(cluster: Cluster, { rejoining, later, quorum }: UpOutcome): Presentation {
+  const reasons = rejoining.map(({ host, reason }) => `${host.name} ${reason}: it leaves the cluster, and joins again as a new member\n`);
   const next = later.length === 0 ? '' : `then ${later.join(', ')}, one after another, for the same reason\n`;
   return {
-    ...checked,
-    operation: withBackup(
-      replace,
-      leaving.map(({ host }) => host),
-    ),
     explanation: `${reasons.join('')}${next}${quorum === undefined ? '' : quorumText(quorum)}`,
-    question: `Join ${names} again, and apply these changes?`,
+    question:
+      rejoining.length === 0
+        ? `Apply these changes to ${count(reachableHosts(cluster, cluster.hosts).length, 'host')}?`
+        : `Join ${rejoining.map(({ host }) => host.name).join(' and ')} again, and apply these changes?`,
   };
 }
 

@@ -2,7 +2,7 @@
 
 import { timeOf } from '../../components/backup/backup-paths.ts';
 import { alignColumns } from '../../model/text.ts';
-import type { KnownBackup } from './known-backups.ts';
+import type { KnownBackup } from '../../operations/restore/known-backups.ts';
 
 /** Newest first. */
 export function backupTable(backups: readonly KnownBackup[], now: number): string {

@@ -1,12 +1,12 @@
 /** Implements trivet backup list. */
 
 import { storedBackups } from '../../components/backup/stored-backups.ts';
+import { knownBackups, localBackupDirectory } from '../../operations/restore/known-backups.ts';
+import { fromControlPlane } from '../../operations/restore/reachable.ts';
 import type { ClusterOptions } from '../cluster-options.ts';
 import { type OutputFormat, printResult } from '../print-result.ts';
 import { withCluster } from '../with-cluster.ts';
 import { backupTable } from './backup-lines.ts';
-import { knownBackups, localBackupDirectory } from './known-backups.ts';
-import { fromControlPlane } from './reachable.ts';
 
 export async function backupList(options: ClusterOptions & { readonly output?: OutputFormat }): Promise<void> {
   await withCluster(options, { bundle: false }, async (session) => {

@@ -5,15 +5,15 @@ import { backupSuffix, snapshotDirectory, timeStamp } from '../../components/bac
 import { storedBackups } from '../../components/backup/stored-backups.ts';
 import { runOperation } from '../../engine/run-operation.ts';
 import { Failure } from '../../model/failure.ts';
-import { backup as operation } from '../../operations/backup.ts';
+import { backup as operation, refuseUserEtcd } from '../../operations/backup.ts';
+import { localBackupDirectory } from '../../operations/restore/known-backups.ts';
+import { fromControlPlane, withoutOthers } from '../../operations/restore/reachable.ts';
 import { operator } from '../change-cluster.ts';
 import type { ClusterOptions } from '../cluster-options.ts';
 import { isForPrograms, type OutputFormat, printResult } from '../print-result.ts';
 import { showEvents } from '../show-events.ts';
 import { withCluster } from '../with-cluster.ts';
 import { size } from './backup-lines.ts';
-import { localBackupDirectory } from './known-backups.ts';
-import { fromControlPlane, withoutOthers } from './reachable.ts';
 
 export interface BackupNowOptions extends ClusterOptions {
   readonly to?: string;
@@ -55,11 +55,4 @@ export async function backupNow(options: BackupNowOptions): Promise<void> {
   } finally {
     screen.close();
   }
-}
-
-export function refuseUserEtcd(etcd: string): void {
-  if (etcd !== 'foreign') return;
-  throw new Failure('USAGE', 'this cluster uses an etcd that you manage, and trivet does not back it up', {
-    remedy: 'use the backups of your etcd; docs/backup.md lists the keys that belong to them',
-  });
 }

@@ -10,12 +10,12 @@ import { clusterTraces } from '../../components/host/cluster-traces.ts';
 import type { Connection } from '../../model/connection.ts';
 import { Failure } from '../../model/failure.ts';
 import type { Host } from '../../model/host.ts';
+import { refuseUserEtcd } from '../../operations/backup.ts';
+import { chooseBackup, knownBackups, localBackupDirectory } from '../../operations/restore/known-backups.ts';
+import { fromControlPlane } from '../../operations/restore/reachable.ts';
 import type { ClusterOptions } from '../cluster-options.ts';
 import { type OutputFormat, printResult } from '../print-result.ts';
 import { type Session, withCluster } from '../with-cluster.ts';
-import { refuseUserEtcd } from './backup-now.ts';
-import { chooseBackup, knownBackups, localBackupDirectory } from './known-backups.ts';
-import { fromControlPlane } from './reachable.ts';
 
 export async function backupVerify(name: string | undefined, options: ClusterOptions & { readonly output?: OutputFormat }): Promise<void> {
   await withCluster(options, { bundle: false }, async (session) => {

@@ -5,6 +5,8 @@ import { endsOf, type MoveRecord, recordedMove } from '../../components/endpoint
 import { batchingFactReader } from '../../engine/fact-reader.ts';
 import { type ClusterSpec, isAdopted } from '../../model/cluster.ts';
 import { Failure } from '../../model/failure.ts';
+import type { MoveRequest } from '../../operations/endpoint-move/decide.ts';
+import { formerCluster } from '../../operations/endpoint-move/former-cluster.ts';
 import { layoutOf, sameLayout } from '../../operations/endpoint-move/plan-move.ts';
 import { schemeOf, schemes } from '../../schemes/schemes.ts';
 import { serviceSubnetOf } from '../../spec/scheme-options.ts';
@@ -13,9 +15,8 @@ import { readClusterSpec } from '../cluster-options.ts';
 import { clusterFileOf, withFileChange } from '../edit-cluster-file.ts';
 import { type Session, withCluster } from '../with-cluster.ts';
 import { balancerNames, firstValid, planEndpointChange, roleOf } from './endpoint-settings.ts';
-import { formerCluster } from './former-cluster.ts';
 import { freeEndpointName } from './free-endpoint-name.ts';
-import { type MoveFlags, type MoveRun, runMove } from './run-move.ts';
+import { type MoveFlags, runMove } from './run-move.ts';
 
 export interface EndpointMoveOptions extends MoveFlags {
   /** The new scheme; undefined: as in the cluster file. */
@@ -25,7 +26,7 @@ export interface EndpointMoveOptions extends MoveFlags {
 
 export async function endpointMove({ to, vip, lb, keepOld = false, ...options }: EndpointMoveOptions): Promise<void> {
   const { file, spec } = await readFile(options);
-  const how: MoveRun = { back: false, ...(keepOld && { retire: 'later' }) };
+  const how: MoveRequest = { back: false, ...(keepOld && { retire: 'later' }) };
   if (to === undefined) {
     if (vip !== undefined) throw new Failure('USAGE', '--vip needs --to', { remedy: 'name the scheme too: --to vip-on-masters' });
     if (lb !== undefined) throw new Failure('USAGE', '--lb needs --to', { remedy: 'name the scheme too: --to external-pair' });

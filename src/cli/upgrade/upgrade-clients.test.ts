@@ -2,6 +2,7 @@ import { rmSync } from 'node:fs';
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { type FakeOptions, fakeCluster, fakeDrill } from '../../../test/fake-drill/fake-drill.ts';
 import { fakeMachine } from '../../../test/fake-host/fake-machine.ts';
+import { siteOf } from '../../../test/fake-host/site.ts';
 import type { MonitorContext } from '../../drill/monitor/monitor-places.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import type { Failure } from '../../model/failure.ts';
@@ -16,7 +17,7 @@ interface Story extends FakeOptions, Partial<ClientOptions> {
   readonly format?: 'text';
 }
 
-/** Upgrades by two versions, each of which takes 30 s unless the guard ends it. */
+/** Upgrades by two versions, each of which takes 30 s unless the watch ends it. */
 async function upgraded(story: Story) {
   const fake = fakeDrill(story);
   const { context, tools } = fake;
@@ -45,15 +46,18 @@ async function upgraded(story: Story) {
     async (report) => {
       for (const [index, version] of versions.entries()) {
         const after = { ...cluster, kubernetes: { ...cluster.kubernetes, version } };
-        const guard = await withClients(after, { clients: true, ...story }, report, () => monitorContext).guard?.(session);
+        const watch = await withClients(after, { clients: true, ...story }, report, () => monitorContext).watch?.({
+          ...siteOf(cluster, session.connect),
+          ...session,
+        });
         const lost: Failure[] = [];
-        void guard?.lost.then((failure) => lost.push(failure));
+        void watch?.lost.then((failure) => lost.push(failure));
         for (let second = 0; second < 30 && lost.length === 0; second++) {
           vi.advanceTimersByTime(250);
           await tools.clock.pause(1000);
         }
         const [failure] = lost;
-        await guard?.release();
+        await watch?.release();
         if (failure !== undefined) throw failure;
         const next = versions.slice(index + 1);
         report.completed({ cluster: 'c', version, done: 'upgraded to', next, changed: 2, seconds: 30, log: 'log', notes: [] });

@@ -15,7 +15,7 @@ import { stateDirectory } from '../../local/directories.ts';
 import { type Cluster, masters } from '../../model/cluster.ts';
 import { countsFailures } from '../../model/drill-budgets.ts';
 import { Failure } from '../../model/failure.ts';
-import type { Guard, Prepared } from '../change-cluster.ts';
+import type { Presentation, Watch } from '../change-cluster.ts';
 import { adminAccess } from '../drill/drill-session.ts';
 import { version as trivet } from '../version.ts';
 import type { Session } from '../with-cluster.ts';
@@ -27,19 +27,19 @@ export interface ClientOptions {
   readonly rollback?: boolean;
 }
 
-/** Returns the guard of one run. `cluster` has the version after it. Throws USAGE for a budget that cannot be measured. */
+/** Returns the watch of one run. `cluster` has the version after it. Throws USAGE for a budget that cannot be measured. */
 export function withClients(
   cluster: Cluster,
   options: ClientOptions,
   report: UpgradeReport,
   contextOf = monitorContext,
-): Pick<Prepared, 'guard'> {
+): Pick<Presentation, 'watch'> {
   if (!options.clients) return {};
   const budgets = budgetsOf(cluster, options);
   const { version } = cluster.kubernetes;
   const title = `${options.rollback ? 'rollback' : 'upgrade'} to ${version}`;
   return {
-    async guard(session) {
+    async watch(session) {
       const monitor = await startMonitor(contextOf({ ...session, cluster }), { id: randomBytes(4).toString('hex'), title, budgets });
       let exceeded: Failure | undefined;
       return {
@@ -56,8 +56,8 @@ export function withClients(
   };
 }
 
-/** The guard of a run with nothing to upgrade: the one before may have been killed after its last step. */
-export async function removeLeftClients(session: Session): Promise<Guard> {
+/** The watch of a run with nothing to upgrade: the one before may have been killed after its last step. */
+export async function removeLeftClients(session: Session): Promise<Watch> {
   const signal = AbortSignal.any([session.signal, AbortSignal.timeout(10_000)]);
   try {
     const client = drillTools.client(await adminAccess({ ...session, signal }));

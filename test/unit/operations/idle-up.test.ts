@@ -4,10 +4,10 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { runPreflight } from '../../../src/cli/run-preflight.ts';
 import { batchingFactReader } from '../../../src/engine/fact-reader.ts';
 import { requestSurvey } from '../../../src/health/preflight/gather-survey.ts';
 import type { Bundle } from '../../../src/model/bundle.ts';
+import { runPreflight } from '../../../src/operations/preflight/run-preflight.ts';
 import { renumberedHosts } from '../../../src/operations/renumbered-hosts.ts';
 import { returningHosts } from '../../../src/operations/returning-hosts.ts';
 import { up } from '../../../src/operations/up.ts';
@@ -17,6 +17,7 @@ import { fakeCluster } from '../../fake-host/fake-cluster.ts';
 import { type Answer, connectTo } from '../../fake-host/fake-machine.ts';
 import { kubernetesMachine } from '../../fake-host/kubernetes-answers.ts';
 import { bind, clusterFile, type Rehearsal, rehearse, specOf } from '../../fake-host/rehearsal.ts';
+import { siteOf } from '../../fake-host/site.ts';
 
 let directory = '';
 let bundle: Bundle;
@@ -56,13 +57,12 @@ const surveyed: Answer = ([program, flags, script = '']) => {
 test('the preflight of a complete cluster takes three rounds, and at most three commands on each host', async () => {
   const { cluster, machines } = await complete([surveyed]);
   const counted = countRounds(machines);
-  const { signal } = new AbortController();
-  const session = { cluster, connect: connectTo(...counted.machines), signal, emit: () => undefined, abort: () => undefined, logFile: '' };
+  const session = siteOf(cluster, connectTo(...counted.machines));
   const read = batchingFactReader(session);
   requestSurvey({ hosts: cluster.hosts, read });
   await renumberedHosts(cluster, 300, read);
   await returningHosts(cluster, read);
-  const preflight = runPreflight({ ...session, tunnel: () => Promise.reject(new Error('no tunnel')) }, up, read);
+  const preflight = runPreflight(session, up, read);
   await expect(preflight).rejects.toMatchObject({
     code: 'PREFLIGHT',
     findings: expect.not.arrayContaining([expect.stringMatching(/^reachable/)]),

@@ -3,7 +3,9 @@
 import type { Judge } from '../../../model/check.ts';
 import { belongs, isMaster, type Survey, type SurveyedHost } from '../survey.ts';
 
-export const sameCluster: Judge<Survey> = ({ cluster, hosts }) => {
+type Traced = Pick<SurveyedHost, 'host' | 'traces'>;
+
+export const sameCluster: Judge<Pick<Survey, 'cluster'> & { readonly hosts: readonly Traced[] }> = ({ cluster, hosts }) => {
   const members = hosts.filter(({ traces }) => belongs(cluster, traces) && traces?.caSha256 !== undefined);
   const reference = commonest(members);
   if (reference === undefined) return [];
@@ -20,10 +22,10 @@ export const sameCluster: Judge<Survey> = ({ cluster, hosts }) => {
 };
 
 /** A host with the CA of most control-plane nodes; the first in the file if there is a tie. */
-function commonest(members: readonly SurveyedHost[]): SurveyedHost | undefined {
-  const votes = (member: SurveyedHost) =>
+function commonest(members: readonly Traced[]): Traced | undefined {
+  const votes = (member: Traced) =>
     members.filter(({ host, traces }) => isMaster(host) && traces?.caSha256 === member.traces?.caSha256).length;
-  return members.reduce<SurveyedHost | undefined>(
+  return members.reduce<Traced | undefined>(
     (best, member) => (best === undefined || votes(member) > votes(best) ? member : best),
     undefined,
   );

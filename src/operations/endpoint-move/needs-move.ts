@@ -3,9 +3,9 @@
 import { leftEndpoint, recordedMove } from '../../components/endpoint-move/move-record.ts';
 import { type Cluster, masters } from '../../model/cluster.ts';
 import type { ReadFact } from '../../model/fact.ts';
-import { layoutOf, sameLayout } from '../../operations/endpoint-move/plan-move.ts';
-import { endpointDifferences } from '../../operations/endpoint-move/refuse-former-endpoint.ts';
+import { endpointDifferences } from '../guard/file-fits.ts';
 import { formerCluster } from './former-cluster.ts';
+import { layoutOf, sameLayout } from './plan-move.ts';
 
 /**
  * True if the cluster file has another endpoint than the running cluster, or a move was interrupted. Only `trivet endpoint retire` removes an

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { testCluster } from '../../health/preflight/healthy-survey.ts';
-import { refuseFormerEndpoint } from './refuse-former-endpoint.ts';
+import { endpointDifferences } from './file-fits.ts';
 
-test('refuseFormerEndpoint refuses the scheme, and the address, of before a move', async () => {
+test('endpointDifferences finds the scheme, and the address, of before a move', async () => {
   const refusal = (built: object) => {
     const answers: Readonly<Record<string, object>> = {
       'cluster-traces': { hasReceipt: true, clusterName: 'test' },
@@ -10,13 +10,10 @@ test('refuseFormerEndpoint refuses the scheme, and the address, of before a move
     };
     const read = async <T>(_: unknown, { name }: { readonly name: string }): Promise<T> =>
       JSON.parse(JSON.stringify(answers[name.split(' ')[0] ?? '']));
-    return refuseFormerEndpoint(testCluster, read).then(
-      () => undefined,
-      (error: Error) => error.message,
-    );
+    return endpointDifferences(testCluster, read).then(([first]) => first && `${first.host}: ${first.message}`);
   };
   const named = (address: string) => ({ named: { address, domain: 'apiserver.cluster.local' } });
   expect(await refusal({ scheme: 'vip-on-masters/none', ...named('192.0.2.100') })).toBeUndefined();
-  expect(await refusal(named('192.0.2.101'))).toMatch(/^m1: its clients find .* at 192\.0\.2\.101, .* nothing was changed$/);
+  expect(await refusal(named('192.0.2.101'))).toMatch(/^m1: its clients find .* at 192\.0\.2\.101, /);
   expect(await refusal({ scheme: 'local-care/nft' })).toMatch(/^m1: it was built with the scheme local-care\/nft/);
 });

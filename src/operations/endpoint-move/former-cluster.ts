@@ -3,10 +3,10 @@
 import { foundCluster } from '../../components/cluster-file/found-cluster.ts';
 import { type Cluster, masters } from '../../model/cluster.ts';
 import type { ReadFact } from '../../model/fact.ts';
-import type { FormerCluster } from '../../operations/endpoint-move/plan-move.ts';
 import { schemeOf } from '../../schemes/schemes.ts';
 import { parseClusterFile } from '../../spec/parse-cluster-file.ts';
 import { specByHand } from '../../spec/spec-by-hand.ts';
+import type { FormerCluster } from './plan-move.ts';
 
 /** undefined: the cluster does not know. */
 export async function formerCluster(cluster: Cluster, read: ReadFact): Promise<FormerCluster | undefined> {

@@ -5,12 +5,12 @@ import { isIP } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { connect as tlsConnect } from 'node:tls';
 import * as z from 'zod';
-import { type Reach, reachable, type Target } from '../components/host/reachable.ts';
-import type { Tunnel } from '../connection/open-connections.ts';
-import type { EndpointAnswer, EndpointFailure, EndpointReply } from '../health/preflight/user-etcd.ts';
-import type { EtcdCertificates } from '../model/etcd-topology.ts';
-import type { ReadFact } from '../model/fact.ts';
-import type { Host } from '../model/host.ts';
+import { type Reach, reachable, type Target } from '../../components/host/reachable.ts';
+import type { Tunnel } from '../../connection/open-connections.ts';
+import type { EndpointAnswer, EndpointFailure, EndpointReply } from '../../health/preflight/user-etcd.ts';
+import type { EtcdCertificates } from '../../model/etcd-topology.ts';
+import type { ReadFact } from '../../model/fact.ts';
+import type { Host } from '../../model/host.ts';
 
 export interface ProbeInput {
   readonly hosts: readonly Host[];

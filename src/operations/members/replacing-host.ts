@@ -1,9 +1,9 @@
 /** The host that takes the place of another one in `trivet replace OLD NEW`. */
 
-import { Failure } from '../model/failure.ts';
-import type { Host } from '../model/host.ts';
-import { unknownHost } from '../model/unknown-host.ts';
-import type { HostAddress } from '../spec/edit-hosts.ts';
+import { Failure } from '../../model/failure.ts';
+import type { Host } from '../../model/host.ts';
+import { unknownHost } from '../../model/unknown-host.ts';
+import type { HostAddress } from '../../spec/edit-hosts.ts';
 
 export interface ReplacingHost {
   readonly host: Host;

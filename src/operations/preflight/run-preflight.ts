@@ -1,18 +1,19 @@
 /** Preflight: checks all hosts before anything is changed, and fails with all errors at once. */
 
-import { clusterTraces } from '../components/host/cluster-traces.ts';
-import { kubernetesState } from '../components/kubeadm/kubernetes-state.ts';
-import { batchingFactReader } from '../engine/fact-reader.ts';
-import { componentChecks, preflightChecks } from '../health/checks.ts';
-import { formatFindings } from '../health/preflight/format-findings.ts';
-import { type Check, type CheckInput, type Problem, runChecks } from '../model/check.ts';
-import { type Cluster, masters, nodes, reachableHosts } from '../model/cluster.ts';
-import type { ReadFact } from '../model/fact.ts';
-import { Failure, isHostFailure } from '../model/failure.ts';
-import type { Operation } from '../model/operation.ts';
-import { skippedHosts, stateOf } from '../operations/skipped-hosts.ts';
+import { clusterTraces } from '../../components/host/cluster-traces.ts';
+import { kubernetesState } from '../../components/kubeadm/kubernetes-state.ts';
+import { batchingFactReader } from '../../engine/fact-reader.ts';
+import { componentChecks, preflightChecks } from '../../health/checks.ts';
+import { formatFindings } from '../../health/preflight/format-findings.ts';
+import { type Check, type CheckInput, type Problem, runChecks } from '../../model/check.ts';
+import { type Cluster, masters, nodes, reachableHosts } from '../../model/cluster.ts';
+import type { Emit } from '../../model/event.ts';
+import type { ReadFact } from '../../model/fact.ts';
+import { Failure, isHostFailure } from '../../model/failure.ts';
+import type { Operation } from '../../model/operation.ts';
+import type { Site } from '../decision.ts';
+import { skippedHosts, stateOf } from '../skipped-hosts.ts';
 import { checkExternalEtcd } from './check-external-etcd.ts';
-import type { Session } from './with-cluster.ts';
 
 export interface PreflightResult {
   /** With `skipped` set to the hosts that cannot be reached. */
@@ -25,26 +26,20 @@ export interface PreflightResult {
 
 /** Throws PREFLIGHT, FOREIGN_CLUSTER or BUNDLE_MISSING. Emits warnings and skipped hosts as events. `read`: to share facts that are known already. */
 export async function runPreflight(
-  session: Session,
-  operation: Operation,
-  read: ReadFact = batchingFactReader(session),
+  site: Site,
+  operation: Pick<Operation, 'name' | 'needs'>,
+  read: ReadFact = batchingFactReader(site),
 ): Promise<PreflightResult> {
-  const { emit, signal } = session;
-  const count = session.cluster.hosts.length;
+  const { emit, signal } = site;
+  const count = site.cluster.hosts.length;
   emit({ kind: 'progress', task: 'preflight', message: `checking ${count} ${count === 1 ? 'host' : 'hosts'}`, usualSeconds: 3 });
-  const { refusedIfNew } = session.cluster;
-  if (refusedIfNew !== undefined && !(await exists(session.cluster, read))) throw refusedIfNew;
-  const { skipped, problems } = await skippedHosts(session.cluster, operation, read);
-  const cluster = skipped.length === 0 ? session.cluster : { ...session.cluster, skipped };
-  const found = problems.length > 0 ? problems : await problemsOf({ ...session, cluster }, read);
+  const { refusedIfNew } = site.cluster;
+  if (refusedIfNew !== undefined && !(await exists(site.cluster, read))) throw refusedIfNew;
+  const { skipped, problems } = await skippedHosts(site.cluster, operation, read);
+  const cluster = skipped.length === 0 ? site.cluster : { ...site.cluster, skipped };
+  const found = problems.length > 0 ? problems : await problemsOf({ ...site, cluster }, read);
   signal.throwIfAborted();
-  const warnings = found.filter((problem) => problem.severity === 'warning');
-  for (const [message, same] of Map.groupBy(warnings, (problem) => problem.message)) {
-    const names = same.flatMap(({ host }) => host ?? []);
-    const [host] = names;
-    if (names.length > 1) emit({ kind: 'warning', message: `${names.join(', ')}: ${message}` });
-    else emit({ kind: 'warning', message, ...(host === undefined ? {} : { host }) });
-  }
+  warn(emit, found);
   const errors = found.filter((problem) => problem.severity === 'error');
   const missing = missingBundle(cluster, errors);
   if (missing !== undefined && !(await exists(cluster, read))) throw missing;
@@ -57,7 +52,7 @@ export async function runPreflight(
     });
   }
   const states = await Promise.all(reachableHosts(cluster, nodes(cluster)).map((host) => read(host, kubernetesState)));
-  return { cluster, traces: await tracesOf(cluster, session, read), complete: states.every(({ completed }) => completed) };
+  return { cluster, traces: await tracesOf(cluster, site, read), complete: states.every(({ completed }) => completed) };
 }
 
 async function exists(cluster: Cluster, read: ReadFact): Promise<boolean> {
@@ -68,26 +63,26 @@ async function exists(cluster: Cluster, read: ReadFact): Promise<boolean> {
 /** Reports whether traces of clusters on the hosts have changed since the check. */
 export async function changedSince(
   { cluster, traces }: Pick<PreflightResult, 'cluster' | 'traces'>,
-  session: Pick<Session, 'connect' | 'signal'>,
+  site: Pick<Site, 'connect' | 'signal'>,
 ): Promise<boolean> {
-  return (await tracesOf(cluster, session)) !== traces;
+  return (await tracesOf(cluster, site)) !== traces;
 }
 
 /** `read`: by default reads the hosts again. */
 export async function tracesOf(
   cluster: Cluster,
-  session: Pick<Session, 'connect' | 'signal'>,
-  read: ReadFact = batchingFactReader(session),
+  site: Pick<Site, 'connect' | 'signal'>,
+  read: ReadFact = batchingFactReader(site),
 ): Promise<string> {
   return JSON.stringify(await Promise.all(reachableHosts(cluster, cluster.hosts).map((host) => read(host, clusterTraces))));
 }
 
-async function problemsOf(session: Session, read: ReadFact): Promise<readonly Problem[]> {
-  const { cluster } = session;
+async function problemsOf(site: Site, read: ReadFact): Promise<readonly Problem[]> {
+  const { cluster } = site;
   const input = { cluster, hosts: reachableHosts(cluster, cluster.hosts), read };
   const [first, ...others] = await Promise.all([
     runChecks(preflightChecks, input),
-    checkExternalEtcd(session, read),
+    checkExternalEtcd(site, read),
     ...componentChecks.map((check) => problemsOrReason(check, input)),
   ]);
   // An unreachable host is reported only once.
@@ -124,13 +119,25 @@ export function missingBundle({ openBundle }: Pick<Cluster, 'openBundle'>, error
   });
 }
 
-/** Throws if there are errors: PREFLIGHT, or FOREIGN_CLUSTER. */
-export function refuse(errors: readonly Problem[]): void {
+/** Emits the warnings among the problems; hosts with the same one share it. */
+export function warn(emit: Emit, problems: readonly Problem[]): void {
+  const warnings = problems.filter((problem) => problem.severity === 'warning');
+  for (const [message, same] of Map.groupBy(warnings, (problem) => problem.message)) {
+    const names = same.flatMap(({ host }) => host ?? []);
+    const [host] = names;
+    if (names.length > 1) emit({ kind: 'warning', message: `${names.join(', ')}: ${message}` });
+    else emit({ kind: 'warning', message, ...(host === undefined ? {} : { host }) });
+  }
+}
+
+/** Throws if there are errors among the problems: PREFLIGHT, or FOREIGN_CLUSTER. */
+export function refuse(problems: readonly Problem[], summary?: string): void {
+  const errors = problems.filter(({ severity }) => severity === 'error');
   if (errors.length === 0) return;
   const foreign = errors.every((problem) => problem.check === 'foreign-cluster');
-  throw new Failure(
-    foreign ? 'FOREIGN_CLUSTER' : 'PREFLIGHT',
-    `preflight found ${errors.length} ${errors.length === 1 ? 'error' : 'errors'}; nothing was changed`,
-    { findings: formatFindings(errors), remedy: 'fix the errors above and run the command again' },
-  );
+  const what = summary ?? `preflight found ${errors.length} ${errors.length === 1 ? 'error' : 'errors'}`;
+  throw new Failure(foreign ? 'FOREIGN_CLUSTER' : 'PREFLIGHT', `${what}; nothing was changed`, {
+    findings: formatFindings(errors),
+    remedy: 'fix the errors above and run the command again',
+  });
 }

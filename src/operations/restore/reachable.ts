@@ -6,10 +6,10 @@ import { type Cluster, masters } from '../../model/cluster.ts';
 import type { Fact } from '../../model/fact.ts';
 import { type Failure, isUnreachable } from '../../model/failure.ts';
 import type { Host } from '../../model/host.ts';
-import type { Session } from '../with-cluster.ts';
+import type { Site } from '../decision.ts';
 
 /** Reads a fact from all control-plane nodes; unreachable ones are absent from the result. Throws if none answers. */
-export async function fromControlPlane<T>({ cluster, connect, signal }: Session, fact: Fact<T>): Promise<ReadonlyMap<Host, T>> {
+export async function fromControlPlane<T>({ cluster, connect, signal }: Site, fact: Fact<T>): Promise<ReadonlyMap<Host, T>> {
   const read = factReader({ connect, signal, mode: 'apply' });
   const found = new Map<Host, T>();
   const failures: Failure[] = [];

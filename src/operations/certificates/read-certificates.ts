@@ -6,7 +6,7 @@ import { factReader } from '../../engine/fact-reader.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import { Failure, isUnreachable } from '../../model/failure.ts';
 import type { Host } from '../../model/host.ts';
-import type { Session } from '../with-cluster.ts';
+import type { Site } from '../decision.ts';
 
 export interface ClusterCertificates {
   /** By host name. */
@@ -15,8 +15,8 @@ export interface ClusterCertificates {
 }
 
 /** Throws KUBERNETES_UNREACHABLE if no host answers, KUBERNETES if no host has certificates, and the failure of a host that rejects the login. */
-export async function readCertificates(cluster: Cluster, session: Pick<Session, 'connect' | 'signal'>): Promise<ClusterCertificates> {
-  const read = factReader({ ...session, mode: 'apply' });
+export async function readCertificates(cluster: Cluster, site: Pick<Site, 'connect' | 'signal'>): Promise<ClusterCertificates> {
+  const read = factReader({ ...site, mode: 'apply' });
   const hosts = new Map<string, HostCertificates>();
   const unreachable: ClusterCertificates['unreachable'][number][] = [];
   const found = await Promise.all(

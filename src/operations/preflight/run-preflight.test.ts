@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { connectTo, fakeMachine } from '../../test/fake-host/fake-machine.ts';
-import { bind, clusterFile, specOf } from '../../test/fake-host/rehearsal.ts';
-import { sampleManifest } from '../bundle/sample-bundle.ts';
-import { clusterTraces } from '../components/host/cluster-traces.ts';
+import { connectTo, fakeMachine } from '../../../test/fake-host/fake-machine.ts';
+import { bind, clusterFile, specOf } from '../../../test/fake-host/rehearsal.ts';
+import { sampleManifest } from '../../bundle/sample-bundle.ts';
+import { clusterTraces } from '../../components/host/cluster-traces.ts';
 import { changedSince, missingBundle, tracesOf, withoutConsequences } from './run-preflight.ts';
 
 test('changedSince: detects that another operator has created a cluster on the same hosts, or upgrades it', async () => {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { clusterFile, specOf } from '../../test/fake-host/rehearsal.ts';
+import { clusterFile, specOf } from '../../../test/fake-host/rehearsal.ts';
 import { refuseWithoutLine, replacingHost } from './replacing-host.ts';
 
 const file = clusterFile({ masters: 3, workers: 1 });

@@ -1,0 +1,62 @@
+/** What an operation decides before it changes a cluster, and what it needs for that. */
+
+import type { Tunnel } from '../connection/open-connections.ts';
+import type { Clock } from '../engine/clock.ts';
+import type { Bundle, BundleTrust } from '../model/bundle.ts';
+import type { CareExecutable, Cluster, ClusterSpec, ControlPlaneFile } from '../model/cluster.ts';
+import type { Connect } from '../model/connection.ts';
+import type { Emit } from '../model/event.ts';
+import type { Host } from '../model/host.ts';
+import type { Operation } from '../model/operation.ts';
+
+/** A cluster as its file describes it, and the connections to its hosts. */
+export interface Site {
+  readonly cluster: Cluster;
+  readonly connect: Connect;
+  /** Opens a TCP connection from a host. */
+  readonly tunnel: Tunnel;
+  readonly emit: Emit;
+  readonly signal: AbortSignal;
+  readonly clock: Clock;
+  readonly files: LocalFiles;
+}
+
+/** The files on the operator's computer that only some decisions need. */
+export interface LocalFiles {
+  /** The cluster file with its bundle, which `Site.cluster` lacks unless the command always needs it. */
+  readonly spec: () => Promise<ClusterSpec>;
+  /** Opens the bundle, and reads all files that steps need. */
+  readonly bind: (spec: ClusterSpec) => Promise<Cluster>;
+  /** Returns the path of a bundle with this version: `current`, or one beside it or in the cache. Throws if there is none. */
+  readonly findBundle: (version: string, current: string | undefined) => Promise<string>;
+  readonly openBundle: (path: string, version: string, trust: BundleTrust | undefined) => Promise<Bundle>;
+  readonly careExecutable: () => Promise<CareExecutable | undefined>;
+  readonly controlPlaneFiles: (spec: ClusterSpec) => Promise<readonly ControlPlaneFile[]>;
+}
+
+/** What an operation wants to do. The guard turns it into a Decision, or refuses it. */
+export interface Proposal<Outcome> {
+  /** undefined: no host has to change. */
+  readonly operation: Operation | undefined;
+  /** With `skipped` set to the hosts that this run does not change. */
+  readonly cluster: Cluster;
+  /** What the command needs for its question and its report. */
+  readonly outcome: Outcome;
+  /** Traces of clusters on the hosts, from tracesOf(). Compared again under the lock. Absent: not compared. */
+  readonly traces?: string;
+  /** Plans all stages at once first, because there may be nothing to change. */
+  readonly ahead?: boolean;
+  /** The control-plane nodes of which a majority is locked. Default: all in the cluster file. */
+  readonly lockOn?: readonly Host[];
+  /**
+   * The state of the cluster that the operator agrees to change. Decides again under the lock, and refuses if it differs: another operator may
+   * have repaired the cluster while this one was asked.
+   */
+  readonly agreedState?: string;
+}
+
+/** Only guarded() makes one, and only a Decision can be run. */
+export interface Decision<Outcome> extends Proposal<Outcome> {
+  /** What the run destroys for good, one line each. */
+  readonly destroys: readonly string[];
+}

@@ -1,0 +1,35 @@
+/** Decides which of the fixes that doctor has found are safe. */
+
+import { endpointNameFix } from '../../health/doctor/fixes.ts';
+import type { Problem } from '../../model/check.ts';
+import { fix } from '../fix.ts';
+import { type Guarded, guarded } from '../guard.ts';
+import { type ReturningHost, returningHosts } from '../returning-hosts.ts';
+
+export interface FixOutcome {
+  /** They must join again: a fenced host has stopped its services on purpose, and with them it could form a second cluster. */
+  readonly leftAlone: readonly ReturningHost[];
+}
+
+export const decideFix = guarded(async (site, problems: readonly Problem[], read): Promise<Guarded<FixOutcome>> => {
+  const unreachable = new Set(problems.flatMap(({ check, host }) => (check === 'reachable' && host !== undefined ? [host] : [])));
+  const skipped = site.cluster.hosts.filter(({ name }) => unreachable.has(name));
+  const cluster = skipped.length === 0 ? site.cluster : { ...site.cluster, skipped };
+  const fixable = problems.filter((problem) => problem.fix !== undefined);
+  const leftAlone = fixable.length === 0 ? [] : (await returningHosts(cluster, read)).hosts;
+  const unused = 'no fix depends on it, and a repair must not wait';
+  // That fix replaces the name that the nodes use now.
+  const writesEndpoint = fixable.some((problem) => problem.fix?.id === endpointNameFix);
+  return {
+    operation: fix(fixable.filter((problem) => !leftAlone.some(({ host }) => host.name === problem.host))),
+    cluster,
+    outcome: { leftAlone },
+    exempt: {
+      members: unused,
+      settings: unused,
+      version: unused,
+      upgrade: unused,
+      ...(!writesEndpoint && { endpoint: unused, move: unused }),
+    },
+  };
+});

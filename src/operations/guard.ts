@@ -1,0 +1,68 @@
+/** The guard: the questions that every operation must answer before it changes a cluster, unless it names an exemption. */
+
+import { batchingFactReader } from '../engine/fact-reader.ts';
+import type { Problem } from '../model/check.ts';
+import type { Cluster } from '../model/cluster.ts';
+import type { Emit } from '../model/event.ts';
+import type { ReadFact } from '../model/fact.ts';
+import type { Decision, Proposal, Site } from './decision.ts';
+import { type FileCheck, fileChecks, fileProblems, refuseOtherCluster } from './guard/file-fits.ts';
+import { refuse, warn } from './preflight/run-preflight.ts';
+
+/** For each check that is left out, the reason. */
+export type Exemptions = Readonly<Partial<Record<FileCheck, string>>>;
+
+export interface Guarded<Outcome> extends Proposal<Outcome> {
+  readonly exempt?: Exemptions;
+}
+
+export interface GuardOptions {
+  /** The operation runs preflight, which reports hosts of another cluster together with all other errors. */
+  readonly preflight?: true;
+  /** The operation works with any topology of etcd in the cluster file. */
+  readonly anyTopology?: true;
+}
+
+/** Reads the hosts and decides what to do. Throws a Failure to refuse. `read` shares its facts with the guard. */
+export type Propose<Request, Outcome> = (site: Site, request: Request, read: ReadFact) => Promise<Guarded<Outcome>>;
+
+/** Returns the one call of an operation: its own decision, and the guard around it. Changes nothing. */
+export function guarded<Request, Outcome>(
+  propose: Propose<Request, Outcome>,
+  { preflight, anyTopology }: GuardOptions = {},
+): (site: Site, request: Request) => Promise<Decision<Outcome>> {
+  return async (given, request) => {
+    const site = { ...given, emit: warningOnce(given.emit) };
+    const read = batchingFactReader(site);
+    // Where a wrong file looks for etcd, a healthy cluster has no members and no data.
+    if (!preflight) await refuseOtherCluster(site.cluster, read, { anyTopology });
+    const { exempt = {}, ...proposal } = await propose(site, request, read);
+    if (preflight) await refuseOtherCluster(proposal.cluster, read, { anyTopology });
+    report(site, await fileProblems(proposal.cluster, exempt, read), 'the cluster file does not fit the running cluster');
+    return { ...proposal, destroys: destroyed(proposal.cluster) };
+  };
+}
+
+/** Exempts an operation from all checks of the cluster file but its name. */
+export function everyCheck(reason: string): Exemptions {
+  return Object.fromEntries(fileChecks.map((name) => [name, reason]));
+}
+
+function destroyed(_cluster: Cluster): readonly string[] {
+  return [];
+}
+
+function report({ emit }: Site, problems: readonly Problem[], summary: string): void {
+  warn(emit, problems);
+  refuse(problems, summary);
+}
+
+/** Preflight and the guard share checks. */
+function warningOnce(emit: Emit): Emit {
+  const seen = new Set<string>();
+  return (event) => {
+    const key = event.kind === 'warning' ? `${event.host} ${event.message}` : undefined;
+    if (key === undefined || !seen.has(key)) emit(event);
+    if (key !== undefined) seen.add(key);
+  };
+}

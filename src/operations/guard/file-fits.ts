@@ -1,0 +1,95 @@
+/** The guard's first question: does the cluster file describe this cluster? */
+
+import { clusterTraces } from '../../components/host/cluster-traces.ts';
+import { endpointAsBuilt } from '../../components/host/endpoint-as-built.ts';
+import { apiserverVersion, kubernetesVersion } from '../../components/kubeadm/running-version.ts';
+import { upgradeRecord } from '../../components/kubeadm/upgrade-record.ts';
+import { clusterMembers } from '../../components/nodes/cluster-members.ts';
+import { fixedSettings } from '../../components/settings/fixed-settings.ts';
+import { settingsChecks } from '../../health/checks.ts';
+import { etcdTopology } from '../../health/preflight/checks/etcd-topology.ts';
+import { sameCluster } from '../../health/preflight/checks/same-cluster.ts';
+import { endpointIsMoving, schemeChange } from '../../health/preflight/checks/scheme-change.ts';
+import { type CheckInput, type Problem, runChecks } from '../../model/check.ts';
+import { type Cluster, masters, reachableHosts } from '../../model/cluster.ts';
+import type { Fact, ReadFact } from '../../model/fact.ts';
+import { Failure, unlessUnreadable } from '../../model/failure.ts';
+import type { Host } from '../../model/host.ts';
+import { refuse } from '../preflight/run-preflight.ts';
+
+const checks = {
+  authority: async ({ cluster, hosts, read }) => sameCluster({ cluster, hosts: await withTraces(hosts, read) }),
+  move: async (input) => (!input.cluster.movesEndpoint && (await isMoving(input)) ? [endpointIsMoving] : []),
+  endpoint: async (input) => ((await isMoving(input)) ? [] : endpointDifferences(input.cluster, input.read)),
+  upgrade: async (input) => ((await isUpgrading(input)) ? kubernetesVersion.run(input) : []),
+  version: async (input) => ((await isUpgrading(input)) || (await runsVersion(input)) ? [] : kubernetesVersion.run(input)),
+  members: clusterMembers.run,
+  // The others compare files on this computer, which only operations that apply settings have read.
+  settings: (input) => runChecks(input.cluster.controlPlaneFiles === undefined ? [fixedSettings] : settingsChecks, input),
+} satisfies Record<string, (input: CheckInput) => Promise<readonly Problem[]>>;
+
+export type FileCheck = keyof typeof checks;
+export const fileChecks: readonly string[] = Object.keys(checks);
+
+/** `cluster`: with `skipped` and `leaving` as the operation has decided. */
+export async function fileProblems(
+  cluster: Cluster,
+  exempt: Partial<Record<FileCheck, string>>,
+  read: ReadFact,
+): Promise<readonly Problem[]> {
+  const input = { cluster, hosts: reachableHosts(cluster, cluster.hosts), read };
+  const found = await Promise.all(Object.entries(checks).map(([name, run]) => (name in exempt ? [] : run(input))));
+  return found.flat();
+}
+
+/**
+ * Throws FOREIGN_CLUSTER if a host belongs to a cluster with another name, and PREFLIGHT for another etcd topology. Ignores hosts that cannot
+ * be read: the operation decides whether it needs them.
+ */
+export async function refuseOtherCluster(cluster: Cluster, read: ReadFact, { anyTopology = false } = {}): Promise<void> {
+  const hosts = await withTraces(reachableHosts(cluster, cluster.hosts), read);
+  const other = hosts.find(({ traces }) => traces?.clusterName !== undefined && traces.clusterName !== cluster.name);
+  if (other !== undefined) {
+    const [host, name] = [other.host.name, other.traces?.clusterName];
+    throw new Failure('FOREIGN_CLUSTER', `${host} belongs to the cluster ${name}, not to ${cluster.name}`, {
+      host,
+      remedy: `use the cluster file of ${name}; if only this host has moved there: switch it off while you run trivet remove ${host}`,
+    });
+  }
+  if (!anyTopology) refuse(etcdTopology({ cluster, hosts }), 'the cluster file does not fit the running cluster');
+}
+
+/** Compares the endpoint of the cluster file with what the control-plane nodes were built with. */
+export async function endpointDifferences(cluster: Cluster, read: ReadFact): Promise<readonly Problem[]> {
+  const hosts = await Promise.all(
+    reachableHosts(cluster, masters(cluster)).map(async (host) => {
+      const [traces, built] = await Promise.all([read(host, clusterTraces), read(host, endpointAsBuilt(host.internalAddress))]);
+      return { host, built, traces: host.adopted ? { hasReceipt: true, clusterName: cluster.name } : traces };
+    }),
+  );
+  return schemeChange({ cluster, hosts });
+}
+
+function withTraces(hosts: readonly Host[], read: ReadFact) {
+  return Promise.all(hosts.map(async (host) => ({ host, traces: await unlessUnreadable(read(host, clusterTraces)) })));
+}
+
+async function isMoving({ cluster, read }: CheckInput): Promise<boolean> {
+  const control = reachableHosts(cluster, masters(cluster));
+  return (await Promise.all(control.map((host) => read(host, endpointAsBuilt(host.internalAddress))))).some(({ moving }) => moving);
+}
+
+async function isUpgrading(input: CheckInput): Promise<boolean> {
+  return (await onControlPlane(input, upgradeRecord)).length > 0;
+}
+
+/** One apiserver is enough: the owner of an adopted cluster may be upgrading it by hand. */
+async function runsVersion(input: CheckInput): Promise<boolean> {
+  const running = await onControlPlane(input, apiserverVersion);
+  return running.length === 0 || running.includes(input.cluster.kubernetes.version);
+}
+
+async function onControlPlane<T>({ cluster, read }: CheckInput, fact: Fact<T | undefined>): Promise<readonly T[]> {
+  const found = await Promise.all(reachableHosts(cluster, masters(cluster)).map((host) => read(host, fact)));
+  return found.filter((one) => one !== undefined);
+}

@@ -1,0 +1,54 @@
+/** Decides what `trivet remove` does. */
+
+import type { Cluster } from '../../model/cluster.ts';
+import type { ReadFact } from '../../model/fact.ts';
+import type { Host } from '../../model/host.ts';
+import type { MembershipChange } from '../../model/membership.ts';
+import { portableClusterFile } from '../../spec/portable-cluster-file.ts';
+import type { Site } from '../decision.ts';
+import { type Guarded, guarded } from '../guard.ts';
+import { planRemoval } from '../plan-removal.ts';
+import { tracesOf } from '../preflight/run-preflight.ts';
+import { remove, removeWhileMoving, withBackup } from '../remove.ts';
+
+export interface RemoveRequest {
+  readonly names: readonly string[];
+  /** 0: pods are not evicted. */
+  readonly drainSeconds: number;
+}
+
+export interface RemoveOutcome {
+  /** undefined: no member of etcd leaves. */
+  readonly quorum: MembershipChange | undefined;
+  /** The endpoint is being moved. */
+  readonly moving: boolean;
+  /** The hosts of the cluster file afterwards, also those that have not joined yet. */
+  readonly remaining: readonly Host[];
+}
+
+export const decideRemove = guarded(proposeRemove);
+
+/** Throws as planRemoval() does. */
+export async function proposeRemove(site: Site, request: RemoveRequest, read: ReadFact): Promise<Guarded<RemoveOutcome>> {
+  const { cluster, leaving, quorum, moving } = await planRemoval(site.cluster, request, read);
+  const remaining = site.cluster.hosts.filter(({ name }) => !request.names.includes(name));
+  const hosts = leaving.map(({ host }) => host);
+  const needed = 'it needs every host, so a dead one must be able to leave';
+  return {
+    operation: withBackup(moving ? removeWhileMoving : remove, hosts),
+    cluster: keepingHosts(cluster, remaining),
+    traces: await tracesOf(cluster, site, read),
+    outcome: { quorum, moving, remaining },
+    exempt: {
+      upgrade: needed,
+      move: needed,
+      members: 'planRemoval() checks them, together with the hosts that have not joined yet',
+      ...(moving && { settings: 'the move applies them' }),
+    },
+  };
+}
+
+/** The run keeps a cluster file with `hosts` in the cluster: `status --master` would otherwise look for hosts that have left. */
+export function keepingHosts(cluster: Cluster, hosts: readonly Host[]): Cluster {
+  return { ...cluster, keptFile: portableClusterFile({ ...cluster, hosts }) };
+}

@@ -1,0 +1,79 @@
+/** Decides what `trivet up` does: apply the cluster file, let hosts join again, or move the endpoint. */
+
+import { combineFailures } from '../../engine/failures.ts';
+import { requestSurvey } from '../../health/preflight/gather-survey.ts';
+import type { ReadFact } from '../../model/fact.ts';
+import { Failure, isUnreachable } from '../../model/failure.ts';
+import type { Host } from '../../model/host.ts';
+import type { MembershipChange } from '../../model/membership.ts';
+import type { Site } from '../decision.ts';
+import { type MoveOutcome, proposeMove } from '../endpoint-move/decide.ts';
+import { needsMove } from '../endpoint-move/needs-move.ts';
+import { type Guarded, guarded } from '../guard.ts';
+import { refuse, runPreflight } from '../preflight/run-preflight.ts';
+import { refuseEmptyCluster } from '../refuse-empty-cluster.ts';
+import { replace, withBackup } from '../remove.ts';
+import { renumberedHosts } from '../renumbered-hosts.ts';
+import { type ReturningHost, returningHosts } from '../returning-hosts.ts';
+import { membershipAfterUp } from '../safe-membership.ts';
+import { up } from '../up.ts';
+
+export interface UpRequest {
+  /** How long evicting the pods of a host with a new address may take. */
+  readonly drainSeconds: number;
+  /** Moves the endpoint if the cluster file has another one. Default: refuses such a file. */
+  readonly mayMoveEndpoint?: boolean | undefined;
+  /** Names of new hosts: they are not skipped if they cannot be reached. Default: none. */
+  readonly joining?: readonly string[] | undefined;
+}
+
+export interface UpOutcome {
+  readonly kind: 'up';
+  /** Hosts that etcd and Kubernetes know, but that cannot go on as they are: they leave the cluster and join again. */
+  readonly rejoining: readonly ReturningHost[];
+  /** undefined: the members of etcd stay. */
+  readonly quorum: MembershipChange | undefined;
+  /** As in Renumbering. */
+  readonly later: readonly string[];
+  readonly twofold: readonly string[];
+}
+
+export const decideUp = guarded(proposeUp, { preflight: true });
+
+async function proposeUp(given: Site, request: UpRequest, read: ReadFact): Promise<Guarded<UpOutcome | MoveOutcome>> {
+  await refuseUnreachable(given, given.cluster.hosts, request.joining);
+  requestSurvey({ hosts: given.cluster.hosts, read });
+  const { cluster, later, twofold, ...renumbered } = await renumberedHosts(given.cluster, request.drainSeconds, read);
+  refuse(renumbered.problems);
+  const returning = await returningHosts(cluster, read);
+  const others = returning.hosts.filter(({ host }) => !renumbered.hosts.some((one) => one.host.name === host.name));
+  const rejoining = [...renumbered.hosts, ...others];
+  const outcome = { kind: 'up', rejoining, later, twofold } as const;
+  if (rejoining.length > 0) {
+    const checked = await runPreflight({ ...given, cluster: { ...cluster, leaving: rejoining } }, up, read);
+    const leaving = rejoining.map(({ host }) => host);
+    const quorum = membershipAfterUp(checked.cluster, returning.members, rejoining);
+    return { ...checked, operation: withBackup(replace, leaving), outcome: { ...outcome, quorum } };
+  }
+  await refuseEmptyCluster(cluster, read);
+  try {
+    const checked = await runPreflight({ ...given, cluster }, up, read);
+    // Preflight has skipped it: the host has gone since the first check.
+    await refuseUnreachable(given, checked.cluster.skipped ?? [], request.joining);
+    const quorum = membershipAfterUp(checked.cluster, returning.members, []);
+    return { ...checked, operation: up, ahead: checked.complete, outcome: { ...outcome, quorum } };
+  } catch (error) {
+    if (!request.mayMoveEndpoint || !(error instanceof Failure) || error.code !== 'PREFLIGHT') throw error;
+    // If the hosts cannot be read, preflight has named the reason.
+    if (!(await needsMove(cluster, read).catch(() => false))) throw error;
+    // A move does all that `up` does, in another order.
+    return proposeMove(given, {}, read);
+  }
+}
+
+/** Throws the reason, such as a refused connection, for a host among `names`. Preflight reports logins that fail. */
+async function refuseUnreachable({ connect, signal }: Site, hosts: readonly Host[], names: readonly string[] = []): Promise<void> {
+  const attempts = await Promise.allSettled(hosts.filter(({ name }) => names.includes(name)).map((host) => connect(host, signal)));
+  const failure = combineFailures(attempts.flatMap((one) => (one.status === 'rejected' && isUnreachable(one.reason) ? [one.reason] : [])));
+  if (failure !== undefined) throw failure;
+}

@@ -1,0 +1,150 @@
+/** Decides the next run of `trivet upgrade`: to the next version on the way, or back to the former one. */
+
+import { runOperation } from '../../engine/run-operation.ts';
+import type { Bundle } from '../../model/bundle.ts';
+import type { Cluster, ClusterSpec } from '../../model/cluster.ts';
+import { Failure } from '../../model/failure.ts';
+import type { Site } from '../decision.ts';
+import { everyCheck, type Guarded, guarded } from '../guard.ts';
+import { refuse, runPreflight, warn } from '../preflight/run-preflight.ts';
+import { up } from '../up.ts';
+import { prepareUpgrade, rollback, rollbackParts, type UpgradeOptions, type UpgradePart, upgrade, upgradeParts } from '../upgrade.ts';
+import { type PlannedUpgrade, planRollback, planUpgrade } from './plan-upgrade.ts';
+import { upgradeProblems } from './upgrade-problems.ts';
+
+export interface UpgradeRequest {
+  /** As for planUpgrade(). */
+  readonly wanted: string | undefined;
+  readonly statesVersion: boolean;
+  /** Seconds for all evictions on a node; 0: pods stay. */
+  readonly drainSeconds: number;
+  readonly allowRemovedApis: boolean;
+  /** Ends before the first restart. */
+  readonly prepare: boolean;
+  /** The later runs of a command find the cluster as the first one has left it. */
+  readonly run: 'first' | 'later';
+}
+
+export interface UpgradeOutcome extends PlannedUpgrade {
+  /** Empty if nothing restarts. */
+  readonly parts: readonly UpgradePart[];
+}
+
+const everyHost = { name: 'upgrade', needs: 'every-host' } as const;
+
+export const decideUpgrade = guarded(async (site, request: UpgradeRequest, read): Promise<Guarded<UpgradeOutcome>> => {
+  const { wanted, statesVersion, drainSeconds, allowRemovedApis, prepare, run } = request;
+  const given = await site.files.spec();
+  const planned = await planUpgrade({ ...site.cluster, kubernetes: given.kubernetes }, wanted, read, { statesVersion });
+  const { from, path, continues } = planned;
+  const [next] = path;
+  if (run === 'later' && next === from) {
+    throw new Failure('PREFLIGHT', `etcd is still too old for ${path[1]}, although ${from} was installed again`, {
+      remedy: `its bundle may be an old one: trivet bundle create --kubernetes ${from}`,
+    });
+  }
+  if (prepare && continues) {
+    throw new Failure('USAGE', `the upgrade to ${next} has begun already`, { remedy: 'continue it: trivet upgrade' });
+  }
+  if (next === undefined) {
+    // An interrupted run may have left the former version and its bundle in the cluster file.
+    const bundle = given.bundle === undefined ? undefined : await site.files.findBundle(from, given.bundle).catch(() => undefined);
+    const cluster = await clusterAt(site, given, { version: from, bundle }, from);
+    return { cluster, operation: undefined, outcome: { ...planned, parts: [] }, exempt: everyCheck('no host changes') };
+  }
+  const found = await openAll(site, path, given);
+  const bundles = found.map(({ bundle }) => bundle);
+  const cluster = await clusterAt(site, given, { version: next, bundle: found[0]?.path }, from);
+  const how = { bundles, drainSeconds, backup: continues ? undefined : backupBefore('upgrading to', next) };
+  const checked = await runPreflight({ ...site, cluster }, everyHost, read);
+  if (!continues) {
+    const problems = await upgradeProblems({ cluster, bundles, drainSeconds, allowRemovedApis }, read);
+    warn(site.emit, problems);
+    refuse(problems);
+    if (run === 'first') await refusePendingChanges(site, given, from);
+  }
+  if (prepare) return { ...checked, operation: prepareUpgrade(bundles), outcome: { ...planned, parts: [] } };
+  return { ...checked, operation: upgrade(checked.cluster, how), outcome: { ...planned, parts: upgradeParts(cluster, how) } };
+});
+
+export const decideRollback = guarded(
+  async (site, { drainSeconds }: Pick<UpgradeRequest, 'drainSeconds'>, read): Promise<Guarded<UpgradeOutcome>> => {
+    const spec = await site.files.spec();
+    const { from, to } = await planRollback(site.cluster, read);
+    // A digest is that of the bundle in the cluster file. A signature holds for the former one, too.
+    const { publicKey } = spec.bundleTrust ?? {};
+    const isOther = (await site.files.findBundle(from, spec.bundle)) !== spec.bundle;
+    const given = isOther && publicKey !== undefined ? { ...spec, bundleTrust: { publicKey } } : spec;
+    const found = await openAll(site, [from], given);
+    const cluster = await clusterAt(site, given, { version: from, bundle: found[0]?.path }, to);
+    const how = { bundles: found.map(({ bundle }) => bundle), drainSeconds, backup: backupBefore('going back to', from) };
+    const checked = await runPreflight({ ...site, cluster }, everyHost, read);
+    const outcome = { from: to, path: [from], continues: false, parts: rollbackParts(cluster, how) };
+    return { ...checked, operation: rollback(checked.cluster, how), outcome };
+  },
+);
+
+interface FoundBundle {
+  /** For the cluster file: a directory or a tar. */
+  readonly path: string;
+  readonly bundle: Bundle;
+}
+
+/** Finds all of them before it opens one: a missing one must not cost the time that verifying the others takes. */
+async function openAll(
+  { files }: Site,
+  versions: readonly string[],
+  { bundle: current, bundleTrust: trust }: ClusterSpec,
+): Promise<readonly FoundBundle[]> {
+  const paths: { readonly path: string; readonly version: string }[] = [];
+  for (const version of versions) paths.push({ version, path: await files.findBundle(version, current) });
+  if (trust?.digest !== undefined && new Set(paths.map(({ path }) => path)).size > 1) {
+    throw new Failure('BUNDLE', 'spec.bundle.digest pins one bundle, and this upgrade needs several; nothing was changed', {
+      remedy: `pin one with all versions (trivet bundle create --kubernetes ${versions.join(',')}), or upgrade one minor at a time`,
+    });
+  }
+  const found: FoundBundle[] = [];
+  for (const { path, version } of paths) found.push({ path, bundle: await files.openBundle(path, version, trust) });
+  return found;
+}
+
+interface Software {
+  readonly version: string;
+  /** undefined: nothing has to be installed. */
+  readonly bundle: string | undefined;
+}
+
+/** The cluster as it will be after this run. */
+async function clusterAt({ files }: Site, given: ClusterSpec, { version, bundle }: Software, upgradesFrom: string): Promise<Cluster> {
+  const spec = { ...given, kubernetes: { ...given.kubernetes, version }, bundle };
+  return { ...(await files.bind(spec)), upgradesFrom };
+}
+
+function backupBefore(what: string, version: string): UpgradeOptions['backup'] {
+  return { at: new Date(), reason: `before ${what} ${version.slice(1).replaceAll('.', '-')}` };
+}
+
+/** An upgrade would apply a part of them, and it would not be clear which change a component does not start with. */
+async function refusePendingChanges({ connect, signal, files }: Site, given: ClusterSpec, version: string): Promise<void> {
+  const bundle = await files.findBundle(version, given.bundle).catch(() => undefined);
+  // Without it, up cannot run either.
+  if (bundle === undefined) return;
+  // Its content is only compared with the hosts.
+  const spec = { ...given, kubernetes: { ...given.kubernetes, version }, bundle, bundleTrust: undefined };
+  const cluster = await files.bind(spec);
+  const { planned } = await runOperation({
+    operation: up,
+    cluster,
+    connect,
+    emit: () => undefined,
+    signal,
+    mode: 'plan',
+    ahead: true,
+    operator: '',
+  });
+  if (planned.length === 0) return;
+  throw new Failure('PREFLIGHT', 'the hosts do not match the cluster file yet; nothing was changed', {
+    findings: planned.slice(0, 10).map(({ host, title }) => `${host}: ${title}`),
+    remedy: `run trivet up first${given.kubernetes.version === version ? '' : `, with spec.kubernetes.version: ${version}`}`,
+  });
+}
