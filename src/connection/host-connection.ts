@@ -3,6 +3,7 @@
 import type { Duplex } from 'node:stream';
 import { setTimeout as delay } from 'node:timers/promises';
 import pLimit from 'p-limit';
+import { hostScript } from '../local/host-script.ts';
 import type { Connection, RunResult } from '../model/connection.ts';
 import type { Host } from '../model/host.ts';
 import { stopped, unfinished } from './command-failure.ts';
@@ -57,14 +58,14 @@ export function hostConnection(host: Host, context: HostContext): OpenableConnec
   };
 }
 
+let findEtcdctl: string | undefined;
+
 /** Few users of kubeadm install etcdctl and etcdutl on their hosts, and without a bundle trivet does not either; etcd's container has both. */
 function withEtcdPrograms({ roles }: Host, command: RemoteCommand): RemoteCommand {
   if (!roles.includes('master')) return command;
-  const find = `command -v etcdctl > /dev/null || {
-  etcd=$(grep -lsx etcd /proc/[0-9]*/comm | head -n 1)
-  PATH=$PATH:\${etcd%/comm}/root/usr/local/bin
-}`;
-  return { ...command, script: `${find}\n${command.script}` };
+  findEtcdctl ??= `etcd_path() (\n${hostScript('components/processes.sh').replaceAll(/^ *(#.*)?\n/gm, '')}find_etcdctl\necho "$PATH"\n)
+command -v etcdctl > /dev/null || PATH=$(etcd_path)`;
+  return { ...command, script: `${findEtcdctl}\n${command.script}` };
 }
 
 interface Execution {

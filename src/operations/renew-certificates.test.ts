@@ -20,6 +20,7 @@ test.each([
       'parallel etcd-access: m1 m2 m3',
       'rolling renew: m1 m2 m3',
       'parallel renew-kubelets: m1 m2 m3 w1',
+      'rolling restart-apiservers: m1 m2 m3',
     ],
   ],
   [
@@ -35,6 +36,7 @@ test.each([
       'parallel renew-expired: m2',
       'rolling renew: m1 m3',
       'parallel renew-kubelets: m1 m2 m3 w1',
+      'rolling restart-apiservers: m1 m2 m3',
     ],
   ],
 ])('renewCertificates: %s', (_, cluster, expired, expected) => {

@@ -3,7 +3,7 @@
  * have expired.
  */
 
-import { renewalPrograms, renewNow } from '../components/certificates/certificate-renewal.ts';
+import { renewalPrograms, renewNow, restartApiservers } from '../components/certificates/certificate-renewal.ts';
 import { renewKubelets, startKubelets } from '../components/certificates/kubelet-renewal.ts';
 import { etcdAccess } from '../components/etcd/etcd-phases.ts';
 import { etcdRedundancy } from '../components/etcd/etcd-redundancy.ts';
@@ -38,6 +38,7 @@ export function renewCertificates({ expired, gate }: RenewalInput): Operation {
       rolling([renewNow('renew', 'control-plane', isValid)], checks),
       // Signed by the controller manager: the control plane must work by now.
       parallel(renewKubelets),
+      rolling([restartApiservers], checks),
     ],
   };
 }

@@ -54,7 +54,7 @@ function catSections(machine: FakeMachine, script: string): string {
     .join('');
 }
 
-function isReplaced(machine: FakeMachine, [former = '', path = '', wanted, ...others]: readonly string[]): boolean {
+function isReplaced(machine: FakeMachine, [former = '', path = '', wanted, , ...others]: readonly string[]): boolean {
   const replaced = !machine.files.has(former) && digest(machine.files.get(path)?.content ?? '') === wanted;
   return replaced && (others.length === 0 || isReplaced(machine, others));
 }

@@ -148,6 +148,7 @@ describe('faults of processes', () => {
     await connection.write('/etc/systemd/system/kubelet.service', unit, { mode: 0o644, owner: 'root:root' });
     // Must ignore processes that only resemble a static pod: pods of the API have a UUID.
     await onVictim(`cp /bin/sleep /run/kube-apiserver; systemctl daemon-reload; systemctl start kubelet
+mkdir -p /var/log/pods/kube-system_kube-apiserver-m1_16bba7278c142d71d32e7d1b4f666c8c/kube-apiserver
 systemd-run -q --unit=static -p Restart=always --slice=kubepods-burstable-pod16bba7278c142d71d32e7d1b4f666c8c.slice /run/kube-apiserver infinity
 systemd-run -q --unit=user --slice=kubepods-burstable-pod16bba727_8c14_2d71_d32e_7d1b4f666c8c.slice /run/kube-apiserver infinity
 /run/kube-apiserver infinity > /dev/null 2>&1 &`);

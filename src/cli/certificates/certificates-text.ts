@@ -12,6 +12,7 @@ interface Row extends Certificate {
 const renewers: Readonly<Record<Certificate['renewedBy'], string>> = {
   trivet: 'automatically',
   kubelet: 'automatically',
+  apiserver: 'automatically',
   restart: 'you: trivet certs renew',
   user: 'you',
   nobody: '-',

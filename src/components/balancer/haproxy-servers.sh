@@ -1,6 +1,7 @@
 #!/bin/sh
 # Exits 0 if the running haproxy has the tuning and exactly the servers of its configuration file. With apply=yes it first gets them
 # through the runtime socket, so that no connection is lost; only a new tuning needs a reload.
+# uses: deadline.sh
 set -u
 : "${socket:?}" "${unit:?}" "${tuning:?the description in the file}" "${servers:?lines of NAME ADDRESS:PORT}" "${checks:?words that follow a server}"
 : "${apply?yes or empty}"
@@ -18,12 +19,11 @@ remove() {
   echo "removing $1"
   send "set server $1 state maint"
   # A server can only be deleted once its sessions have ended, which takes a moment.
-  for _ in 1 2 3 4 5 6 7 8 9 10; do
-    send "shutdown sessions server $1" > /dev/null
-    case $(send "del server $1") in *deleted*) return ;; esac
-    sleep 0.2
-  done
-  echo "could not remove $1"
+  retry 3 0.2 delete "$1" || echo "could not remove $1"
+}
+delete() {
+  send "shutdown sessions server $1" > /dev/null
+  case $(send "del server $1") in *deleted*) ;; *) return 1 ;; esac
 }
 
 # add BACKEND/NAME ADDRESS:PORT: in one command, and down at first. Otherwise it would get clients before its first check.
@@ -37,10 +37,7 @@ add() {
 if [ -n "$apply" ]; then
   if ! is_tuned; then
     systemctl reload "$unit"
-    for _ in 1 2 3 4 5 6 7 8 9 10 11 12 13 14 15 16 17 18 19 20; do
-      is_tuned && break
-      sleep 0.5
-    done
+    retry 10 0.5 is_tuned
   fi
   running | while read -r server address; do
     echo "$wanted" | grep -qxF "$server $address" || remove "$server"

@@ -69,6 +69,29 @@ export function renewNow(name: string, set: CertificateSet, among: (host: Host) 
   };
 }
 
+/** For a rolling stage. Up to Kubernetes 1.32 that certificate may last one year, later three. */
+export const restartApiservers: Phase = {
+  name: 'restart-apiservers',
+  summary: 'restart apiservers whose loopback certificate ends within a year',
+  usualSeconds: 1,
+  hosts: masters,
+  adopted: true,
+  plan: async ({ host }) => [
+    {
+      id: 'restart-apiservers/restart',
+      host: host.name,
+      title: 'restart the apiserver, for a new loopback certificate',
+      action: {
+        kind: 'command',
+        argv: [programOf('control-plane'), 'restart'],
+        check: [programOf('control-plane'), 'restarted'],
+        timeoutSeconds: 360,
+        hint: 'on that host: journalctl -u kubelet; tail /var/log/pods/kube-system_kube-apiserver-*/*/*.log',
+      },
+    },
+  ],
+};
+
 function renewalSteps(cluster: Cluster, host: Host, set: CertificateSet, { timer }: { readonly timer: boolean }): readonly Step[] {
   const unit = renewalUnit(set);
   const step = (id: string, title: string, action: Step['action']): Step => ({

@@ -10,6 +10,7 @@ import { bind, clusterFile, specOf } from '../../../test/fake-host/rehearsal.ts'
 import type { ReadFact } from '../../model/fact.ts';
 import { expiredCertificates } from './expired-certificates.ts';
 import { hostCertificates } from './host-certificates.ts';
+import { certificateProblems } from './judge-certificates.ts';
 
 const cluster = bind(specOf(clusterFile({ masters: 1, workers: 1 })), undefined);
 const [master, worker] = cluster.hosts;
@@ -31,6 +32,18 @@ test('hostCertificates: reads every certificate, and the one that the apiserver 
   expect(presented?.sha256).toBe(apiserver?.sha256);
   expect((apiserver?.until ?? 0) - now).toBeLessThan(30 * 60_000);
   expect(withoutKey).toEqual([]);
+});
+
+test("hostCertificates: reads the apiserver's loopback certificate, whose end a restart repairs", () => {
+  const seen = parse(master, output.replace('==section served', '==section loopback'));
+  const certificates = seen.certificates.filter(({ name }) => name === 'apiserver-loopback-client');
+  expect(certificateProblems('m1', { ...seen, certificates, now: seen.now + 3_600_000, timers: [] })).toMatchObject([
+    {
+      severity: 'error',
+      message: expect.stringMatching(/expired .*loopback-client$/),
+      remedy: 'trivet certs renew restarts the apiserver',
+    },
+  ]);
 });
 
 test('hostCertificates: names a CA whose key is missing; a host without certificates has none', () => {

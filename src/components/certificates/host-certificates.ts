@@ -16,8 +16,8 @@ export interface Certificate {
   readonly name: string;
   /** The file; for the certificate that the apiserver presents, its URL. */
   readonly path: string;
-  /** Who renews it: trivet, the kubelet, the kubelet when it starts without one, the user, or nobody, as with CAs. */
-  readonly renewedBy: 'trivet' | 'kubelet' | 'restart' | 'user' | 'nobody';
+  /** Who renews it: trivet, the kubelet, the kubelet when it starts without one, the apiserver at each start, the user, or nobody, as with CAs. */
+  readonly renewedBy: 'trivet' | 'kubelet' | 'restart' | 'apiserver' | 'user' | 'nobody';
   /** Milliseconds since 1970; 0 for a certificate that is damaged, or missing although the kubelet needs it. */
   readonly from: number;
   readonly until: number;
@@ -55,6 +55,9 @@ const kubeletServer = `${kubeletPki}/kubelet-server-current.pem`;
 const selfSigned = `${kubeletPki}/kubelet.crt`;
 /** The user in the kubeconfig with which `kubeadm join` lets a kubelet request its certificate; kubeadm deletes it afterwards. */
 const joiningUser = 'tls-bootstrap-token-user';
+/** An apiserver presents, under this name, the certificate with which it calls itself. It exists only in its memory. */
+const loopbackUrl = 'https://apiserver-loopback-client:6443/livez';
+const quietly = "-sk --noproxy '*' -o /dev/null --max-time 3";
 const damaged = { from: 0, until: 0, sha256: '' };
 
 /** No certificates: the host has none yet. */
@@ -73,7 +76,9 @@ export function hostCertificates(cluster: Cluster, host: Host): Fact<HostCertifi
     argv: sections(
       {
         now: 'date +%s%3N',
-        served: host.roles.includes('master') ? `curl -sk --noproxy '*' -o /dev/null --max-time 3 -w '%{certs}' "$1"` : 'true',
+        served: host.roles.includes('master')
+          ? `curl --fail-early ${quietly} -w '%{certs}' "$1" --next ${quietly} -w '\\n==section loopback\\n%{certs}' --connect-to "::$2:" ${loopbackUrl}`
+          : 'true',
         units:
           units.length === 0
             ? 'true'
@@ -87,7 +92,7 @@ export function hostCertificates(cluster: Cluster, host: Host): Fact<HostCertifi
         server: `sed -n '/-BEGIN CERT/,/-END CERT/p' ${kubeletServer}`,
         files: `tail -v -n +1 ${pem.join(' ')}`,
       },
-      [url],
+      [url, host.internalAddress],
     ),
     parse: ({ stdout }) => {
       const section = readSections(stdout);
@@ -99,6 +104,7 @@ export function hostCertificates(cluster: Cluster, host: Host): Fact<HostCertifi
       const needsClient = joined || (section('joining') === '' && kubeconfigLines.some((line) => line.includes(kubeletClient)));
       const files = new Map([
         [url, section('served')],
+        [loopbackUrl, section('loopback')],
         // A kubelet starts with the certificate in kubelet.conf, if there is one.
         [kubeletClient, inKubeconfigs.get('/etc/kubernetes/kubelet.conf') ?? section('client')],
         [kubeletServer, section('server')],
@@ -150,6 +156,7 @@ function certificatesOn(cluster: Cluster, host: Host): ReadonlyMap<string, Known
     ...[...controlPlaneCertificates, ...(stacked ? stackedEtcdCertificates : [])].map((name) => leaf(`${kubernetesPki}/${name}.crt`, name)),
     ...kubeconfigs.map((name) => leaf(`/etc/kubernetes/${name}`, name)),
     leaf(`https://${host.internalAddress}:6443/livez`, 'apiserver, as presented'),
+    leaf(loopbackUrl, 'apiserver-loopback-client', 'apiserver'),
     ...(stacked
       ? []
       : [leaf(cluster.etcd.access(cluster, host).certFile, 'apiserver-etcd-client', cluster.etcd.name === 'hosted' ? 'trivet' : 'user')]),

@@ -73,6 +73,8 @@ function remedyFor(group: readonly Judged[], withoutKey: readonly string[]): str
       return withoutKey.length === 0
         ? 'trivet certs renew'
         : `have them signed by the owner of the CA: ${withoutKey.join(', ')} has no key here (docs/certificates.md)`;
+    case 'apiserver':
+      return withoutKey.length === 0 ? 'trivet certs renew restarts the apiserver' : 'restart the apiservers, one after another';
     case 'restart':
       return 'trivet certs renew';
     case 'kubelet':

@@ -2,14 +2,17 @@
 # Renews the certificates that kubeadm issued on this host, and waits until they are in use.
 #   renew-… check LEAST [MOST]   exits 0 if each is valid for at least LEAST seconds (and at most MOST), and in use
 #   renew-… renew LEAST [MOST]   renews them, unless that is so
+#   renew-… restart[ed]          restarts an apiserver whose loopback certificate is due; exits 0 if none is
 #   renew-… timer                renews them in time; postpones it while another host is not healthy
-# etcd and the apiserver read renewed files by themselves: only the controller manager and the scheduler restart. The sources and
-# measurements are in docs/decisions/0033-certificates-renew-themselves.md.
+# etcd and the apiserver read renewed files by themselves: only the controller manager and the scheduler restart, and an apiserver
+# whose loopback certificate is due. The sources and measurements are in docs/decisions/0033-certificates-renew-themselves.md.
+# uses: deadline.sh processes.sh
 set -u
 : "${config:?of kubeadm}" "${names:?for kubeadm certs renew}" "${files:?certificates and kubeconfigs}" "${authorities:?}"
 : "${root:?directory of all of them}" "${replace_pair:?program}"
-: "${servers:?URL=FILE}" "${client?for etcd}" "${readers?PROGRAM=KUBECONFIG}" "${peers?URLs}" "${pair?for an external etcd}" "${etcdctl?}"
-: "${renew_below:?seconds}" "${urgent_below:?seconds}" "${patience:?seconds}" "${lock:?}" "${metrics:?file}"
+: "${servers:?URL=FILE}" "${client?for etcd}" "${readers?COMPONENT=KUBECONFIG}" "${peers?URLs}" "${pair?for an external etcd}" "${etcdctl?}"
+: "${apiserver?its address}" "${renew_below:?seconds}" "${urgent_below:?seconds}" "${patience:?seconds}" "${lock:?}" "${metrics:?file}"
+day=86400
 published=/trivet/apiserver-etcd-client
 # Of certificates and keys, while they are renewed. On a tmpfs: a power cut leaves none behind.
 copy=''
@@ -116,21 +119,20 @@ unhealthy_peer() {
 outdated() {
   read -r uptime _ < /proc/uptime
   now=$(date +%s%2N)
-  for process in /proc/[0-9]*; do
-    { read -r program < "$process/comm" && read -r status < "$process/stat"; } 2> /dev/null || continue
-    for reader in $readers; do
-      [ "$program" = "${reader%%=*}" ] || continue
+  for reader in $readers; do
+    for process in $(processes "${reader%%=*}"); do
+      read -r status 2> /dev/null < "/proc/$process/stat" || continue
       # Field 22 is the start since boot; the second field may contain spaces.
       # shellcheck disable=SC2086
       set -- ${status##*) }
       written=$(LC_ALL=C stat -c %.2Y "${reader#*=}")
-      [ $((now - ${uptime%.*}${uptime#*.} + ${20})) -ge "${written%.*}${written#*.}" ] || echo "${process#/proc/}"
+      [ $((now - ${uptime%.*}${uptime#*.} + ${20})) -ge "${written%.*}${written#*.}" ] || echo "$process"
     done
   done
 }
 
 # Prints the first program that should run and does not.
-absent() { for reader in $readers; do grep -qsx "${reader%%=*}" /proc/[0-9]*/comm || { echo "${reader%%=*}" && return; }; done; }
+absent() { for reader in $readers; do [ -n "$(processes "${reader%%=*}")" ] || { echo "${reader%%=*}" && return; }; done; }
 
 # Prints why the certificates in the files are not in use; nothing if they are.
 obstacle() {
@@ -148,6 +150,8 @@ obstacle() {
   done
 }
 
+in_use() { why=$(obstacle) && [ -z "$why" ]; }
+
 end_processes() { for process in $(outdated); do kill "$process"; done; }
 
 # The kubelet waits up to five minutes before it starts a crashed container again. Its own restart ends that.
@@ -156,13 +160,13 @@ start_crashed() {
 }
 
 take_into_use() {
-  begun=$(date +%s)
+  begun=$(deadline 0)
   restarted=''
   start_crashed
   crashed_at=$((patience / 10))
   end_processes
-  while why=$(obstacle) && [ -n "$why" ]; do
-    passed=$(($(date +%s) - begun))
+  until in_use; do
+    passed=$(($(deadline 0) - begun))
     if [ "$passed" -ge "$patience" ]; then
       echo "the new certificates are not in use after $patience s: $why; see journalctl -u kubelet"
       return 1
@@ -179,6 +183,30 @@ take_into_use() {
     fi
     sleep 1
   done
+}
+
+# An apiserver calls itself with a certificate that it makes at its start and keeps in memory. Prints its end; 0 without an answer.
+loopback_end() {
+  request https://apiserver-loopback-client:6443/livez -k --connect-to "::$apiserver:" -w '%{certs}' | first_certificate | read_end
+}
+
+# loopback_due DAYS: whether fewer are left. While another host is not healthy, clients need this apiserver: then only the last 30 count.
+loopback_due() {
+  [ -n "$apiserver" ] && ends=$(loopback_end) && [ "$ends" != 0 ] || return
+  left=$(((ends - $(date +%s)) / day))
+  [ $left -lt "$1" ] && { [ $left -lt 30 ] || [ -z "$(unhealthy_peer)" ]; }
+}
+
+renew_loopback() {
+  loopback_due "$1" || return 0
+  echo "restarting the apiserver: its loopback certificate has $left days left"
+  for process in $(processes kube-apiserver); do kill "$process"; done
+  retry "$patience" 1 serves_again && return
+  echo "the apiserver does not serve with a new loopback certificate after $patience s; see journalctl -u kubelet"
+  return 1
+}
+serves_again() {
+  [ "$(loopback_end)" -gt "$ends" ] && case $(request "https://$apiserver:6443/readyz" -k -w '%{http_code}') in 2?? | 40[13]) ;; *) false ;; esac
 }
 
 # One host of an external etcd issues the apiservers' client certificate. It reaches the control-plane nodes through etcd itself, which
@@ -206,6 +234,7 @@ write_metrics() {
     for file in $files $authorities; do
       [ ! -e "$file" ] || echo "$name{certificate=\"$file\"} $(end_of "$file")"
     done
+    [ -z "$apiserver" ] || echo "$name{certificate=\"apiserver-loopback-client\"} $(loopback_end)"
     for server in $servers; do echo "$name{certificate=\"${server%%=*}\"} $(presented_by "${server%%=*}" | read_end)"; done
   } > "$metrics.new" && chmod 755 "${metrics%/*}" && chmod 644 "$metrics.new" && mv "$metrics.new" "$metrics"
 }
@@ -217,12 +246,7 @@ case ${1:-} in
     late=$(due)
     [ -z "$late" ] || { echo "to be renewed: $late" && exit 1; }
     # A busy host may miss one of the requests.
-    tries=0
-    while why=$(obstacle) && [ -n "$why" ]; do
-      tries=$((tries + 1))
-      [ $tries -lt 5 ] || { echo "renewed certificates are not in use yet: $why" && exit 1; }
-      sleep 1
-    done
+    retry 5 1 in_use || { echo "renewed certificates are not in use yet: $why" && exit 1; }
     ;;
   renew)
     reports=yes
@@ -230,6 +254,9 @@ case ${1:-} in
     [ -z "$(obstacle)" ] || take_into_use || exit 1
     exchange || echo 'the client certificate for etcd was not exchanged; the timer tries again'
     ;;
+  # It may last only a year, and must not end before certificates that were renewed today.
+  restart) reports=yes && renew_loopback 364 ;;
+  restarted) ! loopback_due 364 ;;
   timer)
     reports=yes
     mkdir -p "${lock%/*}"
@@ -240,15 +267,13 @@ case ${1:-} in
     if [ -n "$(due)" ]; then
       peer=$(unhealthy_peer)
       least=$urgent_below
-      if [ -n "$peer" ] && [ -z "$(due)" ]; then echo "postponed: $peer is not healthy" && exit 0; fi
-      least=$renew_below
-      renew_files && take_into_use && exchange
+      if [ -n "$peer" ] && [ -z "$(due)" ]; then echo "postponed: $peer is not healthy"; else renew_files && take_into_use && exchange; fi
     elif [ -n "$(outdated)" ]; then
       take_into_use
-    fi
+    fi && renew_loopback 120
     ;;
   *)
-    echo 'usage: check LEAST [MOST] | renew LEAST [MOST] | timer' >&2
+    echo 'usage: check LEAST [MOST] | renew LEAST [MOST] | restart | restarted | timer' >&2
     exit 2
     ;;
 esac

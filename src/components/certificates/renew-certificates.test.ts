@@ -61,6 +61,7 @@ function controlPlaneNode() {
   issue('etc/pki/ca', 3650);
   issue('etc/pki/apiserver', 10);
   issue('new/apiserver', 30);
+  issue('new/loopback', 365);
   write('etc/scheduler.conf', kubeconfig('etc/pki/apiserver'));
   utimesSync(at('etc/scheduler.conf'), 0, 0);
   write('new/scheduler.conf', kubeconfig('new/apiserver'));
@@ -75,7 +76,11 @@ function controlPlaneNode() {
     `#!/bin/sh\necho "kubeadm $*" >> ${at('log')}\ncp ${at('etc/pki/apiserver.crt')} ${at('read')}\n${renewal}\n`,
     0o755,
   );
-  write('bin/curl', `#!/bin/sh\ncase $* in *certs*) cat ${at('presented')} ;; *http_code*) cat ${at('peer')} ;; esac\n`, 0o755);
+  write(
+    'bin/curl',
+    `#!/bin/sh\ncase $* in *loopback*) cat ${at('loopback.crt')} ;; *192.0.2.11*readyz*|*http_code*192.0.2.11*) echo 200 ;; *certs*) cat ${at('presented')} ;; *http_code*) cat ${at('peer')} ;; esac\n`,
+    0o755,
+  );
   write('bin/systemctl', `#!/bin/sh\necho "systemctl $*" >> ${at('log')}\nrm -f ${at('crashing')}\n`, 0o755);
   for (const program of ['kube-scheduler', 'kube-apiserver']) cpSync('/bin/sleep', at(`bin/${program}`));
 
@@ -91,6 +96,9 @@ function controlPlaneNode() {
       replace_pair: replacePair(),
       servers: `https://192.0.2.11:6443/livez=${at('apiserver.yaml')}`,
       client: '',
+      apiserver: '',
+      proc: at('proc'),
+      pods: at('pods'),
       readers: `kube-scheduler=${at('etc/scheduler.conf')}`,
       peers: 'https://192.0.2.12:6443/readyz',
       pair: '',
@@ -104,7 +112,16 @@ function controlPlaneNode() {
     });
     write('program', program, 0o755);
     const script = `
-keep() { while :; do "$1" 1000; echo "$1 ended" >> ${at('log')}; while [ -e ${at('crashing')} ]; do sleep 0.1; done; [ "$1" != kube-apiserver ] || cp --remove-destination ${at('etc/pki/apiserver.crt')} ${at('presented')}; done; }
+start() {
+  "$1" 1000 &
+  mkdir -p ${at('proc')}/$! ${at('pods')}/kube-system_$1-m1_aa/$1
+  echo 0::/kubepods/podaa/1 > ${at('proc')}/$!/cgroup; ln -sf /proc/$!/comm ${at('proc')}/$!/comm
+  wait $!; rm -r ${at('proc')}/$!
+  [ "$1" != kube-apiserver ] || cp ${at('new/loopback.crt')} ${at('loopback.crt')}
+}
+rm -rf ${at('proc')}
+{ kube-scheduler 1000; echo "a user's scheduler ended" >> ${at('log')}; } &
+keep() { while :; do start "$1"; echo "$1 ended" >> ${at('log')}; while [ -e ${at('crashing')} ]; do sleep 0.1; done; [ "$1" != kube-apiserver ] || cp --remove-destination ${at('etc/pki/apiserver.crt')} ${at('presented')}; done; }
 : > ${at('log')}
 keep kube-scheduler & keep kube-apiserver &
 sleep 1
@@ -188,6 +205,22 @@ describe.skipIf(!canTry)('renew-certificates.sh', { concurrent: true, timeout: 3
     write('crashing', '');
     const { output, log } = await run([`renew ${20 * day}`], { patience: 12 });
     expect([output, log.slice(1)]).toEqual([['exit 0'], ['kube-scheduler ended', 'systemctl restart kubelet.service']]);
+  });
+
+  test.each([
+    ['restart', 300, '200', true],
+    ['restart', 1000, '200', false],
+    ['restart', 300, '500', false],
+    ['timer', 300, '200', false],
+    ['timer', 100, '200', true],
+    ['timer', 100, '500', false],
+    ['timer', 20, '500', true],
+  ])('%s: a loopback certificate with %d days left, and peers that answer %s', async (verb, days, status, restarts) => {
+    const { write, issue, run } = controlPlaneNode();
+    issue('loopback', days);
+    write('peer', status);
+    const { output, log } = await run([verb, verb], { apiserver: '192.0.2.11', renew_below: day, patience: 60 });
+    expect([output.slice(-2), log]).toEqual([['exit 0', 'exit 0'], [restarts ? 'kube-apiserver ended' : '']]);
   });
 
   test('timer: writes when each certificate expires, also that of the server, for Prometheus', async ({ expect }) => {

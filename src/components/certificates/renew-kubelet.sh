@@ -6,6 +6,7 @@
 #   renewed        exits 0 if the API accepts the client certificate
 #   serve          lets it create another self-signed serving certificate
 #   served DIGEST  exits 0 if the serving certificate is not the one with this SHA-256 (hex)
+# uses: deadline.sh
 set -u
 : "${server:?URL of the API, if there is no kubelet.conf}" "${patience:?seconds}"
 root=${root:-}
@@ -42,17 +43,12 @@ digest() { sed '/-END CERT/q' "$serving.crt" 2> /dev/null | sed '/-----/d' | bas
 
 # wait_for WHAT COMMAND…
 wait_for() {
-  what=$1 seconds=0
+  what=$1
   shift
-  until "$@"; do
-    if [ "$seconds" -ge "$patience" ]; then
-      echo "the kubelet has no new $what after $patience s; its last messages:"
-      journalctl --no-pager --output=cat --lines=5 --unit=kubelet
-      return 1
-    fi
-    sleep 1
-    seconds=$((seconds + 1))
-  done
+  retry "$patience" 1 "$@" && return
+  echo "the kubelet has no new $what after $patience s; its last messages:"
+  journalctl --no-pager --output=cat --lines=5 --unit=kubelet
+  return 1
 }
 
 case ${1:-} in

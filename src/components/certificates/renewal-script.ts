@@ -58,8 +58,8 @@ function controlPlane(cluster: Cluster, host: Host): ShellParameters {
       stacked ? [`${clientUrl(host)}/health=${kubernetesPki}/etcd/server.crt`] : [],
     ),
     client: stacked ? `${kubernetesPki}/etcd/healthcheck-client` : '',
-    // The kernel cuts the names of processes after 15 characters.
-    readers: 'kube-controller=/etc/kubernetes/controller-manager.conf kube-scheduler=/etc/kubernetes/scheduler.conf',
+    apiserver: host.internalAddress,
+    readers: 'kube-controller-manager=/etc/kubernetes/controller-manager.conf kube-scheduler=/etc/kubernetes/scheduler.conf',
     peers: words(others(masters(cluster), host).map(({ internalAddress }) => `https://${internalAddress}:6443/readyz`)),
     pair: cluster.etcd.name === 'hosted' ? withoutEnding(access.certFile) : '',
     etcdctl: cluster.etcd.name === 'hosted' ? etcdctl(access) : '',
@@ -76,6 +76,7 @@ function etcdMember(cluster: Cluster, host: Host): ShellParameters {
     authorities: file('ca.crt'),
     servers: `${clientUrl(host)}/health=${file('server.crt')}`,
     client: file('healthcheck-client'),
+    apiserver: '',
     readers: '',
     peers: words(others(etcdHosts(cluster), host).map((member) => `${clientUrl(member)}/health`)),
     pair: withoutEnding(issuedClientCertificate),

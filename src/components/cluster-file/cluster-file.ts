@@ -9,6 +9,7 @@ import { apiCurl } from '../kubeadm/api-curl.ts';
 import { founder } from '../kubeadm/first-master.ts';
 import { completedMaster } from '../kubeadm/joining.ts';
 import { kubectl } from '../kubeadm/kubectl.ts';
+import { shellFunctions } from '../shell-program.ts';
 
 /** In kube-system. The file is in its key cluster.yaml. */
 export const clusterSecret = 'trivet-cluster';
@@ -69,7 +70,7 @@ function secretStep(text: string, host: string, address: string): Step {
       argv: [
         'sh',
         '-c',
-        `secret=$(cat); for i in 1 2 3 4 5; do printf %s "$secret" | ${apply} && exit; sleep 1; done; exit 1`,
+        `${shellFunctions('deadline.sh')}secret=$(cat); store() { printf %s "$secret" | ${apply}; }; retry 30 1 store`,
         'cluster-file',
       ],
       stdin: JSON.stringify(secret),

@@ -1,5 +1,6 @@
 #!/bin/sh
 # Changes the server of a kubeconfig in a ConfigMap. Does nothing if there is no such ConfigMap. Arguments: --check, or nothing.
+# uses: deadline.sh
 set -u
 : "${from:?HOST:PORT}" "${to:?HOST:PORT}" "${namespace:?}" "${map:?}"
 k() { admin_kubectl -n "$namespace" "$@"; }
@@ -15,9 +16,4 @@ change() {
   printf '%s\n' "$text" | sed "s#$old#server: https://$to"'\\n#g' | k replace -f -
 }
 # The endpoint may be moving.
-for _ in 1 2 3 4; do
-  change "$@" && exit
-  if [ "${1-}" = --check ]; then exit 1; fi
-  sleep 1
-done
-change
+if [ "${1-}" = --check ]; then change --check; else retry 30 1 change; fi

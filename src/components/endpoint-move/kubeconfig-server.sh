@@ -1,6 +1,7 @@
 #!/bin/sh
 # Changes the server in kubeconfig files. The kubelet reads its file only when it starts, so it restarts if it has one of them.
 # Arguments: --check, or nothing.
+# uses: deadline.sh
 set -u
 : "${from:?HOST:PORT}" "${to:?HOST:PORT}" "${files:?}" "${kubelet?yes, or empty}" "${node:?}"
 # On a tmpfs: after a boot the kubelet has read the new file.
@@ -47,22 +48,17 @@ done
 [ -n "$kubelet" ] || exit 0
 
 systemctl restart kubelet || exit 1
-seconds=0
-until curl -sf --noproxy '*' -o /dev/null --max-time 2 http://127.0.0.1:10248/healthz; do
-  if [ $seconds -ge 60 ]; then
-    echo 'the kubelet is not healthy after its restart'
-    exit 1
-  fi
-  sleep 1
-  seconds=$((seconds + 1))
-done
+due=$(deadline 120)
+if ! retry 60 1 curl -sf --noproxy '*' -o /dev/null --max-time 2 http://127.0.0.1:10248/healthz; then
+  echo 'the kubelet is not healthy after its restart'
+  exit 1
+fi
 rm -f "$marker"
 # A kubelet that has just started reports its pods as not ready. The next node waits until they are.
 while now=$(ready_pods) || unanswered; [ "$now" -lt "$before" ]; do
-  if [ $seconds -ge 120 ]; then
+  if passed "$due"; then
     echo "fewer than $before pods are ready on this node since its kubelet has restarted"
     exit 1
   fi
   sleep 1
-  seconds=$((seconds + 1))
 done

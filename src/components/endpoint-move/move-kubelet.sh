@@ -1,6 +1,7 @@
 #!/bin/sh
 # Closes the kubelet's connections to the former endpoint. It connects again at once, to the address that the endpoint's name has now.
 # Arguments: --check, or nothing.
+# uses: deadline.sh
 set -u
 : "${address:?of the former endpoint}" "${ports:?}"
 # shellcheck disable=SC2086 # several ports
@@ -11,17 +12,17 @@ if [ "${1-}" = --check ]; then
   if connections > /dev/null; then exit 1; fi
   exit 0
 fi
-# Its resolver may keep the former address for 5 s.
-for _ in 1 2 3 4 5 6 7 8 9 10 11 12; do
-  connections > /dev/null || exit 0
+are_closed() { ! connections > /dev/null; }
+close() {
+  are_closed && return
   connections | while read -r _ _ local _; do ss -K state established "$there and sport = :${local##*:}" > /dev/null; done
-  sleep 1
-done
+  return 1
+}
+# Its resolver may keep the former address for 5 s.
+retry 12 1 close && exit
 # A kernel that cannot close the connections of others.
 systemctl restart kubelet
-for _ in 1 2 3 4 5 6 7 8 9 10 11 12 13 14 15 16 17 18 19 20; do
-  sleep 1
-  connections > /dev/null || exit 0
-done
+sleep 1
+retry 20 1 are_closed && exit
 connections
 exit 1

@@ -4,7 +4,9 @@ import { chmodSync, mkdirSync, mkdtempSync, readFileSync, readlinkSync, rmSync, 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { addPodProcess } from '../../../test/fake-host/fake-processes.ts';
 import { runSync } from '../../../test/fake-host/lasting-shell.ts';
+import { passTime } from '../../../test/fake-host/run-program.ts';
 import { runLocal } from '../../local/run-local.ts';
 import { type ShellParameters, shellProgram } from '../shell-program.ts';
 import { withBindAddress } from './bind-apiservers.ts';
@@ -19,10 +21,11 @@ const at = (name: string) => join(directory, name);
 
 function run(file: string, parameters: ShellParameters, programs: Readonly<Record<string, string>>, ...args: readonly string[]) {
   for (const [name, text] of Object.entries(programs)) {
-    writeFileSync(at(name), `#!/bin/sh\n${text}\n`);
+    writeFileSync(at(name), `#!/bin/sh\n${name === 'sleep' ? passTime('$1') : ''}\n${text}\n`);
     chmodSync(at(name), 0o755);
   }
-  const env = { PATH: `${directory}:/usr/bin:/bin`, HERE: directory, run: at('run') };
+  writeFileSync(at('clock'), '0.00 0\n');
+  const env = { PATH: `${directory}:/usr/bin:/bin`, HERE: directory, run: at('run'), clock: 'sleep' in programs ? at('clock') : '' };
   const program = shellProgram(`components/endpoint-move/${file}`, parameters);
   const { status, stdout, stderr } = runSync('sh', ['-c', program, file, ...args], { env });
   return { status, stdout, stderr };
@@ -82,13 +85,13 @@ describe('own-apiserver.sh', () => {
   test('leads the controller manager and the scheduler to the apiserver beside them, and restarts both once', () => {
     // As seed 000 leaves them.
     for (const file of ['controller-manager.conf', 'scheduler.conf']) writeFileSync(at(file), '    server: https://192.0.2.100:6443\n');
-    for (const [id, comm] of Object.entries({ 11: 'kube-controller', 12: 'kube-scheduler', 13: 'kube-apiserver' })) {
-      mkdirSync(at(id));
-      writeFileSync(join(at(id), 'comm'), `${comm}\n`);
+    for (const [pid, name] of Object.entries({ 11: 'kube-controller-manager', 12: 'kube-scheduler', 13: 'kube-apiserver' })) {
+      addPodProcess(directory, { pid: Number(pid), name });
     }
+    addPodProcess(directory, { pid: 14, name: 'kube-scheduler', pod: 'batch_kube-scheduler-m1' });
     // A process that ends is started again, with another number.
-    writeFileSync(at('end'), '#!/bin/sh\necho "$1" >> "$HERE/log"; mv "$HERE/$1" "$HERE/9$1"\n', { mode: 0o755 });
-    const parameters = { own: '192.0.2.11:6443', directory, run: at('run'), proc: directory, kill: at('end') };
+    writeFileSync(at('end'), '#!/bin/sh\necho "$1" >> "$HERE/log"; mv "$HERE/proc/$1" "$HERE/proc/9$1"\n', { mode: 0o755 });
+    const parameters = { own: '192.0.2.11:6443', directory, run: at('run'), proc: at('proc'), pods: at('pods'), kill: at('end') };
     expect(run('own-apiserver.sh', parameters, {}, '--check').status).toBe(1);
     expect(run('own-apiserver.sh', parameters, {})).toEqual({ status: 0, stdout: '', stderr: '' });
     expect(readFileSync(at('log'), 'utf8')).toBe('11\n12\n');
@@ -229,9 +232,8 @@ test.each([
   ['neither, by a network policy', 'none', 0],
   ['only the former one', '*192.0.2.11:6443*', 1],
 ])('pods-reach.sh: a pod reaches %s', (_, reached, status) => {
-  mkdirSync(at('proc/7'), { recursive: true });
-  writeFileSync(at('proc/7/comm'), 'coredns\n');
-  const parameters = { former: '192.0.2.11:6443', next: '192.0.2.100:6443', proc: at('proc') };
+  addPodProcess(directory, { pid: 7, name: 'coredns' });
+  const parameters = { former: '192.0.2.11:6443', next: '192.0.2.100:6443', proc: at('proc'), pods: at('pods') };
   const nsenter = `[ "$1" = "--net=$HERE/proc/7/ns/net" ] && case $* in ${reached}) ;; *) exit 7 ;; esac`;
   expect(run('pods-reach.sh', parameters, { nsenter }).status).toBe(status);
 });

@@ -1,8 +1,9 @@
 #!/bin/sh
 # Leads the controller manager and the scheduler to the apiserver on this host, as kubeadm does since 1.19. In an older cluster, or where addresses
 # were replaced by hand, they use the endpoint, and would stop with the former one. Arguments: --check, or nothing.
+# uses: deadline.sh processes.sh
 set -u
-: "${own:?HOST:PORT}" "${directory:=/etc/kubernetes}" "${run:=/run/trivet}" "${proc:=/proc}" "${kill:=kill}"
+: "${own:?HOST:PORT}" "${directory:=/etc/kubernetes}" "${run:=/run/trivet}" "${kill:=kill}"
 # They read their files when they start. On a tmpfs: after a boot they have the new ones.
 marker=$run/control-plane-has-old-server
 files="$directory/controller-manager.conf $directory/scheduler.conf"
@@ -19,17 +20,11 @@ for file in $(outdated); do
     sync -- "$file.trivet-new" && mv -f -- "$file.trivet-new" "$file" || exit 1
 done
 
-# The kernel keeps 15 characters of a name.
-processes() { grep -lsxE 'kube-controller|kube-scheduler' "$proc"/[0-9]*/comm | sed 's|/comm$||; s|.*/||'; }
-former=$(processes)
+controllers() { processes kube-controller-manager kube-scheduler; }
+former=$(controllers)
 for process in $former; do $kill "$process"; done
 # The kubelet starts them again.
-for _ in $(seq 90); do
-  if [ "$(processes | grep -cvxF -- "${former:-none}")" -ge "$(printf %s "$former" | grep -c '')" ]; then
-    rm -f "$marker"
-    exit
-  fi
-  sleep 1
-done
+are_back() { [ "$(controllers | grep -cvxF -- "${former:-none}")" -ge "$(printf %s "$former" | grep -c '')" ]; }
+retry 80 1 are_back && rm -f "$marker" && exit
 echo "the controller manager or the scheduler does not run with $own"
 exit 1

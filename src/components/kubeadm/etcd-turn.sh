@@ -1,6 +1,7 @@
 #!/bin/sh
 # Joins etcd when no other host is joining it. etcd accepts one learner at a time and refuses another one, but 3.7.4 forgets the refusal when it
 # restarts: then it tries several times a second to reach the refused member, which costs up to a third of a core.
+# uses: deadline.sh
 : "${own:?https://ADDRESS:2380}" "${earlier?URLs of hosts that join first}" "${endpoints:?of etcd}" "${config:?of kubeadm join}"
 pki=/etc/kubernetes/pki/etcd
 
@@ -10,11 +11,11 @@ others() {
     member list 2> /dev/null | grep -vF "$own"
 }
 
-# my_turn TRIES: the others go first for 10 s at most, as they may fail.
+# The others go first for 10 s at most, as they may fail.
 my_turn() {
   list=$(others)
   case $list in '' | *', true'*) return 1 ;; esac
-  [ "$1" -lt 20 ] || return 0
+  if passed "$others_first"; then return 0; fi
   for url in $earlier; do
     case $list in *"$url"*) ;; *) return 1 ;; esac
   done
@@ -28,10 +29,6 @@ if [ -e "$manifest" ] && [ ! -e "${data:-/var/lib/etcd}/member" ]; then
 fi
 
 command -v etcdctl > /dev/null || exec kubeadm join phase etcd-join --config "$config"
-tries=0
-until my_turn $tries || [ $tries -ge 80 ]; do
-  # Without an answer, a try takes 4 s longer.
-  if [ -n "$list" ]; then tries=$((tries + 1)); else tries=$((tries + 8)); fi
-  sleep 0.5
-done
+others_first=$(deadline 10)
+retry 40 0.5 my_turn
 exec kubeadm join phase etcd-join --config "$config"

@@ -38,5 +38,5 @@ test('etcd-turn.sh: its own learner of an interrupted join does not stop it', ()
 test('etcd-turn.sh: does not wait forever for a host that fails, nor for an etcd that does not answer', () => {
   expect(pausesBeforeJoin([member(1)])).toBe(20);
   expect(pausesBeforeJoin([member(1), member(2, true)])).toBe(80);
-  expect(pausesBeforeJoin([''])).toBe(10);
+  expect(pausesBeforeJoin([''])).toBe(80);
 });

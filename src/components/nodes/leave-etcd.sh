@@ -1,5 +1,6 @@
 #!/bin/sh
 # leave-etcd.sh remove: removes an etcd member; a leader hands its leadership over first. leave-etcd.sh check: exits 0 if it is gone.
+# uses: deadline.sh
 set -u
 : "${address:?of the leaving member}" "${successor?address of a member that stays}" "${reachable?yes or empty}"
 : "${endpoints:?}" "${ca:?}" "${cert:?}" "${key:?}"
@@ -29,11 +30,10 @@ if [ -n "$reachable" ] && [ -n "$successor" ]; then
 fi
 # For some seconds after another change, etcd refuses the next one. So does a member that cannot reach the others itself: until a host with a new
 # address has lost the former one, it calls them from that one, which its certificate does not name. So the others are asked too.
-tries=0
+due=$(deadline 45)
 while find_member "$address" && [ -n "$id" ]; do
   others=$(printf '%s\n' "$members" | grep -v "^$id," | cut -d , -f 5 | grep -o 'https://[^ ]*')
   for member in "$endpoints" $others; do etcd "$member" member remove "$id" && exit; done
-  tries=$((tries + 1))
-  [ $tries -lt 10 ] || exit 1
+  if passed "$due"; then exit 1; fi
   sleep 2
 done

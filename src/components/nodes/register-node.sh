@@ -2,6 +2,7 @@
 # register-node.sh register: registers this control-plane node again. register-node.sh check: exits 0 if it is a node with a range for its pods.
 # Kubernetes assigns another range. Its pods have addresses of the former one, and so has the bridge: the
 # pods are deleted, as Kubernetes does within a minute if the node stays away, and the phase pod-network configures the new range.
+# uses: deadline.sh
 set -u
 : "${node:?}" "${server:?the apiserver on this host}" "${cni:?configuration of the built-in pod network}"
 
@@ -21,9 +22,4 @@ if [ -e "$cni" ] && [ -z "$found" ]; then
   rm -f "$cni"
 fi
 systemctl restart kubelet || exit 1
-tries=0
-until has_range; do
-  tries=$((tries + 1))
-  [ $tries -lt 60 ] || exit 1
-  sleep 1
-done
+retry 90 1 has_range

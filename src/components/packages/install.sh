@@ -1,5 +1,6 @@
 #!/bin/sh
 # install FILE.deb…: installs packages from an archive without a network.
+# uses: deadline.sh
 set -eu
 : "${archive:?tar of all packages}" "${unsynced:?lists what a power loss may have emptied}"
 
@@ -29,11 +30,10 @@ sync "$unsynced"
 export DEBIAN_FRONTEND=noninteractive
 # dpkg does not wait for its lock, and a fresh machine installs updates in its first minutes.
 quick_dpkg() {
-  tries=0
+  due=$(deadline 500)
   until dpkg --force-confdef --force-confold --force-unsafe-io "$@" 2> "$directory/errors"; do
     cat "$directory/errors" >&2
-    grep -q 'locked by another process' "$directory/errors" && [ "$tries" -lt 100 ] || return 1
-    tries=$((tries + 1))
+    grep -q 'locked by another process' "$directory/errors" && ! passed "$due" || return 1
     sleep 5
   done
   cat "$directory/errors" >&2

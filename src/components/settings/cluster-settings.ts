@@ -8,6 +8,7 @@ import { apiFunction, wholeLines } from '../kubeadm/api-curl.ts';
 import { initConfigPath } from '../kubeadm/first-master.ts';
 import type { ClusterSettings } from '../kubeadm/kubeadm-config.ts';
 import { readDocument, readDocuments } from '../kubeadm/yaml-documents.ts';
+import { shellFunctions } from '../shell-program.ts';
 import { withoutDefaults } from './kubeadm-defaults.ts';
 
 /** On kubeadm's ConfigMaps, as JSON: what trivet gave to kubeadm last, without kubeadm's defaults. Like kubectl's last-applied-configuration. */
@@ -52,11 +53,9 @@ export const storedSettings: Fact<StoredSettings> = {
     'sh',
     '-c',
     // As lists: one without items is no error.
-    `${apiFunction}
-for i in 1 2 3 4 5; do
-  all=$(api ${['kubeadm-config', 'kubelet-config', 'kube-proxy'].map((name) => `'${configMaps}?fieldSelector=metadata.name%3D${name}'`).join(' ')}) && printf '%s\\n' "$all" && exit 0
-  sleep 1
-done; exit 1`,
+    `${shellFunctions('deadline.sh')}${apiFunction}
+get() { all=$(api ${['kubeadm-config', 'kubelet-config', 'kube-proxy'].map((name) => `'${configMaps}?fieldSelector=metadata.name%3D${name}'`).join(' ')}); }
+retry 15 1 get && printf '%s\\n' "$all"`,
   ],
   timeoutSeconds: 60,
   secret: true,

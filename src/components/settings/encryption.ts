@@ -9,6 +9,7 @@ import { Failure } from '../../model/failure.ts';
 import { fieldsOf, listOf } from '../../model/json.ts';
 import { reveal } from '../../model/secret.ts';
 import { completedMaster } from '../kubeadm/joining.ts';
+import { shellFunctions } from '../shell-program.ts';
 import { currentSettings } from './cluster-settings.ts';
 
 /** As the running apiserver sees the file: on the host it may have another path, or have been replaced. Empty without one. */
@@ -17,7 +18,8 @@ const inUse: Fact<{ readonly runs: boolean; readonly text: string }> = {
   argv: [
     'sh',
     '-c',
-    `pid=$(pgrep -xo kube-apiserver) || exit 1
+    `${shellFunctions('processes.sh')}pid=$(processes kube-apiserver | head -n 1)
+[ -n "$pid" ] || exit 1
 path=$(tr '\\0' '\\n' < /proc/$pid/cmdline | sed -n 's/^--encryption-provider-config=//p' | tail -n 1)
 [ -z "$path" ] || cat "/proc/$pid/root$path"`,
     'encryption-in-use',

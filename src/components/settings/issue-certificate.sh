@@ -1,6 +1,7 @@
 #!/bin/sh
 # Issues the apiserver's certificate again, and waits until the apiserver serves it. Standard input: kubeadm's configuration with
 # @DIRECTORY@ in place of the directory of the certificates. Arguments: the names that the new certificate must have.
+# uses: deadline.sh
 set -u
 : "${address:?of this host}" "${replace_pair:?program}"
 pki=${pki:-/etc/kubernetes/pki}
@@ -30,12 +31,6 @@ sed "s|@DIRECTORY@|$directory|" > "$directory/kubeadm.yaml"
 kubeadm init phase certs apiserver --config "$directory/kubeadm.yaml" || exit 1
 sh -c "$replace_pair" replace-pair "$directory/apiserver" $pki/apiserver || exit 1
 
-seconds=0
-until served "$@"; do
-  if [ $seconds -ge 180 ]; then
-    echo "the apiserver still serves its former certificate"
-    exit 1
-  fi
-  sleep 1
-  seconds=$((seconds + 1))
-done
+retry 180 1 served "$@" && exit
+echo "the apiserver still serves its former certificate"
+exit 1

@@ -1,6 +1,7 @@
 #!/bin/sh
 # Stores the settings in the cluster, for nodes that join and for kubeadm. Standard input: a patch of the ConfigMap kubeadm-config in one
 # line, then kubeadm's configuration.
+# uses: deadline.sh
 set -u
 umask 077
 directory=$(mktemp -d /run/trivet-settings.XXXXXX) || exit 1
@@ -15,8 +16,4 @@ publish() {
     admin_kubectl -n kube-system patch configmap kubeadm-config --type merge --patch-file "$directory/patch.json"
 }
 # The endpoint may be moving.
-for _ in 1 2 3 4; do
-  publish && exit
-  sleep 2
-done
-publish
+retry 30 2 publish

@@ -1,38 +1,32 @@
 #!/bin/sh
 # Replaces a configuration file of a component, and waits until the component runs with it. If it does not, restores the former file and
 # fails. Standard input: the new file.
-# uses: apiserver-ready.sh
+# uses: apiserver-ready.sh upgrade/restarts.sh settings/running-manifest.sh
 set -u
 : "${component:?kubelet, etcd, or another component of the control plane}" "${file:?}" "${address:?of this host}"
 former=${file%/*}/.${file##*/}.trivet-former
 new=${file%/*}/.${file##*/}.trivet-new
-proc=${proc:-/proc}
-pods=${pods:-/var/log/pods}
+# What ran before the change. A run that continues an interrupted one must not take that for the new one.
+first=${file%/*}/.${file##*/}.trivet-first
 
-# The processes of the component. The kernel keeps 15 characters of a name.
-name=$(printf %.15s "$component")
-processes() {
-  for process in "$proc"/[0-9]*; do
-    read -r found < "$process/comm" && [ "$found" = "$name" ] && echo "${process##*/}"
-  done 2> /dev/null
-}
+# Prints "PROCESS INSTANCE" for each process of the component. A changed manifest makes another pod; a restart of its container does not.
+running() { if [ "$component" = kubelet ]; then processes kubelet.service | sed 's/.*/& &/'; else pod_processes "$component"; fi; }
+instances() { running | cut -d ' ' -f 2; }
 
 # For the others it is enough that they keep running.
 healthy() {
+  [ "$component" = kubelet ] || ! lags "$component" "$file" || return
   case $component in
     kube-apiserver) apiserver_ready "$address" ;;
-    etcd)
-      pki=/etc/kubernetes/pki/etcd
-      # Where it is not installed, etcd's own container has it.
-      container=$(grep -lsx etcd /proc/[0-9]*/comm | head -n 1)
-      PATH=$PATH:${container%/comm}/root/usr/local/bin etcdctl --command-timeout=3s --endpoints=https://127.0.0.1:2379 --cacert=$pki/ca.crt --cert=$pki/server.crt --key=$pki/server.key \
-        endpoint health > /dev/null 2>&1 ;;
+    etcd) etcd_answers ;;
   esac
 }
 
-# The directories with the logs of the component's pods: a changed manifest gets a new one.
-logs() { ls -d "$pods"/kube-system_"$component"-*/"$component" 2> /dev/null; }
-new_logs() { logs | grep -vxF -- "$known"; }
+# A changed manifest gets a new directory for its logs.
+new_logs() { pod_logs "$component" | grep -vxF -- "$known"; }
+
+# An apiserver gives up after 20 s without etcd, which may take minutes to start.
+waited_for_etcd() { [ "$component" = kube-apiserver ] && tail -qn 20 "$@" 2> /dev/null | grep -q 'storage.*context deadline exceeded'; }
 
 restarts() { systemctl show --property=NRestarts kubelet | tr -cd 0-9; }
 
@@ -47,7 +41,9 @@ crashes() {
     for directory in $(new_logs); do
       for log in "$directory"/*.log; do
         number=${log##*/}
-        [ "${number%.log}" -ge 2 ] 2> /dev/null && return
+        # The log before it is that of the last container that has ended.
+        [ "${number%.log}" -ge 2 ] 2> /dev/null && [ -e "$directory/$((${number%.log} - 1)).log" ] &&
+          ! waited_for_etcd "$directory/$((${number%.log} - 1)).log" && return
       done
     done
     false
@@ -65,41 +61,63 @@ explain() {
   fi
 }
 
-# put FILE: replaces the configuration, and waits until another process has been healthy for 4 s.
+# put FILE: replaces the configuration, and waits until a process that has it has been healthy for 4 s.
 put() {
-  before=$(processes)
-  known=$(logs)
-  # An earlier run was interrupted after this: the process has the file already.
-  if cmp -s "$1" "$file"; then before=; fi
+  known=$(pod_logs "$component")
+  if [ "$component" = kubelet ]; then
+    outdated=$(instances)
+  elif cmp -s "$1" "$former"; then
+    outdated=$(cmp -s "$1" "$file" || instances | grep -vxF -f "$first")
+  else
+    outdated=$(cat "$first" && { cmp -s "$1" "$file" || instances; })
+  fi
   mv -f -- "$1" "$file"
   sync -- "$file"
   if [ "$component" = kubelet ]; then
     restarted=$(restarts)
     systemctl restart kubelet
   fi
-  seconds=0 steady=0 absent=0 last=
+  case $component in etcd | kube-apiserver) due=$(deadline "$(start_seconds 180)") ;; *) due=$(deadline 180) ;; esac
+  steady=0 last='' missed=$(deadline 30)
   while [ $steady -lt 4 ]; do
-    if [ $seconds -ge 180 ] || crashes; then return 1; fi
+    if passed "$due" || crashes; then return 1; fi
     sleep 1
-    seconds=$((seconds + 1))
-    now=$(processes)
-    if [ -n "$now" ] && [ "$now" != "$before" ] && [ "$now" = "$last" ] && healthy; then steady=$((steady + 1)); else steady=0; fi
+    now=$(running)
+    if [ -n "$now" ] && [ "$now" = "$last" ] && has_new && healthy; then steady=$((steady + 1)); else steady=0; fi
     last=$now
-    [ -n "$now" ] || absent=$((absent + 1))
-    # A kubelet that has reached no apiserver since it started never ends the former pod, so it does not start the new one either.
-    if [ $absent -eq 30 ] && [ "$component" != kubelet ] && [ -z "$(new_logs)" ]; then
-      absent=31
+    [ -z "$now" ] || missed=$(deadline 30)
+    if [ "$component" != kubelet ] && passed "$missed" && is_held_up; then
+      missed=$(deadline 90)
       systemctl restart kubelet
     fi
   done
 }
+has_new() { [ -z "$outdated" ] || ! echo "$now" | cut -d ' ' -f 2 | grep -qxF -- "$outdated"; }
 
-if [ ! -e "$former" ]; then cp -a -- "$file" "$former.new" && sync -- "$former.new" && mv -- "$former.new" "$former" || exit 1; fi
-cp -a -- "$file" "$new" && cat > "$new" || exit 1
+# A kubelet that has reached no apiserver since it started never ends the former pod, so it does not start the new one either. And it waits up
+# to five minutes before it starts a container that has ended several times.
+is_held_up() {
+  for directory in $(new_logs); do
+    waited_for_etcd "$directory"/*.log
+    return
+  done
+}
+
+[ "$component" = kubelet ] || refuse_copies "$component" "$file" || exit 1
+if [ ! -e "$former" ]; then
+  instances > "$first" && cp -a -- "$file" "$former.new" && sync -- "$first" "$former.new" && mv -- "$former.new" "$former" || exit 1
+fi
+touch -- "$first" && cp -a -- "$file" "$new" && cat > "$new" || exit 1
 if put "$new"; then
-  rm -f -- "$former"
+  rm -f -- "$former" "$first"
   exit
 fi
 explain
-if put "$former"; then echo "$component runs with its former settings again"; else echo "$component does not run with its former settings either"; fi
+# By a link, which needs no room on the disk. Until the component runs with it, the change counts as unfinished.
+if ln -f -- "$former" "$new" && put "$new"; then
+  echo "$component runs with its former settings again"
+else
+  echo "$component does not run with its former settings either"
+fi
+! cmp -s "$former" "$file" || rm -f -- "$former" "$first"
 exit 1

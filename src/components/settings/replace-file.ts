@@ -3,7 +3,7 @@
 import { createHash } from 'node:crypto';
 import type { Host } from '../../model/host.ts';
 import type { Step } from '../../model/step.ts';
-import { shellProgram } from '../shell-program.ts';
+import { shellFunctions, shellProgram } from '../shell-program.ts';
 
 export interface NewFile {
   /** The kubelet, or a static pod of the control plane. */
@@ -22,8 +22,8 @@ export interface ReplaceFileInput extends NewFile {
   readonly hint?: string;
 }
 
-/** Both files, the new one and the restored one, get three minutes. */
-export const replaceSeconds = 420;
+/** Both files, the new one and the restored one, get three minutes; with a large etcd up to 13 (start_seconds in restarts.sh). */
+export const replaceSeconds = 1800;
 
 export function replaceFileStep(host: Host, { id, changes, title, hint, ...file }: ReplaceFileInput): Step {
   const { component, content } = file;
@@ -54,12 +54,17 @@ export function areReplaced(files: readonly NewFile[]): readonly string[] {
   return [
     'sh',
     '-c',
-    'while [ $# -gt 0 ]; do test ! -e "$1" && test "$(sha256sum < "$2")" = "$3  -" || exit 1; shift 3; done',
+    `${shellFunctions('settings/running-manifest.sh')}
+while [ $# -gt 0 ]; do
+  test ! -e "$1" && test "$(sha256sum < "$2")" = "$3  -" || exit 1
+  [ "$4" = kubelet ] || { refuse_copies "$4" "$2" && ! lags "$4" "$2"; } || exit 1
+  shift 4
+done`,
     'replaced',
-    ...files.flatMap(({ path, content }) => {
+    ...files.flatMap(({ component, path, content }) => {
       const slash = path.lastIndexOf('/');
       const former = `${path.slice(0, slash)}/.${path.slice(slash + 1)}.trivet-former`;
-      return [former, path, createHash('sha256').update(content).digest('hex')];
+      return [former, path, createHash('sha256').update(content).digest('hex'), component];
     }),
   ];
 }

@@ -2,6 +2,7 @@
 # Tries the settings of Kubernetes' components with the programs of a later version. Prints what they refuse, and fails then.
 # Arguments: for each component the Kubernetes version, its name, its image or systemd unit, and its arguments, one on a line. A unit has
 # those of its process.
+# uses: settings/running-manifest.sh
 set -u
 : "${proxy_config?the configuration of kube-proxy}" "${stored?lines GROUP/VERSION RESOURCE, for alpha and beta APIs that have objects}"
 proc=${proc:-/proc}
@@ -42,7 +43,7 @@ find_program() {
 # Prints --flag=value on each line. Omits the flag that replace-kubelet.sh removes, and values that refer to variables of a pod.
 list_arguments() {
   case $origin in
-    *.service) tr '\0' '\n' < "$proc/$(systemctl show --property=MainPID "$origin" | tr -cd 0-9)/cmdline" | tail -n +2 ;;
+    *.service) tr '\0' '\n' < "$proc/$(processes "$origin")/cmdline" | tail -n +2 ;;
     *) printf %s "$1" ;;
   esac | awk '{ printf "%s%s", (/^-[-A-Za-z]/ ? "\n" : bare ? "=" : " "), $0; bare = /^-[^=]*$/ }' |
     grep -v -e '^$' -e '^--pod-infra-container-image=' -e '[$]('
@@ -103,6 +104,8 @@ while [ $# -gt 0 ]; do
   version=$1 name=$2 origin=$3
   list_arguments "$4" > "$arguments"
   shift 4
+  manifest=${manifests:-/etc/kubernetes/manifests}/$name.yaml
+  [ ! -e "$manifest" ] || refuse_copies "$name" "$manifest" || exit 1
   # Where an image cannot be mounted, its program is not tried: a component that does not start gets its former version back.
   if [ -s "$arguments" ] && find_program; then
     # The kubelet and kube-proxy handle --version before their feature gates and configuration files; the others set their gates first.

@@ -9,7 +9,7 @@ link=${link:-/usr/local/bin/etcd}
 former=${former:-/var/lib/trivet/former-etcd}
 
 if [ "${1-}" = --check ]; then
-  [ ! -e "$former" ] && [ "$(readlink "$link")" = "$program" ] && runs etcd "$link"
+  [ ! -e "$former" ] && [ "$(readlink "$link")" = "$program" ] && runs "$unit" "$link"
   exit
 fi
 
@@ -21,12 +21,12 @@ hand_over "$successor"
 start() {
   ln -sfn -- "$1" "$link.trivet-new" && mv -fT -- "$link.trivet-new" "$link" || return
   systemctl restart "$unit" || return
-  begin=$(uptime) steady=0 last=
+  due=$(deadline "$(start_seconds 120)") steady=0 last=
   while [ $steady -lt 4 ]; do
-    [ $(($(uptime) - begin)) -lt "${patience:=120}" ] || return 1
+    if passed "$due"; then return 1; fi
     sleep 1
-    now=$(processes etcd)
-    if [ "$now" = "$last" ] && runs etcd "$link" && etcd_ctl endpoint health > /dev/null 2>&1; then steady=$((steady + 1)); else steady=0; fi
+    now=$(processes "$unit")
+    if [ "$now" = "$last" ] && runs "$unit" "$link" && etcd_answers; then steady=$((steady + 1)); else steady=0; fi
     last=$now
   done
 }

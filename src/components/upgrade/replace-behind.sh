@@ -3,16 +3,16 @@
 # The kubelet is stopped meanwhile: a running one would wait 10 to 15 s before it starts a pod that replaces another.
 # Arguments: the programs that replace each manifest (replace-file.sh), the apiserver's first. Standard input: the manifests in base64, a line
 # each; an empty line if etcd is elsewhere.
-# uses: upgrade/restarts.sh
+# uses: upgrade/restarts.sh settings/running-manifest.sh
 set -u
 : "${successor?address of a member that can lead etcd, or empty}"
 manifests=${manifests:-/etc/kubernetes/manifests}
 IFS= read -r apiserver
 IFS= read -r etcd
 
-# differs NAME BASE64: whether the manifest on this host is another one. is_due: that, or an earlier run did not see the component run with it.
+# differs NAME BASE64: whether the manifest on this host is another one. is_due: that, or the component is not known to run with it.
 differs() { [ -n "$2" ] && ! printf %s "$2" | base64 -d | cmp -s - "$manifests/$1.yaml"; }
-is_due() { differs "$@" || [ -e "$manifests/.$1.yaml.trivet-former" ]; }
+is_due() { differs "$@" || [ -e "$manifests/.$1.yaml.trivet-former" ] || lags "$1" "$manifests/$1.yaml"; }
 
 replacing='' written=''
 # write NAME BASE64 PROGRAM: returns once the manifest is there. The program goes on until the component runs with it.
@@ -43,6 +43,7 @@ end_both() {
   end etcd
 }
 
+for component in kube-apiserver ${etcd:+etcd}; do refuse_copies "$component" "$manifests/$component.yaml" || exit 1; done
 trap 'systemctl start kubelet; exit 143' HUP INT TERM PIPE
 systemctl stop kubelet
 end_both "$@"

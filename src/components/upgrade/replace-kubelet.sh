@@ -12,7 +12,7 @@ directory=${directory:-/var/lib/kubelet}
 former=${former:-/var/lib/trivet/former-kubelet}
 
 if [ "${1-}" = --check ]; then
-  [ ! -e "$former" ] && [ "$(readlink "$link")" = "$program" ] && runs kubelet "$link"
+  [ ! -e "$former" ] && [ "$(readlink "$link")" = "$program" ] && runs kubelet.service "$link"
   exit
 fi
 
@@ -37,12 +37,12 @@ start() {
   systemctl reset-failed kubelet 2> /dev/null
   restarted=$(restarts)
   systemctl start kubelet || return
-  begin=$(uptime) steady=0 last=
+  due=$(deadline "$(start_seconds 240)") steady=0 last=
   while [ $steady -lt "${settled:=4}" ]; do
-    if [ $(($(uptime) - begin)) -ge "${patience:=240}" ] || [ $(($(restarts) - restarted)) -ge 5 ]; then return 1; fi
+    if passed "$due" || [ $(($(restarts) - restarted)) -ge 5 ]; then return 1; fi
     sleep 1
-    now=$(processes kubelet kube-apiserver etcd)
-    if [ "$now" = "$last" ] && runs kubelet "$link" && healthy; then steady=$((steady + 1)); else steady=0; fi
+    now=$(processes kubelet.service kube-apiserver etcd)
+    if [ "$now" = "$last" ] && runs kubelet.service "$link" && healthy; then steady=$((steady + 1)); else steady=0; fi
     last=$now
   done
 }

@@ -5,6 +5,7 @@ import type { Phase } from '../../model/phase.ts';
 import type { Step } from '../../model/step.ts';
 import { binaries } from '../binaries/binaries.ts';
 import { etcdUnit, memberAccess } from '../etcd/etcd-paths.ts';
+import { replaceSeconds } from '../settings/replace-file.ts';
 import { restartProgram } from './restart-program.ts';
 import { successorOf } from './successor.ts';
 
@@ -39,7 +40,7 @@ export const upgradeEtcd: Phase = {
         kind: 'command',
         argv,
         check: [...argv, '--check'],
-        timeoutSeconds: 500,
+        timeoutSeconds: replaceSeconds,
         once: true,
         hint: `its former version was restored. On that host: journalctl -u ${etcdUnit} -n 50. Then run trivet upgrade again, or go back: trivet upgrade --rollback`,
       },

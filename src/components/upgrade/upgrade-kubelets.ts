@@ -45,7 +45,7 @@ export function upgradeKubelets(batch: readonly Host[]): Phase {
           argv,
           stdin: config.content,
           check: [...argv, '--check'],
-          timeoutSeconds: 900,
+          timeoutSeconds: 2100,
           once: true,
           hint: `the former kubelet was restored, and the node is still cordoned. On that host: journalctl -u kubelet -n 50. Then run trivet upgrade again, or go back: trivet upgrade --rollback`,
         },

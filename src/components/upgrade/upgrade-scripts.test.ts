@@ -15,7 +15,9 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { addPodProcess, addProcess } from '../../../test/fake-host/fake-processes.ts';
 import { runSync } from '../../../test/fake-host/lasting-shell.ts';
+import { passTime } from '../../../test/fake-host/run-program.ts';
 import type { ShellParameters } from '../shell-program.ts';
 import { restartProgram } from './restart-program.ts';
 
@@ -24,7 +26,10 @@ const apiserver = 99_000_100;
 const kubelet = 99_000_200;
 
 /** Only this advances the scripts' clock, so that a busy computer misses no deadline. */
-const takesLong = 'echo 5.00 > proc/uptime';
+const takesLong = passTime(60);
+
+/** For a fake systemctl. */
+const mainProcess = `[ $1 != show ] || { echo MainPID=${kubelet}; exit; }`;
 
 let directory = '';
 const at = (name: string) => join(directory, name);
@@ -35,16 +40,18 @@ function program(name: string, body: string): void {
   chmodSync(at(`bin/${name}`), 0o755);
 }
 
-function process(pid: number, comm: string, exe?: string): void {
-  mkdirSync(at(`proc/${pid}`), { recursive: true });
-  writeFileSync(at(`proc/${pid}/comm`), `${comm}\n`);
-  if (exe !== undefined) symlinkSync(at(exe), at(`proc/${pid}/exe`));
+function process(pid: number, name: string, exe?: string): void {
+  if (exe === undefined) addPodProcess(directory, { pid, name });
+  else {
+    addProcess(directory, pid, [name], `/system.slice/${name}.service`);
+    symlinkSync(at(exe), at(`proc/${pid}/exe`));
+  }
 }
 
 function run(file: string, parameters: ShellParameters, { args = [], input = '' }: { args?: readonly string[]; input?: string } = {}) {
   const { status, stdout, stderr } = runSync('sh', ['-c', restartProgram(file, parameters), 'upgrade', ...args], {
     input,
-    env: { PATH: `${at('bin')}:/usr/bin:/bin` },
+    env: { PATH: `${at('bin')}:/usr/bin:/bin`, clock: at('proc/uptime'), pods: at('pods'), manifests: at('manifests') },
     timeout: 30_000,
   });
   return { status, stdout, stderr };
@@ -118,6 +125,12 @@ describe('replace-behind.sh', () => {
     expect(text('log').match(/start kubelet.*/g)).toEqual(['start kubelet with one two', 'start kubelet with one one']);
   });
 
+  test('ends nothing while a copy defines one of the pods too', () => {
+    writeFileSync(at('manifests/etcd.yaml.bak'), 'metadata:\n  name: etcd\n');
+    expect(replace('two\n', 'two\n')).toMatchObject({ status: 1, stdout: expect.stringContaining('etcd.yaml.bak defines etcd too') });
+    expect(text('log')).toBe('');
+  });
+
   test('ends nothing if the manifest of the apiserver cannot be written', () => {
     const failing = ['echo no space left; exit 1', replaces('etcd')];
     expect(replace('two\n', 'two\n', failing)).toMatchObject({ status: 1, stdout: 'no space left\n' });
@@ -168,9 +181,10 @@ describe('replace-kubelet.sh', () => {
     [ -e broken ] && [ "$version" = new ] && exit 1
     mkdir -p proc/${apiserver} proc/${kubelet}
     echo kube-apiserver > proc/${apiserver}/comm
+    echo "0::/kubepods/pod$(ls pods | sed 's/.*_//')/1" > proc/${apiserver}/cgroup
     echo kubelet > proc/${kubelet}/comm
     ln -sfn "$(readlink bin/kubelet)" proc/${kubelet}/exe ;;
-  show) echo NRestarts=0 ;;
+  show) case $2 in *MainPID) echo MainPID=${kubelet} ;; *) echo NRestarts=0 ;; esac ;;
 esac`,
     );
   });
@@ -202,7 +216,7 @@ esac`,
       'curl',
       `[ "$(readlink bin/kubelet)" = "${at('old/kubelet')}" ] || { ${takesLong}; exit 28; }; case "$*" in *http_code*) printf 200 ;; esac`,
     );
-    const { status, stdout } = run('replace-kubelet.sh', { ...parameters(), patience: 2 }, { input: 'new: true\n' });
+    const { status, stdout } = run('replace-kubelet.sh', parameters(), { input: 'new: true\n' });
     expect([status, stdout]).toEqual([1, 'panic\nthe former kubelet runs again\n']);
   });
 
@@ -243,10 +257,10 @@ test('relink-etcd.sh restores the former etcd in time if the new one runs, but d
   process(kubelet, 'etcd', 'old/etcd');
   program('sleep', '');
   program('journalctl', 'echo waiting for its peers');
-  program('systemctl', `ln -sfn "$(readlink bin/etcd)" proc/${kubelet}/exe`);
+  program('systemctl', `${mainProcess}; ln -sfn "$(readlink bin/etcd)" proc/${kubelet}/exe`);
   program('etcdctl', `[ "$(readlink bin/etcd)" = "${at('old/etcd')}" ] || { ${takesLong}; exit 1; }`);
   const { status, stdout } = run('relink-etcd.sh', {
-    ...{ program: at('new/etcd'), unit: 'trivet-etcd.service', member: '192.0.2.31', successor: '', apiserver: '', patience: 2 },
+    ...{ program: at('new/etcd'), unit: 'trivet-etcd.service', member: '192.0.2.31', successor: '', apiserver: '' },
     ...{ ca: 'ca', cert: 'cert', key: 'key', link: at('bin/etcd'), former: at('former-etcd'), proc: at('proc') },
   });
   expect([status, stdout, readlinkSync(at('bin/etcd'))]).toEqual([
@@ -254,6 +268,25 @@ test('relink-etcd.sh restores the former etcd in time if the new one runs, but d
     'waiting for its peers\netcd runs with its former version again\n',
     at('old/etcd'),
   ]);
+});
+
+test.each([
+  [100, 1],
+  [4000, 0],
+])('relink-etcd.sh: a member with %d MB that needs 5 minutes to start', (megabytes, status) => {
+  for (const version of ['old', 'new']) writeFileSync(at(`${version}/etcd`), '');
+  symlinkSync(at('old/etcd'), at('bin/etcd'));
+  process(kubelet, 'etcd', 'old/etcd');
+  program('stat', `echo ${megabytes}000000`);
+  program('sleep', '');
+  program('journalctl', '');
+  program('systemctl', `${mainProcess}; ln -sfn "$(readlink bin/etcd)" proc/${kubelet}/exe`);
+  program('etcdctl', `[ "$(cut -d . -f 1 "$clock")" -ge 300 ] || { ${takesLong}; exit 1; }`);
+  const parameters = {
+    ...{ program: at('new/etcd'), unit: 'trivet-etcd.service', member: '192.0.2.31', successor: '', apiserver: '' },
+    ...{ ca: 'ca', cert: 'cert', key: 'key', link: at('bin/etcd'), former: at('former-etcd'), proc: at('proc') },
+  };
+  expect(run('relink-etcd.sh', parameters).status).toBe(status);
 });
 
 test('relink-etcd.sh: the apiserver beside it ends first, then another member leads; a version that does not run goes back', () => {
@@ -265,7 +298,7 @@ test('relink-etcd.sh: the apiserver beside it ends first, then another member le
   program('journalctl', 'echo panic');
   program(
     'systemctl',
-    `say "$*"; [ ! -e broken ] || [ "$(readlink bin/etcd)" != "${at('new/etcd')}" ] || exit 1; ln -sfn "$(readlink bin/etcd)" proc/${kubelet}/exe`,
+    `${mainProcess}; say "$*"; [ ! -e broken ] || [ "$(readlink bin/etcd)" != "${at('new/etcd')}" ] || exit 1; ln -sfn "$(readlink bin/etcd)" proc/${kubelet}/exe`,
   );
   program(
     'etcdctl',

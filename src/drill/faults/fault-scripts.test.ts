@@ -82,8 +82,8 @@ describe('faults', () => {
     ['local-care.yaml', 'w1', 'balancer-killed', 'trivet-care.service'],
     ['vip-haproxy.yaml', 'm1', 'balancer-frozen', 'trivet-balancer.service'],
     ['etcd-machines.yaml', 'e1', 'etcd-restarted', 'trivet-etcd.service'],
-    ['three-masters-vip.yaml', 'm1', 'etcd-killed', '[ "$comm" = etcd ]'],
-    ['three-masters-vip.yaml', 'm1', 'controller-manager-killed', '[ "$comm" = kube-controller ]'],
+    ['three-masters-vip.yaml', 'm1', 'etcd-killed', 'processes etcd;'],
+    ['three-masters-vip.yaml', 'm1', 'controller-manager-killed', 'processes kube-controller-manager;'],
     ['three-masters-vip.yaml', 'm1', 'containerd-killed', '--kill-whom=main containerd.service'],
   ] as const)('%s, %s: %s goes to %s', (example, host, fault, text) => {
     expect(scriptsOn(named(fault), hostOf(example, host), clusterOf(example))).toMatchObject({ inject: expect.stringContaining(text) });

@@ -1,11 +1,12 @@
-/** Kills, suspends or restarts the process of a static pod, which is found by its name and its cgroup. */
+/** Kills, suspends or restarts the process of a static pod. */
 
+import { shellFunctions } from '../../components/shell-program.ts';
 import type { FaultScripts } from './fault.ts';
 import type { ProcessMode } from './missing-process.ts';
 
 /** `program`: such as kube-controller-manager. */
 export function staticPodScripts(program: string, mode: ProcessMode): FaultScripts {
-  const find = pids(program);
+  const find = `${shellFunctions('processes.sh')}pids() { processes ${program}; }\n`;
   const present = `[ -n "$(pids)" ] || { echo 'no ${program} of a static pod runs there'; exit 1; }\n`;
   const signal = (name: string) => `${find}found=$(pids)
 [ -n "$found" ] || { echo 'no ${program} of a static pod runs there'; exit 1; }
@@ -23,22 +24,4 @@ done
     recover: mode === 'frozen' ? `${find}for p in $(pids); do kill -s CONT "$p" 2> /dev/null; done\ntrue\n` : '',
     gone: `${find}${present}${mode === 'frozen' ? noneStopped : ''}`,
   };
-}
-
-/**
- * The uid of a static pod is a digest of 32 digits. Pods created through the API, and everything nested in them, have a UUID in their
- * path. The kernel truncates process names to 15 characters.
- */
-function pids(program: string): string {
-  const d = '[0-9a-f]';
-  return `pids() {
-  for d in /proc/[0-9]*; do
-    { read -r comm < "$d/comm"; } 2> /dev/null || continue
-    [ "$comm" = ${program.slice(0, 15)} ] || continue
-    cgroup=$(cat "$d/cgroup" 2> /dev/null) || continue
-    case $cgroup in *pod${d.repeat(8)}[-_]${d.repeat(4)}[-_]*) continue ;; esac
-    case $cgroup in */kubepods*pod${d.repeat(32)}[./]*) echo "\${d#/proc/}" ;; esac
-  done
-}
-`;
 }

@@ -1,5 +1,6 @@
 /** Kills, suspends or restarts the processes of a systemd unit. */
 
+import { shellFunctions } from '../../components/shell-program.ts';
 import type { FaultScripts } from './fault.ts';
 import type { ProcessMode } from './missing-process.ts';
 
@@ -22,12 +23,7 @@ export function unitScripts(unit: string, mode: ProcessMode, { mainOnly = false 
 
 /** Gives systemd 10 s to restart the unit by itself, as without a drill. */
 function startedAgain(unit: string): string {
-  return `i=0
-while [ $i -lt 50 ]; do
-  systemctl is-active --quiet ${unit} && exit 0
-  sleep 0.2
-  i=$((i + 1))
-done
+  return `${shellFunctions('deadline.sh')}retry 10 0.2 systemctl is-active --quiet ${unit} && exit 0
 systemctl reset-failed ${unit} 2> /dev/null
 systemctl start ${unit}
 `;

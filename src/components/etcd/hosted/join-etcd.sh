@@ -1,5 +1,6 @@
 #!/bin/sh
 # join-etcd.sh join: adds this host's member to a running etcd, as a learner until it has all data. join-etcd.sh check: exits 0 if it votes.
+# uses: deadline.sh
 set -u
 : "${name:?of the member}" "${address:?of this host}" "${endpoints:?of the running members}" "${ca:?}" "${cert:?}" "${key:?}"
 : "${config:?etcd.yaml}" "${data:?directory}" "${unit:?}" "${joining:?path of a marker: the data are those of an unfinished join}"
@@ -38,13 +39,13 @@ if [ -e "$data/member" ] && [ ! -e "$joining" ]; then
 fi
 touch "$joining" && sync "$joining" || exit 1
 # The join begins again. etcd accepts one learner at a time: others are left from interrupted joins too.
-tries=0 learners=
-until find_self && learners=$(printf '%s\n' "$members" | grep ', true$' | cut -d , -f 1) && [ -z "$learners" ]; do
-  [ $tries -lt 15 ] || exit 1
-  [ $tries -eq 0 ] || sleep 2
-  tries=$((tries + 1))
+no_learners() {
+  find_self || return
+  learners=$(printf '%s\n' "$members" | grep ', true$' | cut -d , -f 1)
   for id in $learners; do etcd member remove "$id"; done
-done
+  [ -z "$learners" ] || { find_self && ! printf '%s\n' "$members" | grep -q ', true$'; }
+}
+retry 60 2 no_learners || exit 1
 # An interrupted run may have asked for the promotion: then this member has just become a voter, and keeps its data.
 if votes; then
   rm -f -- "$joining"
@@ -53,13 +54,9 @@ fi
 rm -rf -- "${data:?}/member" || exit 1
 
 # For some seconds after another change, etcd refuses the next one.
-tries=0
-until find_self && [ -n "$self" ]; do
-  [ $tries -lt 15 ] || exit 1
-  [ $tries -eq 0 ] || sleep 2
-  tries=$((tries + 1))
-  etcd member add "$name" --learner --peer-urls="$peer"
-done
+is_listed() { find_self && [ -n "$self" ]; }
+add() { is_listed || { etcd member add "$name" --learner --peer-urls="$peer"; is_listed; }; }
+retry 60 2 add || exit 1
 
 # At its first start, a new member must know exactly the present ones. Later starts ignore this, and must not have this configuration: with
 # it, a member that has lost its data would start again, and has forgotten its votes.
@@ -71,12 +68,13 @@ chmod 644 "$first"
 printf '[Service]\nExecStart=\nExecStart=/usr/local/bin/etcd --config-file=%s\n' "$first" > "$override/join.conf"
 systemctl daemon-reload && systemctl start "$unit" || exit 1
 
-# etcd refuses to promote a learner until it has almost all data.
-tries=0
-until find_self && votes; do
-  [ $tries -lt 300 ] || exit 1
-  [ $tries -eq 0 ] || sleep 1
-  tries=$((tries + 1))
-  etcd member promote "${self%%,*}"
+# etcd refuses to promote a learner until it has almost all data. The limit begins again while they arrive.
+received=''
+promote() { etcd member promote "${self%%,*}"; find_self && votes; }
+until promote; do
+  size=$(du -sk "$data/member/snap" 2> /dev/null | cut -f 1)
+  [ "${size:-0}" -le "${received:--1}" ] || received=${size:-0} due=$(deadline 300)
+  if passed "$due"; then exit 1; fi
+  sleep 1
 done
 rm -f -- "$joining"

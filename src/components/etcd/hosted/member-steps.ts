@@ -101,7 +101,7 @@ function firstSteps(cluster: Cluster, host: Host, members: readonly EtcdMember[]
       kind: 'command',
       argv: run('join'),
       check: run('check'),
-      timeoutSeconds: 900,
+      timeoutSeconds: 3600,
       hint: `journalctl -u ${etcdUnit} -n 50; etcd accepts no new member while another one does not answer (trivet status)`,
     },
   };
