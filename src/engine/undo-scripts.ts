@@ -43,16 +43,11 @@ systemctl restart "$1" && mkdir -p "$(dirname "$3")" && : > "$3"
 /** Argument: marker. */
 export const UNIT_RESTARTED = '[ -e "$1" ]';
 
-/** Arguments: packages. Waits up to 2 minutes for another program that installs packages: dpkg itself does not. */
+/**
+ * Arguments: purge or check, and packages. Keeps those that other packages need, or whose configuration was edited. Waits up to 2 minutes
+ * for another program that installs packages: dpkg itself does not.
+ */
 export const PURGE = hostScript('engine/scripts/purge.sh');
-
-export const PURGED = `
-left=0
-for name; do
-  case $(dpkg-query -W -f '\${db:Status-Status}' "$name" 2> /dev/null) in installed|unpacked|half-*) echo "package $name"; left=1 ;; esac
-done
-exit $left
-`;
 
 /** Cancels entries of the receipt. Arguments: receipt, directory of RESTART_UNIT's markers, the lines to append. */
 export const FORGET = String.raw`

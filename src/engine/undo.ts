@@ -114,7 +114,8 @@ function undoOne(step: MakeStep, entry: ReceiptEntry): readonly Step[] {
     }
     case 'packages': {
       const hint = 'dpkg --audit lists packages that are half removed';
-      const action = command(scripts.PURGE, scripts.PURGED, entry.names, { hint, timeoutSeconds: 600 });
+      const check = script(scripts.PURGE, 'check', ...entry.names);
+      const action = command(scripts.PURGE, '', ['purge', ...entry.names], { check, hint, timeoutSeconds: 600 });
       return [step(`packages-${digestOf(entry.names.join()).slice(0, 8)}`, `remove ${entry.names.length} packages`, action)];
     }
     case 'command':

@@ -1,12 +1,15 @@
 /** Simulates the engine's undo scripts. src/engine/undo.test.ts runs the real ones, and reset.test.ts those of complete hosts. */
 
+import { matchesGlob } from 'node:path';
 import * as scripts from '../../src/engine/undo-scripts.ts';
 import type { RunResult } from '../../src/model/connection.ts';
 import type { Answer, FakeMachine } from './fake-machine.ts';
 import { pathsUnder } from './machine-state.ts';
 
-export const undoAnswers: Answer = ([shell, flags, script, , ...args], machine) => {
+export const undoAnswers: Answer = ([shell, flags, script, name, ...args], machine) => {
   if (shell !== 'sh' || flags !== '-c') return undefined;
+  if (name === 'others-use') return {};
+  if (name === 'remove-own') return removeOwn(machine, args);
   const { files, packages } = machine;
   const [first = '', second = '', third = ''] = args;
   const unit = machine.units.get(first);
@@ -37,10 +40,8 @@ export const undoAnswers: Answer = ([shell, flags, script, , ...args], machine) 
     case scripts.UNIT_RESTARTED:
       return { code: files.has(first) ? 0 : 1 };
     case scripts.PURGE:
-      for (const name of args) purge(machine, name);
-      return {};
-    case scripts.PURGED:
-      return left(args.filter((name) => packages.has(name)));
+      if (first === 'purge') for (const name of args.slice(1)) purge(machine, name);
+      return left(args.slice(1).filter((name) => packages.has(name)));
     case scripts.FORGET: {
       const receipt = files.get(first);
       for (const marker of pathsUnder(machine, second)) files.delete(marker);
@@ -63,6 +64,20 @@ export const undoAnswers: Answer = ([shell, flags, script, , ...args], machine) 
 
 function pairs(args: readonly string[]): readonly (readonly [path: string, original: string])[] {
   return args.flatMap((path, index) => (index % 2 === 0 ? [[path, args[index + 1] ?? ''] as const] : []));
+}
+
+function removeOwn({ files }: FakeMachine, [verb, ...directories]: readonly string[]): Partial<RunResult> {
+  const found = pairs(directories).flatMap(([directory, patterns]) =>
+    [...files.keys()].flatMap((path) => {
+      const name = path.startsWith(`${directory}/`) ? path.slice(directory.length + 1).split('/')[0] : undefined;
+      if (name === undefined) return [];
+      const isOwn = patterns.split(' ').some((pattern) => matchesGlob(name, pattern));
+      return isOwn === (verb === 'others') ? [] : [isOwn ? path : `${directory}/${name}`];
+    }),
+  );
+  if (verb !== 'remove') return { ...left([...new Set(found)]), ...(verb === 'others' ? { code: 0 } : {}) };
+  for (const path of found) files.delete(path);
+  return {};
 }
 
 function restore({ files, put }: FakeMachine, path: string, original: string): void {

@@ -83,10 +83,15 @@ async function importSteps({ cluster, host, read }: PlanInput, phase: string): P
   });
 }
 
-function undoImages(references: readonly string[]): UndoCommand {
+/** Also removes the names by digest that containerd adds to an image: they would keep its layers. */
+export function undoImages(references: readonly string[]): UndoCommand {
   const images = quote(references);
   return undoScript(
-    `ctr -n k8s.io images rm ${images} 2> /dev/null`,
+    `all=$(ctr -n k8s.io images ls 2> /dev/null)
+for i in ${images}; do
+  digest=$(printf '%s\\n' "$all" | awk -v name="$i" '$1 == name { print $3 }')
+  ctr -n k8s.io images rm "$i" $(printf '%s\\n' "$all" | awk -v digest="$digest" '$3 == digest && $1 ~ "sha256:" { print $1 }') 2> /dev/null
+done`,
     `have=$(ctr -n k8s.io images ls -q 2> /dev/null); for i in ${images}; do printf '%s\\n' "$have" | grep -xF -- "$i"; done`,
   );
 }

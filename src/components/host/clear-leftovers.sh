@@ -4,7 +4,9 @@
 set -u
 units() {
   for unit in /etc/systemd/system/trivet-*.service; do
-    case $unit in *'*'* | */trivet-lab-*) ;; *) echo "${unit##*/}" ;; esac
+    # The owner may run trivet care for other services.
+    case $unit in *'*'* | */trivet-lab-*) continue ;; */trivet-care*) [ -n "$(ours "$unit")" ] || continue ;; esac
+    echo "${unit##*/}"
   done
 }
 ours() { grep -ls '^# Written by trivet' "$@" 2> /dev/null; }

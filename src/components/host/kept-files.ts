@@ -7,13 +7,13 @@ import { undoScript } from '../undo.ts';
 
 /** Beside the originals of single files, and deleted with the receipt. */
 export const keptKubernetesFiles = `${receiptDirectory}/originals/kubernetes`;
+const kept = keptKubernetesFiles;
 
 /** trivet has written into /etc/kubernetes already: the receipt is older than every change. */
 const begun = `grep -qsE '"component":"(first-master|join-masters|join-workers)"' ${receiptPath}`;
 
-/** Must precede everything that writes into /etc/kubernetes: the undo of kubeadm deletes the directory. */
+/** Must precede everything that writes into /etc/kubernetes: the undo of kubeadm deletes the files with kubeadm's names, such as a CA. */
 export function keepUsersFiles(host: Host): Step {
-  const kept = keptKubernetesFiles;
   return {
     id: 'machine/kubernetes-files',
     host: host.name,
@@ -35,10 +35,12 @@ export function keepUsersFiles(host: Host): Step {
       timeoutSeconds: 60,
       hint: 'ls -lR /etc/kubernetes; df -h /var/lib',
     },
-    // The copy stays until the receipt is deleted: reset repeats every undo, and that of kubeadm deletes the directory again.
-    undo: undoScript(
-      `if [ -d ${kept} ]; then mkdir -p /etc/kubernetes; cp -a ${kept}/. /etc/kubernetes; fi`,
-      `[ ! -d ${kept} ] || (cd ${kept} && find .) | while IFS= read -r path; do [ -e "/etc/kubernetes/$path" ] || [ -L "/etc/kubernetes/$path" ] || echo "/etc/kubernetes/$path is not restored"; done`,
-    ),
+    undo: restoreUsersFiles,
   };
 }
+
+/** Restores only what is missing. The copy stays until the receipt is deleted: reset repeats every undo, also that of kubeadm. */
+export const restoreUsersFiles = undoScript(
+  `if [ -d ${kept} ]; then mkdir -p /etc/kubernetes; cp -an ${kept}/. /etc/kubernetes; fi`,
+  `[ ! -d ${kept} ] || (cd ${kept} && find .) | while IFS= read -r path; do [ -e "/etc/kubernetes/$path" ] || [ -L "/etc/kubernetes/$path" ] || echo "/etc/kubernetes/$path is not restored"; done`,
+);

@@ -79,7 +79,7 @@ export function kubeadmPreflight(cluster: Cluster, host: Host, phase: string, la
   const isMember = host.roles.includes('master') && cluster.etcd.name === 'stacked';
   const data = isMember ? "if [ -e /var/lib/etcd/member ]; then echo '/var/lib/etcd has the data of an earlier member'; exit 1; fi; " : '';
   const argv = ['sh', '-c', `${data}kubeadm join phase preflight --config ${joinPath} && touch ${marker}`];
-  return { ...step, action: { ...step.action, argv }, undo: undoKubeadm({ stackedEtcd: cluster.etcd.name === 'stacked' }) };
+  return { ...step, action: { ...step.action, argv }, undo: undoKubeadm({ stackedEtcd: isMember }) };
 }
 
 /** One phase of kubeadm join as a step; `check` is a shell condition that succeeds once the phase is complete. */

@@ -1,6 +1,8 @@
 #!/bin/sh
-# Removes Kubernetes from a host that trivet did not set up. Its member has left etcd already.
+# Removes Kubernetes from a host that trivet did not set up. Its member has left etcd already. Arguments: the command that deletes its files.
+# uses: processes.sh
 set -eu
+: "${remove_pods:?program}"
 
 # With several container runtimes on a host, kubeadm must be told which one.
 socket=$(cat /var/lib/kubelet/kubeadm-flags.env /var/lib/kubelet/instance-config.yaml 2> /dev/null |
@@ -11,11 +13,9 @@ systemctl stop kubelet
 manifest=/etc/kubernetes/manifests/etcd.yaml
 if [ -e $manifest ]; then
   data=$(sed -n 's/^ *- --data-dir=//p' $manifest)
-  for process in /proc/[0-9]*; do
-    if tr '\0' '\n' < "$process/cmdline" | grep -qxF -- "--data-dir=$data"; then kill -KILL "${process#/proc/}"; fi
-  done 2> /dev/null
+  for process in $(processes etcd); do kill -KILL "$process" || true; done
   rm -rf --one-file-system -- "${data:?}/member"
 fi
-# Without a kubeconfig, it leaves the cluster alone.
-kubeadm reset -f ${socket:+--cri-socket "$socket"} --skip-phases=remove-etcd-member --kubeconfig /run/trivet/none
+socket=$socket sh -c "$remove_pods"
 rm -f /run/trivet/admin.pem
+"$@"

@@ -5,6 +5,7 @@ import { expect, test } from 'vitest';
 import { runSync } from '../../../test/fake-host/lasting-shell.ts';
 import { REMOVE, script } from '../../engine/host-scripts.ts';
 import { quote } from '../../model/quote.ts';
+import { removeOwnFiles } from '../host/shared-directories.ts';
 import { undoKubeadm } from './kubeadm-undo.ts';
 
 const unshare = ['--mount', '--propagation', 'private', '--pid', '--fork', '--mount-proc', '--net'];
@@ -38,6 +39,24 @@ test.skipIf(!canUnshare)('undoKubeadm unmounts a volume whose path has a space; 
 test.skipIf(!canUnshare)('REMOVE deletes nothing while anything is mounted below, and names the mount', () => {
   const result = inNamespaces(remove, 'echo "refused: $?"', 'cat /var/lib/kubelet/pods/1/other /mnt/file');
   expect(result).toEqual({ status: 0, stdout: `${volume}\nrefused: 3\n1\nprecious\n` });
+});
+
+const removeOwn = removeOwnFiles(['/var/lib/kubelet']);
+
+test.skipIf(!canUnshare)('removeOwnFiles deletes nothing below a mount, also where the directory is a link', () => {
+  const moved = 'mv /var/lib/kubelet /var/lib/moved && ln -s moved /var/lib/kubelet';
+  const { stdout } = inNamespaces(moved, quote(removeOwn.argv), 'echo "refused: $?"', 'cat /mnt/file');
+  expect(stdout).toMatch(/^\/var\/lib\/moved\/pods\/1\/volumes\/a volume is still mounted.*\nrefused: 1\nprecious\n$/);
+});
+
+test.skipIf(!canUnshare)('undoKubeadm hides the files of others from kubeadm reset, and they do not fail the check', () => {
+  const { stdout } = inNamespaces(
+    'mkdir /run/bin /var/lib/kubelet/seccomp && PATH=/run/bin:$PATH',
+    "echo 'rm -rf /var/lib/kubelet/seccomp; echo ran > /run/kubeadm' > /run/bin/kubeadm && chmod +x /run/bin/kubeadm",
+    `${quote(undoKubeadm({ stackedEtcd: true }).argv)} > /dev/null 2>&1`,
+    `${quote(removeOwn.argv)} && ${quote(removeOwn.gone)} && cat /run/kubeadm && ls /var/lib/kubelet`,
+  );
+  expect(stdout).toBe('ran\nseccomp\n');
 });
 
 // nft is on every host, but not on every developer's computer.

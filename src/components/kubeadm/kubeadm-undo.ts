@@ -11,7 +11,7 @@ export const joinCheckedMarker = '/run/trivet/join-checked';
 /** Records that the kubelet was restarted during the join. */
 export const kubeletRestartedMarker = '/run/trivet/kubelet-again';
 
-/** stackedEtcd: /var/lib/etcd belongs to the cluster; otherwise it may belong to another etcd. */
+/** stackedEtcd: the host has a member in /var/lib/etcd. Of shared directories, only the cluster's files are removed: see ownEntries. */
 export function undoKubeadm({ stackedEtcd }: { readonly stackedEtcd: boolean }): UndoCommand {
   return undoScript(stop, left, [
     // First, so that after an interrupted reset the host does not count as a member of the cluster.
@@ -21,6 +21,9 @@ export function undoKubeadm({ stackedEtcd }: { readonly stackedEtcd: boolean }):
   ]);
 }
 
-const stop = hostScript('components/kubeadm/undo-kubeadm.sh');
+/** Uses `$socket`, that of the container runtime. */
+export const removePods = hostScript('components/kubeadm/remove-pods.sh');
+
+const stop = `socket=unix:///run/containerd/containerd.sock\n${removePods}${hostScript('components/kubeadm/undo-kubeadm.sh')}`;
 
 const left = hostScript('components/kubeadm/left-of-kubeadm.sh');

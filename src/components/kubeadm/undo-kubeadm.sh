@@ -1,29 +1,23 @@
 #!/bin/sh
-# Stops what the kubelet has started, and removes what it has mounted and put into the kernel.
-# Without a kubeconfig, kubeadm does not contact the cluster, whose endpoint may be gone already. etcd's members are not removed one by
-# one, which would lose the quorum half-way. A pod that was starting when the kubelet stopped is missing from containerd's lists: its
-# containers are killed through their slice, its shim is found by its namespace. The kernel writes a space in a mount's path as \040, which
-# printf %b decodes.
+# After remove-pods.sh: removes what is left of pods, and what the kubelet and kube-proxy have put into the kernel.
+# A pod that was starting when the kubelet stopped is missing from containerd's lists: its containers are killed through their slice, its
+# shim is found by its namespace. Shims in another PID namespace belong to a cluster in a container, such as kind.
 
-systemctl stop kubelet 2> /dev/null
-if command -v kubeadm > /dev/null; then
-  kubeadm reset -f --cri-socket unix:///run/containerd/containerd.sock --skip-phases=remove-etcd-member --kubeconfig /run/trivet/none
-fi
 if command -v ctr > /dev/null; then
   for t in $(ctr -n k8s.io tasks ls -q 2> /dev/null); do ctr -n k8s.io tasks kill -s SIGKILL "$t"; ctr -n k8s.io tasks rm -f "$t"; done
   for c in $(ctr -n k8s.io containers ls -q 2> /dev/null); do ctr -n k8s.io containers rm "$c"; done
-  images=$(ctr -n k8s.io images ls -q 2> /dev/null)
-  if [ -n "$images" ]; then ctr -n k8s.io images rm $images; fi
 fi
 systemctl kill -s KILL kubepods.slice 2> /dev/null
 systemctl stop kubepods.slice 2> /dev/null
 for p in /proc/[0-9]*; do
-  cat "$p/cmdline" 2> /dev/null | tr '\0' ' ' | grep -q '^[^ ]*containerd-shim[^ ]* .*-namespace k8s.io ' && kill -KILL "$(basename "$p")"
+  cat "$p/cmdline" 2> /dev/null | tr '\0' ' ' | grep -q '^[^ ]*containerd-shim[^ ]* .*-namespace k8s.io ' &&
+    [ "$(readlink "$p/ns/pid")" = "$(readlink /proc/self/ns/pid)" ] && kill -KILL "$(basename "$p")"
 done
 while read -r _ _ _ _ m _; do printf '%b\n' "$m"; done < /proc/self/mountinfo | sort -r | while IFS= read -r m; do
   case $m in
-    /var/lib/kubelet/*|/run/containerd/*/k8s.io/*|/run/containerd/*/sandboxes/*) umount "$m" 2> /dev/null || umount -l "$m" ;;
-    /run/netns/cni-*) umount -l "$m"; rm -f "$m" ;;
+    /run/containerd/*/k8s.io/*|/run/containerd/*/sandboxes/*) umount "$m" 2> /dev/null || umount -l "$m" ;;
+    # Podman uses the same names.
+    /run/netns/cni-*) if [ -z "$(ip netns pids "${m##*/}")" ]; then umount -l "$m"; rm -f "$m"; fi ;;
   esac
 done
 for t in 'ip kube-proxy' 'ip6 kube-proxy'; do nft delete table $t 2> /dev/null; done

@@ -81,7 +81,12 @@ test.each(everyVariant(['m1', 'm2', 'w1']))('reset: %s with such a receipt is as
     if (entry.kind === 'service') Object.assign(machine.units.get(entry.unit) ?? {}, { enabled: true, active: true });
   }
   // What kubeadm, the kubelet and containerd leave: old receipts do not name it.
-  for (const path of ['/etc/kubernetes/pki/ca.crt', '/var/lib/kubelet/config.yaml', '/var/lib/containerd/images', '/var/log/pods/a/0.log'])
+  for (const path of [
+    '/etc/kubernetes/pki/ca.crt',
+    '/var/lib/kubelet/config.yaml',
+    '/var/lib/containerd/io.containerd.metadata.v1.bolt/meta.db',
+    '/var/log/pods/default_a_1/a/0.log',
+  ])
     machine.put(path, {});
   machine.put('/var/lib/trivet/cluster', { content: 'rehearsal\n' });
   machine.put('/var/lib/trivet/receipt.ndjson', { content: textOf(name) });

@@ -5,12 +5,16 @@ import { joinMasters } from '../../components/kubeadm/join-masters.ts';
 import { joinWorkers } from '../../components/kubeadm/join-workers.ts';
 import { hostReceipt } from '../../engine/receipt.ts';
 import { forgetHostSteps, undoSteps } from '../../engine/undo.ts';
-import { Failure } from '../../model/failure.ts';
+import type { Cluster } from '../../model/cluster.ts';
+import type { ReadFact } from '../../model/fact.ts';
+import { Failure, unlessUnreadable } from '../../model/failure.ts';
+import type { Host } from '../../model/host.ts';
 import type { Phase, PlanInput } from '../../model/phase.ts';
 import type { ReceiptEntry } from '../../model/receipt.ts';
 import type { Step } from '../../model/step.ts';
 import { removeDrillLeftovers } from './drill-leftovers.ts';
 import { withOldUndo } from './old-receipts.ts';
+import { notOwned, ownEntries } from './own-entries.ts';
 
 /** Returns the phases for all hosts (reset), or for hosts that leave the cluster. */
 export function undoEverything(hosts: Phase['hosts']): { readonly undo: Phase; readonly proveGone: Phase } {
@@ -45,6 +49,17 @@ async function undoAll(input: PlanInput, phase: string): Promise<readonly Step[]
   return undoSteps({ host: input.host.name, phase, entries: (await recorded(input)) ?? [] });
 }
 
+/** Returns a warning for each host where files of others are among trivet's, or others use what it has installed. */
+export async function keptOnHosts(cluster: Cluster, hosts: readonly Host[], read: ReadFact): Promise<readonly string[]> {
+  const keptOn = async (host: Host) => notOwned(withOldUndo((await read(host, hostReceipt)).entries, cluster), host, read);
+  const warnings = hosts.map(async (host) => {
+    const kept = (await unlessUnreadable(keptOn(host))) ?? [];
+    const more = kept.length > 10 ? ` and ${kept.length - 10} more` : '';
+    return kept.length === 0 ? [] : [`${host.name} keeps what is not trivet’s: ${kept.slice(0, 10).join(', ')}${more}`];
+  });
+  return (await Promise.all(warnings)).flat();
+}
+
 /** Returns undefined for a host without a receipt: trivet removes only what it installed. */
 async function recorded({ cluster, host, read }: PlanInput): Promise<readonly ReceiptEntry[] | undefined> {
   const receipt = await read(host, hostReceipt);
@@ -69,7 +84,7 @@ async function recorded({ cluster, host, read }: PlanInput): Promise<readonly Re
       },
     );
   }
-  return stays ? entries.filter(({ kind }) => kind !== 'block') : entries;
+  return ownEntries(stays ? entries.filter(({ kind }) => kind !== 'block') : entries, host, read);
 }
 
 /** The components that make a host a node. */

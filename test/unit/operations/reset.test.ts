@@ -4,14 +4,19 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { factReader } from '../../../src/engine/fact-reader.ts';
+import { parseReceipt } from '../../../src/engine/receipt.ts';
 import type { Bundle } from '../../../src/model/bundle.ts';
 import type { Connection } from '../../../src/model/connection.ts';
+import { receiptPath } from '../../../src/model/receipt.ts';
+import { keptOnHosts } from '../../../src/operations/reset/phases.ts';
 import { reset } from '../../../src/operations/reset.ts';
 import { up } from '../../../src/operations/up.ts';
 import { containerRuntime } from '../../../src/versions/container-runtime.ts';
 import { crashing } from '../../fake-host/crash.ts';
 import { fakeBundle } from '../../fake-host/fake-bundle.ts';
 import { fakeCluster } from '../../fake-host/fake-cluster.ts';
+import type { FakeMachine } from '../../fake-host/fake-machine.ts';
 import { kubernetesMachine } from '../../fake-host/kubernetes-answers.ts';
 import { bind, clusterFile, rehearse, specOf, visible } from '../../fake-host/rehearsal.ts';
 import { inSandbox } from '../../fake-host/sandbox.ts';
@@ -110,6 +115,63 @@ describe('reset', () => {
     expect(error).toMatchObject({ code: 'FOREIGN_CLUSTER', host: 'm1', message: expect.stringContaining('production') });
     expect(machines[0]?.changes).toEqual([]);
   });
+});
+
+describe('reset beside other programs', () => {
+  const theirs = [
+    ...['/var/lib/etcd/default/member/wal/0.wal', '/etc/kubernetes/manifests/agent.yaml', '/etc/kubernetes/pki/oidc-ca.crt'],
+    ...['/etc/kubernetes/cloud.conf', '/var/lib/kubelet/seccomp/audit.json', '/var/lib/cni/networks/podman/10.88.0.2'],
+    ...['/var/log/containers/nova/api.log', '/opt/containerd/bin/plugin', '/etc/cni/net.d/87-podman.conflist', '/opt/cni/bin/calico'],
+    // Edited since trivet has kept a copy, and a link of trivet that a pod network has replaced.
+    ...['/etc/kubernetes/encryption.yaml', '/opt/cni/bin/portmap'],
+  ];
+
+  test.each(['this', 'an earlier'])('keeps and names their files, with the receipts of %s release', async (release) => {
+    const { cluster, machines, before, build, tearDown } = machinesBefore(withContainerd);
+    await build();
+    const wanted = machines.map(({ host }) => [...theirs, ...(host.name === 'w1' ? ['/var/lib/etcd/member/snap/db'] : [])]);
+    for (const [index, machine] of machines.entries()) {
+      for (const path of wanted[index] ?? []) machine.put(path, { content: 'theirs\n' });
+      if (release !== 'this') asEarlierRelease(machine);
+    }
+    const read = factReader({
+      connect: async (host) => machines[cluster.hosts.indexOf(host)] ?? expect.unreachable(),
+      signal: new AbortController().signal,
+      mode: 'apply',
+    });
+    const [warning] = await keptOnHosts(cluster, cluster.hosts, read);
+    expect(warning).toMatch(/^m1 keeps .*\/etc\/kubernetes\/manifests\/agent.yaml.*\/var\/lib\/etcd\/default/);
+    expect((await tearDown()).error).toBeUndefined();
+    for (const [index, machine] of machines.entries()) {
+      const paths = wanted[index] ?? [];
+      expect(paths.filter((path) => machine.files.get(path)?.content !== 'theirs\n')).toEqual([]);
+      for (const path of paths) machine.files.delete(path);
+    }
+    machines[0]?.put('/etc/kubernetes/encryption.yaml', { content: 'the owner’s key\n' });
+    expect(machines.map(visible)).toEqual(before);
+  });
+
+  test('leaves its containerd running for the containers of others', async () => {
+    const { machines, build, tearDown } = machinesBefore(withContainerd);
+    await build();
+    const [m1 = expect.unreachable()] = machines;
+    const container = '/var/lib/containerd/io.containerd.runtime.v2.task/moby/1/rootfs';
+    m1.put(container, {});
+    expect((await tearDown()).error).toBeUndefined();
+    expect(m1.units.get('containerd.service')?.active).toBe(true);
+    const paths = [container, '/usr/local/bin/ctr', '/usr/local/bin/kubelet', '/etc/kubernetes/admin.conf', receiptPath];
+    expect(paths.map((path) => m1.files.has(path))).toEqual([true, true, false, false, false]);
+  });
+
+  /** They name /var/lib/etcd on workers too, and their scripts empty directories. */
+  function asEarlierRelease(machine: FakeMachine): void {
+    const lines = parseReceipt(machine.files.get(receiptPath)?.content ?? '').map((entry) => {
+      if (entry.kind !== 'command' || entry.undo?.removes?.includes('/var/lib/kubelet') !== true) return entry;
+      const argv = ['sh', '-c', 'rm -rf /etc/kubernetes/manifests /etc/kubernetes/pki'];
+      return { ...entry, undo: { argv, gone: ['false'], removes: [...new Set([...entry.undo.removes, '/var/lib/etcd'])] } };
+    });
+    machine.put(receiptPath, { content: lines.map((line) => `${JSON.stringify(line)}\n`).join('') });
+  }
 });
 
 describe('reset with an external etcd', () => {

@@ -40,6 +40,12 @@ test('leftovers: if most control-plane nodes are of one other cluster, its name 
   expect(remedies({ m1: other })).toEqual([expect.stringMatching(/^if that cluster is no longer needed: trivet reset/)]);
 });
 
+test('leftovers: static pods of the owner, and another etcd on a worker, are no cluster', () => {
+  const kubernetes = ['/etc/kubernetes/cloud.conf', '/etc/kubernetes/manifests/agent.yaml', '/var/lib/etcd/member'];
+  expect(leftovers(healthySurvey({ w1: { traces: { ...none, kubernetes } } }))).toEqual([]);
+  expect(leftovers(healthySurvey({ m1: { traces: { ...none, kubernetes } } }))).toHaveLength(1);
+});
+
 test('leftovers: another pod network is an error of its own', () => {
   expect(leftovers(healthySurvey({ w1: { traces: { ...none, cni: ['/etc/cni/net.d/87-podman.conflist'] } } }))).toMatchObject([
     { check: 'leftover-pod-network' },

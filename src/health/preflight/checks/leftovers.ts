@@ -4,6 +4,7 @@ import { removalOf } from '../../../components/host/other-kubernetes.ts';
 import type { Judge, Problem } from '../../../model/check.ts';
 import type { Cluster } from '../../../model/cluster.ts';
 import { majority } from '../../../model/quorum.ts';
+import { quote } from '../../../model/quote.ts';
 import { belongs, isByHand, isMaster, isNode, type Survey, type SurveyedHost } from '../survey.ts';
 
 export const leftovers: Judge<Survey> = (survey) => {
@@ -53,9 +54,12 @@ function otherKubernetes({ host, settings }: SurveyedHost): readonly Problem[] |
 }
 
 function kubernetes({ host, traces }: SurveyedHost, cluster: Cluster): readonly Problem[] | undefined {
-  // With external etcd, /var/lib/etcd belongs to an etcd that kubeadm does not manage. The check etcd-members covers the members' data.
-  const externalData = cluster.etcd.name === 'stacked' ? [] : ['/var/lib/etcd/member', '/var/lib/trivet-etcd/member'];
-  const found = traces?.kubernetes.filter((path) => !externalData.includes(path)) ?? [];
+  // With external etcd and on workers, /var/lib/etcd belongs to an etcd that kubeadm does not manage. The check etcd-members covers the members' data.
+  const externalData = cluster.etcd.name === 'stacked' ? [] : ['/var/lib/trivet-etcd/member'];
+  if (cluster.etcd.name !== 'stacked' || !isMaster(host)) externalData.push('/var/lib/etcd/member');
+  const all = traces?.kubernetes.filter((path) => !externalData.includes(path)) ?? [];
+  // Static pods and configurations of the owner are no cluster: trivet leaves them when a host is removed.
+  const found = all.filter((path) => !path.startsWith('/etc/kubernetes/') || ofCluster.test(path));
   if (traces === undefined || found.length === 0) return undefined;
   const server = traces.kubeletServer === undefined ? '' : `; its kubelet connects to ${traces.kubeletServer}`;
   return [
@@ -64,12 +68,14 @@ function kubernetes({ host, traces }: SurveyedHost, cluster: Cluster): readonly 
       host: host.name,
       check: 'leftovers',
       message: `the host has files of another Kubernetes cluster: ${firstThree(found)}${server}`,
-      remedy:
-        'to keep that cluster: trivet adopt writes its cluster file; if it is no longer needed: kubeadm reset -f on the host (trivet reset if trivet built it), then rm -rf /etc/kubernetes /etc/cni/net.d /var/lib/etcd /var/lib/kubelet /var/lib/trivet-etcd /etc/trivet',
+      remedy: `to keep that cluster: trivet adopt writes its cluster file; if it is no longer needed: kubeadm reset -f on the host (trivet reset if trivet built it), then rm -rf ${quote([...found, ...traces.cni])}`,
       ...(traces.kubeletServer === undefined ? {} : { code: 'FOREIGN_CLUSTER' as const }),
     },
   ];
 }
+
+/** kubeadm's files, and static pods that would claim the endpoint of an earlier cluster. */
+const ofCluster = /(admin|kubelet|controller-manager|scheduler)\.conf$|\/(etcd|kube-[^/]*)\.yaml$/;
 
 function podNetwork({ host, traces }: SurveyedHost): readonly Problem[] | undefined {
   // trivet's own file, on a host that has lost its receipt, is written again.
