@@ -1,6 +1,9 @@
 /** What `trivet lab` does. */
 
 import { cancelUndo } from '../../lab/armed-undo.ts';
+import { fillLab } from '../../lab/fill/fill-lab.ts';
+import { describeDifference, differences, readInventory, savedInventory } from '../../lab/fill/inventory.ts';
+import { openLabCluster } from '../../lab/fill/lab-cluster.ts';
 import { labDown as deleteLab, labNames } from '../../lab/lab-down.ts';
 import { requireHost, requireLab } from '../../lab/lab-file.ts';
 import { labSshCommand } from '../../lab/lab-ssh.ts';
@@ -37,6 +40,35 @@ export async function labUp({ name, bundle, etcdDisk, package: packages = [], wi
   const result = await interruptible((signal) => createLab({ name, shape, ...optional, emit: printProgress, signal }));
   const machines = result.lab.machines.map((machine) => `${machine.name} ${machine.address}`).join(', ');
   process.stdout.write(`${name}: ${machines}\ncluster file: ${result.clusterFile}\n`);
+}
+
+export interface FillOptions {
+  readonly name: string;
+  readonly check?: boolean;
+  readonly output?: OutputFormat;
+}
+
+export async function labFill({ name, check, output }: FillOptions): Promise<void> {
+  if (check === true) return checkFill(name, output);
+  const { items } = await interruptible((signal) => fillLab(name, { emit: printProgress, signal }));
+  await printResult(output, {
+    data: { lab: name, items },
+    text: () =>
+      `${name}: filled; ${items.length} objects, settings and files recorded\nafter an operation: trivet lab fill --check --name ${name}\n`,
+  });
+}
+
+async function checkFill(name: string, output: OutputFormat | undefined): Promise<void> {
+  await requireLab(name);
+  const before = await savedInventory(name);
+  const found = differences(before, await interruptible(async (signal) => readInventory(await openLabCluster(name, signal))));
+  const unchanged = before.items.length - found.length;
+  const summary = `${name}: ${unchanged} of ${before.items.length} objects, settings and files are unchanged`;
+  await printResult(output, {
+    data: { lab: name, unchanged, differences: found },
+    text: () => `${[...found.map(describeDifference), summary].join('\n')}\n`,
+  });
+  if (found.length > 0) process.exitCode = 1;
 }
 
 export interface DownOptions {

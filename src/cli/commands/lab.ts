@@ -1,6 +1,6 @@
 /** trivet lab */
 
-import type { DownOptions, UpOptions } from '../actions/lab.ts';
+import type { DownOptions, FillOptions, UpOptions } from '../actions/lab.ts';
 import type { OutputFormat } from '../print-result.ts';
 import type { Subcommand } from './subcommand.ts';
 
@@ -41,6 +41,21 @@ const up: Subcommand = {
         await labUp(options);
       });
   },
+};
+
+const fill: Subcommand = {
+  name: 'fill',
+  summary: "fill the lab's cluster with what real ones have, to rehearse operations on it",
+  examples: ['trivet lab fill', 'trivet lab fill --check --name big'],
+  define: (command, flags) =>
+    command
+      .option(...name)
+      .option('--check', 'change nothing; list what has changed or is gone since the last fill, and exit with 1 if there is any')
+      .addOption(flags.output())
+      .action(async (options: FillOptions) => {
+        const { labFill } = await import('../actions/lab.ts');
+        await labFill(options);
+      }),
 };
 
 const down: Subcommand = {
@@ -145,5 +160,5 @@ export const lab: Subcommand = {
   name: 'lab',
   summary: 'practice hosts on this computer',
   examples: ['trivet lab up', 'trivet lab status'],
-  subcommands: [up, down, status, ssh, exec, power, undoLater],
+  subcommands: [up, fill, down, status, ssh, exec, power, undoLater],
 };
