@@ -29,6 +29,9 @@ export interface TrivetOptions {
   readonly started?: (pid: number) => void;
 }
 
+/** The standard error of every run so far, which has what operations announce. */
+export const printedByTrivet: string[] = [];
+
 /** Runs ./trivet ARGS without a terminal. */
 export async function trivet(args: readonly string[], options: TrivetOptions = {}): Promise<RunResult> {
   const child = spawn(join(packageRoot(), 'trivet'), args, {
@@ -46,7 +49,10 @@ export async function trivet(args: readonly string[], options: TrivetOptions = {
   if (child.pid !== undefined) options.started?.(child.pid);
   return new Promise((resolve, reject) => {
     child.once('error', reject);
-    child.once('close', (code, signal) => resolve({ code: code ?? (signal === 'SIGKILL' ? 137 : 143), ...output }));
+    child.once('close', (code, signal) => {
+      printedByTrivet.push(output.stderr);
+      resolve({ code: code ?? (signal === 'SIGKILL' ? 137 : 143), ...output });
+    });
   });
 }
 

@@ -56,6 +56,9 @@ export interface SteadyClients {
   /** Measures what the clients notice during the work, even if it fails. */
   readonly during: (operation: string, work: () => Promise<unknown>) => Promise<void>;
   readonly noticed: readonly Noticed[];
+  /** All writes that have ended so far, and the numbers of those that were acknowledged. */
+  readonly writes: () => readonly ProbeEvent[];
+  readonly acknowledged: () => readonly number[];
   /** Returns the numbers of the acknowledged writes. Idempotent. */
   readonly stop: () => Promise<readonly number[]>;
 }
@@ -74,6 +77,8 @@ export interface SteadyOptions {
   readonly outside?: true;
   /** Default: on any node. */
   readonly application?: Where['kind'];
+  /** The node to which the application's users connect. Default: w1. */
+  readonly nodePortOf?: string;
   /** Its own one for each set of clients. */
   readonly namespace?: string;
   /** For the clients of the API; the application's users never retry. */
@@ -91,7 +96,8 @@ export async function startSteadyClients(lab: Lab, variant: Variant, options: St
     namespace = usualNamespace,
   } = options;
   const onFounder = (command: string) => outputOf(lab.name, 'm1', command);
-  const applicationUrl = await startApplication(lab, { namespace, kind: application }, onFounder);
+  const nodePort = await startApplication({ namespace, kind: application }, onFounder);
+  const applicationUrl = `http://${requireHost(lab, options.nodePortOf ?? 'w1').address}:${nodePort}/`;
   await onFounder(`${admin} -n ${namespace} create serviceaccount client`);
   await onFounder(`${admin} create clusterrolebinding ${namespace} --clusterrole cluster-admin --serviceaccount ${namespace}:client`);
   const token = await onFounder(`${admin} -n ${namespace} create token client --duration 4h`);
@@ -114,10 +120,7 @@ export async function startSteadyClients(lab: Lab, variant: Variant, options: St
   }
   const events = () => running.flatMap((one) => one.events);
   const successes = (client: Client) => events().filter(({ probe, from, ok }) => ok && probe === client && from !== 'pod');
-  const stop = async () => {
-    const all = (await Promise.all(running.map((one) => one.stop()))).flat();
-    return all.flatMap(({ probe, ok, detail }) => (probe === 'writes' && ok ? [Number.parseInt(detail?.slice(1) ?? '', 10)] : []));
-  };
+  const stop = async () => acknowledgedOf((await Promise.all(running.map((one) => one.stop()))).flat());
   try {
     await until('all clients are served', 60, async () => names.every((client) => successes(client).length > 20));
   } catch (error) {
@@ -127,6 +130,8 @@ export async function startSteadyClients(lab: Lab, variant: Variant, options: St
   const noticed: Noticed[] = [];
   return {
     noticed,
+    writes: () => events().filter(({ probe }) => probe === 'writes'),
+    acknowledged: () => acknowledgedOf(events()),
     async during(operation, work) {
       const startMs = monotonicMs();
       try {
@@ -154,6 +159,10 @@ export async function startSteadyClients(lab: Lab, variant: Variant, options: St
   };
 }
 
+function acknowledgedOf(events: readonly ProbeEvent[]): readonly number[] {
+  return events.flatMap(({ probe, ok, detail }) => (probe === 'writes' && ok ? [Number.parseInt(detail?.slice(1) ?? '', 10)] : []));
+}
+
 function described({ startedMs, from, probe, detail }: ProbeEvent): string {
   return `${new Date(Date.now() - monotonicMs() + startedMs).toISOString().slice(11, 21)} ${from}, ${probe}: ${detail}`;
 }
@@ -170,9 +179,8 @@ export async function lostWrites(
   return acknowledged.filter((number) => !there.has(`configmap/probe-${pace.run}-${number}`));
 }
 
-/** Two replicas on different nodes, so that hosts that leave have one. Returns the URL for users outside: the worker stays. */
+/** Two replicas on different nodes, so that hosts that leave have one. Returns the node port for users outside. */
 async function startApplication(
-  lab: Lab,
   { namespace, kind }: { readonly namespace: string; readonly kind: Where['kind'] },
   onFounder: (command: string) => Promise<string>,
 ): Promise<string> {
@@ -185,8 +193,7 @@ async function startApplication(
   const list = JSON.stringify({ apiVersion: 'v1', kind: 'List', items });
   await onFounder(`printf %s ${quote([list])} | ${admin} apply -f -`);
   await onFounder(`${admin} -n ${namespace} rollout status deployment/hello --timeout=55s`);
-  const port = await onFounder(`${admin} -n ${namespace} get service hello -o 'jsonpath={.spec.ports[0].nodePort}'`);
-  return `http://${requireHost(lab, 'w1').address}:${port}/`;
+  return onFounder(`${admin} -n ${namespace} get service hello -o 'jsonpath={.spec.ports[0].nodePort}'`);
 }
 
 /**
