@@ -116,7 +116,7 @@
   spec:
     selector: {matchLabels: {app: agent}}
     template:
-      metadata: {labels: {app: agent}}
+      metadata: {labels: {app: agent, lab.trivet.dev/on-first-node: "true"}}
       spec:
         containers: *hello
         tolerations: [{operator: Exists}]
@@ -147,7 +147,7 @@
   spec:
     selector: {matchLabels: {app: webhook}}
     template:
-      metadata: {labels: {app: webhook}}
+      metadata: {labels: {app: webhook, lab.trivet.dev/on-first-node: "true"}}
       spec:
         containers:
           - name: webhook

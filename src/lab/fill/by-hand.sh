@@ -1,6 +1,9 @@
 #!/bin/sh
-# by-hand.sh NODE…: does what administrators do without manifests, and waits for the applications. Prints the webhook's CA in base64.
+# by-hand.sh FIRST NODE…: does what administrators do without manifests, and waits for the applications. Prints the webhook's CA in base64.
+# FIRST: the node for the webhook and the agent.
 set -eu
+first=$1
+shift
 exec 3>&1 >&2
 k() { kubectl --kubeconfig /etc/kubernetes/admin.conf "$@"; }
 
@@ -34,6 +37,9 @@ k get persistentvolumes -l lab.trivet.dev/compare -o 'jsonpath={range .items[*]}
     [ -z "$(k get node "${volume#db-}" --ignore-not-found -o name)" ] || continue
     k -n shop delete --ignore-not-found --wait=false "persistentvolume/$volume" ${claim:+"pvc/$claim" "pod/${claim#shop-data-}"}
   done
+
+# An earlier drain has moved them.
+k delete pods -A -l 'lab.trivet.dev/on-first-node' --field-selector "spec.nodeName!=$first,spec.nodeName!=" --timeout 60s
 
 k -n policy rollout status deployment/webhook --timeout 120s
 k -n shop rollout status deployment,statefulset -l lab.trivet.dev/compare --timeout 120s

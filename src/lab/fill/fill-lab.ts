@@ -35,7 +35,7 @@ export async function fillLab(lab: string, { emit, signal }: { readonly emit: Em
     cluster,
     withVolume.flatMap((NODE) => manifest('per-node', { NODE })),
   );
-  const byHand = ['sh', '-c', hostScript('lab/fill/by-hand.sh'), 'by-hand', ...nodes.map(({ name }) => name)];
+  const byHand = ['sh', '-c', hostScript('lab/fill/by-hand.sh'), 'by-hand', first, ...nodes.map(({ name }) => name)];
   const ca = await cluster.run(cluster.master, byHand);
 
   progress('adding a webhook, custom resources, an API that is down, and an unknown Node', 5);
