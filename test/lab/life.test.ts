@@ -1,4 +1,7 @@
-/** A cluster's life after its creation: its settings change, certificates are renewed, data are lost and restored, hosts go and come back. */
+/**
+ * The life of a cluster that is in use: its settings change, certificates are renewed, data are lost and restored, hosts go and come back.
+ * No step may violate a disruption budget, or change what is not trivet's.
+ */
 
 import { beforeAll, test } from 'vitest';
 import { labDirectories } from '../../src/lab/lab-directories.ts';
@@ -10,6 +13,8 @@ import { backupSuite } from './parts/backup-suite.ts';
 import { certsSuite } from './parts/certs-suite.ts';
 import { doctorSuite } from './parts/doctor-suite.ts';
 import { endLabAfterAll } from './parts/end-lab.ts';
+import { fillSuite } from './parts/fill-suite.ts';
+import { fill, harmingNothing, type Losses } from './parts/in-use.ts';
 import { memberSuite } from './parts/member-suite.ts';
 import { settingsSuite } from './parts/settings-suite.ts';
 
@@ -22,14 +27,21 @@ beforeAll(async () => {
   await labDown(name, { emit });
   lab = (await labUp({ name, shape: { masters: 3, workers: 1, etcd: 0, lb: 0 }, bundle, emit })).lab;
   await trivetOk('up', '-f', file, '-y');
+  await fill(name);
 });
 
 endLabAfterAll(name, file);
 
-const shared = { step: (what: string, work: () => Promise<void>) => test(what, work), cluster: () => ({ lab, file }) };
+const shared = {
+  step: (what: string, work: () => Promise<void>, losses?: Losses) =>
+    test(what, async () => void (await harmingNothing(name, work, losses))),
+  cluster: () => ({ lab, file }),
+};
 
 doctorSuite({ ...shared, quick });
 certsSuite({ ...shared, quick });
+// Harms the cluster on purpose, and fills it again.
+fillSuite({ ...shared, step: (what, work) => test(what, work) });
 memberSuite(shared);
 backupSuite(shared);
 // Last, as the short version leaves the settings changed.

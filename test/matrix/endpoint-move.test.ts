@@ -16,6 +16,7 @@ import { withEndpoint } from '../../src/spec/edit-endpoint.ts';
 import { emit, expectNothingToChange, healthyStatus, outputOf, testBundle, trivet, trivetOk, vipHolders } from '../lab/on-lab.ts';
 import { endLabAfterAll, keptLab } from '../lab/parts/end-lab.ts';
 import { leftOn } from '../lab/parts/host-state.ts';
+import { fill, harmingNothing } from '../lab/parts/in-use.ts';
 import { killInPhase } from '../lab/parts/kill-often.ts';
 import { adminOn, failuresDuring, kubeletOn, type NamedClient, podOn } from '../lab/parts/named-clients.ts';
 import { lostWrites, noticedRow, type SteadyClients, startSteadyClients } from '../lab/parts/steady-clients.ts';
@@ -39,6 +40,7 @@ let broken: string | undefined;
 beforeAll(async () => {
   console.log(`seed: TRIVET_SEED=${seed}`);
   lab = (await keptLab(name)) ?? (await createCluster());
+  await fill(name);
   // Writes go to the control-plane nodes themselves, so they are measured through all moves.
   const endpoints = masters.map((machine) => ({ address: requireHost(lab, machine).address, port: 6443 }));
   steady = await startSteadyClients(lab, variant, { endpoints, namespace });
@@ -67,7 +69,7 @@ function step(what: string, scheme: string, work: () => Promise<unknown>): void 
   test(what, { timeout: 30 * 60_000 }, async ({ skip }) => {
     if (broken !== undefined) return skip(`${broken} failed`);
     broken = what;
-    const failures = await failuresDuring(lab, what, clients, async () => steady?.during(what, work));
+    const failures = await failuresDuring(lab, what, clients, async () => steady?.during(what, () => harmingNothing(name, work)));
     expect(await healthyStatus(file)).toMatchObject({ scheme });
     await expectNothingToChange(file);
     broken = undefined;

@@ -17,6 +17,7 @@ import { labUp } from '../../src/lab/lab-up.ts';
 import { emit, outputOf, testBundle, trivet, trivetOk, until } from '../lab/on-lab.ts';
 import { endLabAfterAll } from '../lab/parts/end-lab.ts';
 import { hostDiagnostics } from '../lab/parts/host-state.ts';
+import { fill, harmingNothing } from '../lab/parts/in-use.ts';
 import { runKilledAfter } from '../lab/parts/kill-often.ts';
 import { lostWrites, overBudget, type SteadyClients, startSteadyClients } from '../lab/parts/steady-clients.ts';
 
@@ -42,6 +43,7 @@ beforeAll(async () => {
   lab = made.lab;
   await writeFile(file, variantFile(await readFile(made.clusterFile, 'utf8'), variant));
   await trivetOk('up', '-f', file, '-y');
+  await fill(name);
   steady = await startSteadyClients(lab, variant);
 });
 
@@ -58,7 +60,7 @@ function step(what: string, work: () => Promise<unknown>): void {
     if (broken !== undefined || steady === undefined) return skip(`${broken ?? 'the cluster'} failed`);
     broken = what;
     try {
-      await steady.during(what, work);
+      await steady.during(what, () => harmingNothing(name, work));
     } catch (error) {
       console.log(await hostDiagnostics(lab));
       throw error;

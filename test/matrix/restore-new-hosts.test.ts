@@ -16,6 +16,7 @@ import { withReplacedHost } from '../../src/spec/edit-hosts.ts';
 import { emit, expectNothingToChange, healthyStatus, outputOf, testBundle, trivet, trivetOk, vipHolder } from '../lab/on-lab.ts';
 import { untilDoctorFindsNothing } from '../lab/parts/doctor-suite.ts';
 import { endLabAfterAll } from '../lab/parts/end-lab.ts';
+import { fill, harmingNothing } from '../lab/parts/in-use.ts';
 import { runKilledAfter } from '../lab/parts/kill-often.ts';
 import { bootRemoved, reinstall } from '../lab/parts/returning-host.ts';
 
@@ -34,9 +35,15 @@ beforeAll(async () => {
   await writeFile(file, variantFile(await readFile(made.clusterFile, 'utf8'), { scheme: 'vip-on-masters', proxy: 'none' }));
   await off(others);
   await trivetOk('up', '-f', file, '-y');
+  await fill(name);
 });
 
 endLabAfterAll(name, file);
+
+/** Whatever happens to the control-plane nodes, the worker and the objects must stay as they are. */
+function step(what: string, work: () => Promise<void>): void {
+  test(what, async () => void (await harmingNothing(name, work, { dead: first, removed: first, reinstalled: first })));
+}
 
 async function off(machines: readonly string[]): Promise<void> {
   for (const machine of machines) await powerOff({ lab: name, machine, emit });
@@ -54,14 +61,14 @@ async function expectRestored(masters: readonly string[], ...objects: readonly s
   const on = (command: string) => outputOf(name, masters[0] ?? '', `${admin} ${command}`);
   await on(`get configmap ${objects.join(' ')}`);
   const nodes = await on("get nodes -o 'jsonpath={.items[*].metadata.name}'");
-  expect(nodes.split(' ').toSorted()).toEqual([...masters, 'w1']);
+  expect(nodes.split(' ').toSorted()).toEqual([...masters, 'virtual-1', 'w1']);
   await on('wait --for=condition=Ready node/w1 --timeout=60s');
   await vipHolder(name, masters);
   await expectNothingToChange(file);
   await untilDoctorFindsNothing(file);
 }
 
-test('two of three are gone for good: the third is restored, and new ones join it; one that boots nevertheless fences itself', async () => {
+step('two of three are gone for good: the third is restored, and new ones join it; one that boots nevertheless fences itself', async () => {
   await backupWith('one');
   await outputOf(name, 'm1', `${admin} create configmap after-the-backup`);
   await off(['m2', 'm3']);
@@ -76,7 +83,7 @@ test('two of three are gone for good: the third is restored, and new ones join i
   await expectRestored(first, 'one', 'after-the-backup');
 });
 
-test('all three have new disks: up refuses to begin anew, and the restore continues after a kill', async () => {
+step('all three have new disks: up refuses to begin anew, and the restore continues after a kill', async () => {
   const path = await backupWith('two');
   for (const machine of first) await reinstall(lab, machine);
   const { code, stderr } = await trivet(['up', '-f', file, '-y']);
@@ -86,7 +93,7 @@ test('all three have new disks: up refuses to begin anew, and the restore contin
   await expectRestored(first, 'one', 'two');
 });
 
-test('all three are gone, and hosts with other names take their place; the former ones fence themselves when they boot', async () => {
+step('all three are gone, and hosts with other names take their place; the former ones fence themselves when they boot', async () => {
   const path = await backupWith('three');
   await off(first);
   for (const [index, machine] of others.entries()) {

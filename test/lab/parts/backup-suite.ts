@@ -3,10 +3,11 @@
 import { expect } from 'vitest';
 import type { Lab } from '../../../src/lab/lab-file.ts';
 import { expectNothingToChange, healthyStatus, onHost, outputOf, trivet, trivetOk, until } from '../on-lab.ts';
+import type { Losses } from './in-use.ts';
 
 export interface BackupSuite {
   /** Registers a test. */
-  readonly step: (what: string, work: () => Promise<void>) => void;
+  readonly step: (what: string, work: () => Promise<void>, losses?: Losses) => void;
   /** Available once the tests run. */
   readonly cluster: () => { readonly lab: Lab; readonly file: string };
 }
@@ -62,19 +63,24 @@ export function backupSuite({ step, cluster }: BackupSuite): void {
     await healthy();
   });
 
-  step('restore: after all members lost their data, and a kill in the middle', async () => {
-    await ok('backup', 'now');
-    await write('after');
-    // The first member then founds an empty cluster.
-    await destroy(masters, 'systemctl start kubelet');
-    const killed = await trivet(['restore', '-y', '-f', cluster().file], {
-      started: (pid) => setTimeout(() => process.kill(pid, 'SIGKILL'), 6000),
-    });
-    expect(killed.code).toBe(137);
-    await ok('restore', '-y');
-    expect(await written()).toEqual(['before', 'between']);
-    await healthy();
-  });
+  step(
+    'restore: after all members lost their data, and a kill in the middle',
+    async () => {
+      await ok('backup', 'now');
+      await write('after');
+      // The first member then founds an empty cluster.
+      await destroy(masters, 'systemctl start kubelet');
+      const killed = await trivet(['restore', '-y', '-f', cluster().file], {
+        started: (pid) => setTimeout(() => process.kill(pid, 'SIGKILL'), 6000),
+      });
+      expect(killed.code).toBe(137);
+      await ok('restore', '-y');
+      expect(await written()).toEqual(['before', 'between']);
+      await healthy();
+    },
+    // Kubelets end their pods when they reach the empty cluster.
+    { dead: [...masters, 'w1'] },
+  );
 
   step('controllers and kubelets work after the restore, and up has nothing to change', async () => {
     await on('m1', `${admin} create deployment restored --image=trivet.dev/hello:v1 --replicas=2 || ${admin} get deployment restored`);

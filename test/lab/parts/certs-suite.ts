@@ -11,10 +11,11 @@ import type { Lab } from '../../../src/lab/lab-file.ts';
 import { enterLab } from '../../../src/lab/run-in-lab.ts';
 import { expectMeasured, expectNothingToChange, healthyStatus, outputOf, trivet, trivetOk, until } from '../on-lab.ts';
 import { expireKubelets, readyNodes } from './expired-kubelets.ts';
+import type { Losses } from './in-use.ts';
 
 export interface CertsSuite {
   /** Registers a test. */
-  readonly step: (what: string, work: () => Promise<void>) => void;
+  readonly step: (what: string, work: () => Promise<void>, losses?: Losses) => void;
   /** Three control-plane nodes and a worker, with a virtual IP. Available once the tests run. */
   readonly cluster: () => { readonly lab: Lab; readonly file: string };
   /** Without the loss of the whole control plane. */
@@ -98,30 +99,38 @@ export function certsSuite({ step, cluster, quick = false }: CertsSuite): void {
     expect(JSON.parse(await trivetOk('certs', 'renew', '-f', cluster().file, '-y', '-o', 'json'))).toMatchObject({ changed: 0 });
   };
 
-  step('certs renew repairs kubelets whose certificates have expired, and leaves the others alone', async () => {
-    const untouched = 'readlink /var/lib/kubelet/pki/kubelet-client-current.pem; pgrep -x kubelet';
-    const before = await outputOf(lab(), 'm1', untouched);
-    await expireKubelets(lab(), ['m2', 'w1']);
-    await until('certs status names both, and nothing else', 30, async () => {
-      const { stdout } = await trivet(['certs', 'status', '-f', cluster().file, '-o', 'json']);
-      const named = ['m2', 'w1'].map((host) => expect.objectContaining({ host, severity: 'error', remedy: 'trivet certs renew' }));
-      expect(JSON.parse(stdout).problems).toEqual(named);
-      return true;
-    });
-    await repair(['m2', 'w1']);
-    expect(await outputOf(lab(), 'm1', untouched)).toBe(before);
-  });
+  step(
+    'certs renew repairs kubelets whose certificates have expired, and leaves the others alone',
+    async () => {
+      const untouched = 'readlink /var/lib/kubelet/pki/kubelet-client-current.pem; pgrep -x kubelet';
+      const before = await outputOf(lab(), 'm1', untouched);
+      await expireKubelets(lab(), ['m2', 'w1']);
+      await until('certs status names both, and nothing else', 30, async () => {
+        const { stdout } = await trivet(['certs', 'status', '-f', cluster().file, '-o', 'json']);
+        const named = ['m2', 'w1'].map((host) => expect.objectContaining({ host, severity: 'error', remedy: 'trivet certs renew' }));
+        expect(JSON.parse(stdout).problems).toEqual(named);
+        return true;
+      });
+      await repair(['m2', 'w1']);
+      expect(await outputOf(lab(), 'm1', untouched)).toBe(before);
+    },
+    { dead: ['m2', 'w1'] },
+  );
 
   if (quick) return;
 
-  step('certs renew repairs a cluster that was off until its kubelets’ certificates had expired', async () => {
-    const all = [...masters, 'w1'];
-    await expireKubelets(lab(), all);
-    // As after a boot: kubelets that cannot start do not start static pods either.
-    const components = ['kube-apiserver', 'kube-controller', 'kube-scheduler', 'etcd'];
-    await Promise.all(masters.map((name) => outputOf(lab(), name, components.map((each) => `pkill -KILL -x ${each}`).join('; '))));
-    await repair(all);
-  });
+  step(
+    'certs renew repairs a cluster that was off until its kubelets’ certificates had expired',
+    async () => {
+      const all = [...masters, 'w1'];
+      await expireKubelets(lab(), all);
+      // As after a boot: kubelets that cannot start do not start static pods either.
+      const components = ['kube-apiserver', 'kube-controller', 'kube-scheduler', 'etcd'];
+      await Promise.all(masters.map((name) => outputOf(lab(), name, components.map((each) => `pkill -KILL -x ${each}`).join('; '))));
+      await repair(all);
+    },
+    { dead: [...masters, 'w1'] },
+  );
 }
 
 /** Runs clients outside the cluster during the work: new connections, a reused one, reads and writes. */

@@ -22,6 +22,7 @@ const quickGroups: readonly DoctorFault['group'][] = ['files', 'keepalived'];
 
 interface Finding {
   readonly check: string;
+  readonly severity: string;
   readonly host?: string;
   readonly message: string;
 }
@@ -31,7 +32,12 @@ async function findingsOf(file: string): Promise<readonly Finding[]> {
   if (!stdout.startsWith('{')) throw new Error(`doctor failed: ${stderr}`);
   const found: readonly Finding[] = JSON.parse(stdout).findings;
   // The hosts share the disk of this computer.
-  return found.filter(({ check }) => check !== 'etcd-disk');
+  return found.filter((finding) => finding.check !== 'etcd-disk' && !isAboutFill(finding));
+}
+
+/** What `trivet lab fill` adds may deserve a warning, but never an error. */
+function isAboutFill({ severity, message }: Finding): boolean {
+  return severity !== 'error' && /virtual-1|metrics\.k8s\.io|example-policy|secrets\.example\.com/.test(message);
 }
 
 /** Neither errors nor warnings. */

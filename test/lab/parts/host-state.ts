@@ -46,12 +46,14 @@ dpkg -s containerd > /dev/null 2>&1 || containerd --version 2> /dev/null | cut -
 export async function leftOn({ name }: Lab, machine: string): Promise<string> {
   const paths = [
     '/etc/kubernetes /var/lib/trivet /opt/trivet /etc/trivet /run/trivet-balancer /run/trivet-vip /run/trivet-care /var/lib/trivet-care /usr/local/bin/trivet /var/lib/trivet-etcd /usr/local/lib/trivet',
-    '/usr/local/bin/kubelet /etc/containerd /etc/keepalived /etc/haproxy /etc/nginx /etc/cni /opt/cni /etc/systemd/system/kubelet.service',
+    '/usr/local/bin/kubelet /etc/keepalived /etc/haproxy /etc/nginx /etc/systemd/system/kubelet.service',
     '/etc/systemd/system/trivet-*',
   ];
   const command = [
     // Keeps the lab's own unit.
     `ls -d ${paths.join(' ')} 2> /dev/null | grep -v /trivet-lab-`,
+    // On a host that `trivet lab fill` has visited, these directories keep its files.
+    "find /etc/containerd /etc/cni /opt/cni $(test ! -e /srv/volumes || echo '! -type d') 2> /dev/null | grep -v 'example\\|podman'",
     'grep -l trivet /etc/hosts',
     'pgrep -x -l "kubelet|containerd|keepalived|etcd|kube-apiserver|haproxy|nginx"',
     'for d in /var/lib/etcd /var/lib/kubelet; do ls -A $d 2> /dev/null | grep -q . && echo $d; done',

@@ -13,6 +13,7 @@ import { labUp } from '../../../src/lab/lab-up.ts';
 import { powerOff, powerOn } from '../../../src/lab/power.ts';
 import { emit, expectNothingToChange, onHost, outputOf, testBundle, trivet, trivetOk, until, vipHolders } from '../on-lab.ts';
 import { hostDiagnostics, leftOn } from './host-state.ts';
+import { fill, harmingNothing, type Losses } from './in-use.ts';
 import { bootRemoved, reinstall } from './returning-host.ts';
 import { lostWrites, noticedRow, overBudget, type SteadyClients, startSteadyClients } from './steady-clients.ts';
 
@@ -32,11 +33,12 @@ export function memberCase(name: string, variant: Variant): void {
     let replaced = '';
 
     /** After a failed step the others are skipped. */
-    const step = (what: string, work: (clients: SteadyClients) => Promise<void>) =>
+    const step = (what: string, work: (clients: SteadyClients) => Promise<void>, losses?: Losses) =>
       test(what, async ({ skip }) => {
         if (failed !== undefined || clients === undefined) return skip(`${failed ?? 'the cluster'} failed`);
         try {
-          await work(clients);
+          const running = clients;
+          await harmingNothing(name, () => work(running), losses);
         } catch (error) {
           failed = what;
           console.log(await hostDiagnostics(lab));
@@ -56,6 +58,7 @@ export function memberCase(name: string, variant: Variant): void {
       lab = made.lab;
       await writeFile(file, variantFile(await readFile(made.clusterFile, 'utf8'), variant, 1));
       await run('up');
+      await fill(name);
       clients = await startSteadyClients(lab, variant);
     });
 
@@ -78,18 +81,22 @@ export function memberCase(name: string, variant: Variant): void {
       });
     });
 
-    step('remove: the founder, which works, and a dead host', async ({ during }) => {
-      await during('remove m1', async () => {
-        await run('remove', 'm1');
-        await healthy(file, 4);
-      });
-      expect(await leftOn(lab, 'm1')).toBe('');
-      await during('remove m5, which is off', async () => {
-        await off('m5');
-        await run('remove', 'm5');
-        await healthy(file, 3);
-      });
-    });
+    step(
+      'remove: the founder, which works, and a dead host',
+      async ({ during }) => {
+        await during('remove m1', async () => {
+          await run('remove', 'm1');
+          await healthy(file, 4);
+        });
+        expect(await leftOn(lab, 'm1')).toBe('');
+        await during('remove m5, which is off', async () => {
+          await off('m5');
+          await run('remove', 'm5');
+          await healthy(file, 3);
+        });
+      },
+      { dead: ['m5'], removed: ['m1', 'm5'] },
+    );
 
     step('the dead host returns: it fences itself, and joins again once its line is back', async ({ during }) => {
       await during('m5 boots', async () => {
@@ -103,38 +110,46 @@ export function memberCase(name: string, variant: Variant): void {
       });
     });
 
-    step('replace: the host that clients and etcd depend on is off, and the former founder takes its place', async ({ during }) => {
-      const busiest = await victimOf(lab, variant, isNodeLocal(variant) ? 'master' : 'holder');
-      // m1 has left: no connection of the worker was found.
-      replaced = busiest === 'm1' ? 'm3' : busiest;
-      if (variant.etcd === undefined) {
-        await moveEtcdLeader(lab, replaced);
-        expect((await etcdLeader(lab, replaced)).machine).toBe(replaced);
-      }
-      await during(`replace ${replaced}, which is off`, async () => {
-        await off(replaced);
-        await run('replace', replaced, at('m1'));
-        await healthy(file, 4);
-      });
-      await expectNothingToChange(file);
-      await during(`${replaced} boots`, async () => {
-        await bootRemoved(name, replaced);
-        await healthy(file, 4);
-      });
-      await oneHolder();
-    });
+    step(
+      'replace: the host that clients and etcd depend on is off, and the former founder takes its place',
+      async ({ during }) => {
+        const busiest = await victimOf(lab, variant, isNodeLocal(variant) ? 'master' : 'holder');
+        // m1 has left: no connection of the worker was found.
+        replaced = busiest === 'm1' ? 'm3' : busiest;
+        if (variant.etcd === undefined) {
+          await moveEtcdLeader(lab, replaced);
+          expect((await etcdLeader(lab, replaced)).machine).toBe(replaced);
+        }
+        await during(`replace ${replaced}, which is off`, async () => {
+          await off(replaced);
+          await run('replace', replaced, at('m1'));
+          await healthy(file, 4);
+        });
+        await expectNothingToChange(file);
+        await during(`${replaced} boots`, async () => {
+          await bootRemoved(name, replaced);
+          await healthy(file, 4);
+        });
+        await oneHolder();
+      },
+      { dead: masters, removed: masters },
+    );
 
-    step('up recognises a host that was reinstalled under its old name', async ({ during }) => {
-      const again = replaced === 'm2' ? 'm3' : 'm2';
-      await during(`reinstall ${again}`, async () => {
-        await reinstall(lab, again);
-        const { stderr, code } = await trivet(['up', '-f', file, '-y']);
-        expect(code, stderr).toBe(0);
-        expect(stderr).toContain(`${again} was reinstalled`);
-        await healthy(file, 4);
-      });
-      await oneHolder();
-    });
+    step(
+      'up recognises a host that was reinstalled under its old name',
+      async ({ during }) => {
+        const again = replaced === 'm2' ? 'm3' : 'm2';
+        await during(`reinstall ${again}`, async () => {
+          await reinstall(lab, again);
+          const { stderr, code } = await trivet(['up', '-f', file, '-y']);
+          expect(code, stderr).toBe(0);
+          expect(stderr).toContain(`${again} was reinstalled`);
+          await healthy(file, 4);
+        });
+        await oneHolder();
+      },
+      { reinstalled: ['m2', 'm3'] },
+    );
 
     step('no acknowledged write is lost, and the gaps are within the budget', async ({ stop, noticed }) => {
       const acknowledged = await stop();
@@ -145,18 +160,22 @@ export function memberCase(name: string, variant: Variant): void {
       expect(overBudget(noticed, (await statusOf(file)).scheme, slower)).toEqual([]);
     });
 
-    step('a dead worker is removed, is refused when it boots, and joins again', async () => {
-      await off('w1');
-      await run('remove', 'w1');
-      await expectNothingToChange(file);
-      await powerOn({ lab: name, machine: 'w1', emit });
-      const refused = "journalctl -b -u kubelet | grep -q 'the cluster has removed w1'";
-      await until('the kubelet of w1 is refused', 90, async () => (await onHost(name, 'w1', refused)).code === 0);
-      expect(await outputOf(name, 'm1', `${admin} get nodes -o name`)).not.toContain('w1');
-      await run('join', '--worker', at('w1'));
-      await healthy(file, 4);
-      expect(await outputOf(name, 'm1', `${admin} get validatingadmissionpolicies -o name`)).not.toContain('w1');
-    });
+    step(
+      'a dead worker is removed, is refused when it boots, and joins again',
+      async () => {
+        await off('w1');
+        await run('remove', 'w1');
+        await expectNothingToChange(file);
+        await powerOn({ lab: name, machine: 'w1', emit });
+        const refused = "journalctl -b -u kubelet | grep -q 'the cluster has removed w1'";
+        await until('the kubelet of w1 is refused', 90, async () => (await onHost(name, 'w1', refused)).code === 0);
+        expect(await outputOf(name, 'm1', `${admin} get nodes -o name`)).not.toContain('w1');
+        await run('join', '--worker', at('w1'));
+        await healthy(file, 4);
+        expect(await outputOf(name, 'm1', `${admin} get validatingadmissionpolicies -o name`)).not.toContain('w1');
+      },
+      { dead: ['w1'], removed: ['w1'] },
+    );
 
     // Without clients: on two cores, they and all checks at once are too much for five apiservers.
     step('doctor finds no error, and up has nothing to change', async () => {

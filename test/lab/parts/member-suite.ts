@@ -5,11 +5,12 @@ import { clusterFilePath } from '../../../src/components/cluster-file/cluster-fi
 import type { Lab } from '../../../src/lab/lab-file.ts';
 import { powerOff } from '../../../src/lab/power.ts';
 import { emit, healthyStatus, outputOf, trivet, trivetOk, until, vipHolder } from '../on-lab.ts';
+import type { Losses } from './in-use.ts';
 import { bootRemoved, reinstall } from './returning-host.ts';
 
 export interface MemberSuite {
   /** Registers a test. */
-  readonly step: (what: string, work: () => Promise<void>) => void;
+  readonly step: (what: string, work: () => Promise<void>, losses?: Losses) => void;
   /** Available once the tests run: a healthy cluster of m1, m2, m3 and w1 under vip-on-masters. */
   readonly cluster: () => { readonly lab: Lab; readonly file: string };
 }
@@ -23,14 +24,18 @@ export function memberSuite({ step, cluster }: MemberSuite): void {
   const healthy = (voters: number) =>
     until(`the cluster is healthy with ${voters} voters`, 30, async () => (await healthyStatus(file())).etcd.voters === voters, 2000);
 
-  step('remove takes a dead control-plane node out of the cluster and out of the file', async () => {
-    await powerOff({ lab: lab(), machine: 'm3', emit });
-    const { stderr, code } = await trivet(['remove', 'm3', '-f', file(), '-y']);
-    expect(code, stderr).toBe(0);
-    expect(stderr).toMatch(/voting members +3 +2 +2\n/);
-    await healthy(2);
-    expect(await outputOf(lab(), 'm1', `cat ${clusterFilePath}`)).not.toContain('192.0.2.13');
-  });
+  step(
+    'remove takes a dead control-plane node out of the cluster and out of the file',
+    async () => {
+      await powerOff({ lab: lab(), machine: 'm3', emit });
+      const { stderr, code } = await trivet(['remove', 'm3', '-f', file(), '-y']);
+      expect(code, stderr).toBe(0);
+      expect(stderr).toMatch(/voting members +3 +2 +2\n/);
+      await healthy(2);
+      expect(await outputOf(lab(), 'm1', `cat ${clusterFilePath}`)).not.toContain('192.0.2.13');
+    },
+    { dead: ['m3'], removed: ['m3'] },
+  );
 
   step('once it boots again, it takes itself out of service: one VIP holder, no second cluster', async () => {
     await bootRemoved(lab(), 'm3');
@@ -43,12 +48,16 @@ export function memberSuite({ step, cluster }: MemberSuite): void {
     await healthy(3);
   });
 
-  step('up recognises the founder after a reinstallation under its old name, and replaces its member', async () => {
-    await reinstall(cluster().lab, 'm1');
-    const { stderr, code } = await trivet(['up', '-f', file(), '-y']);
-    expect(code, stderr).toBe(0);
-    expect(stderr).toContain('m1 was reinstalled');
-    await healthy(3);
-    await vipHolder(lab(), masters);
-  });
+  step(
+    'up recognises the founder after a reinstallation under its old name, and replaces its member',
+    async () => {
+      await reinstall(cluster().lab, 'm1');
+      const { stderr, code } = await trivet(['up', '-f', file(), '-y']);
+      expect(code, stderr).toBe(0);
+      expect(stderr).toContain('m1 was reinstalled');
+      await healthy(3);
+      await vipHolder(lab(), masters);
+    },
+    { reinstalled: ['m1'] },
+  );
 }

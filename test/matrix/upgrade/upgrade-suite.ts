@@ -7,6 +7,7 @@ import { containerRuntime } from '../../../src/versions/container-runtime.ts';
 import { versionsToBuild } from '../../../src/versions/versions.ts';
 import { expectNothingToChange, healthyStatus, outputOf } from '../../lab/on-lab.ts';
 import { endLabAfterAll, keptLab } from '../../lab/parts/end-lab.ts';
+import { fill, harmingNothing } from '../../lab/parts/in-use.ts';
 import { lostWrites, type Noticed, type SteadyClients } from '../../lab/parts/steady-clients.ts';
 import { createOlderCluster, fileOf, kubectl, startUpgradeClients, type UpgradeLab } from './upgrade-lab.ts';
 
@@ -15,7 +16,7 @@ export interface UpgradeSuite {
   readonly file: string;
   /** Prints and returns what the clients have noticed of the work. */
   readonly probed: (what: string, work: () => Promise<unknown>) => Promise<Noticed>;
-  /** Fails if a request has failed during the work. */
+  /** Fails if a request has failed during the work, or if it has harmed what is not trivet's. */
   readonly unnoticed: (what: string, work: () => Promise<unknown>) => Promise<void>;
   /** Every component runs with this minor, and no node is cordoned. */
   readonly expectMinor: (minor: string) => Promise<void>;
@@ -34,6 +35,7 @@ export function upgradeSuite(wanted: UpgradeLab): UpgradeSuite {
 
   beforeAll(async () => {
     lab = (await keptLab(name)) ?? (await createOlderCluster(wanted));
+    await fill(name);
     clients = await startUpgradeClients(lab, wanted, namespace);
   }, 90 * 60_000);
   endLabAfterAll(name, file);
@@ -50,7 +52,9 @@ export function upgradeSuite(wanted: UpgradeLab): UpgradeSuite {
     name,
     file,
     probed,
-    unnoticed: async (what, work) => expect.soft((await probed(what, work)).failures).toEqual([]),
+    async unnoticed(what, work) {
+      await harmingNothing(name, async () => expect.soft((await probed(what, work)).failures).toEqual([]));
+    },
     expectMinor: (minor) => expectMinor(wanted, minor),
     testOutcome() {
       test('no acknowledged write is lost', async () => {
@@ -71,7 +75,7 @@ export function upgradeSuite(wanted: UpgradeLab): UpgradeSuite {
 async function expectMinor(wanted: UpgradeLab, minor: string): Promise<void> {
   const { kubernetes, etcd, coredns } = versionsToBuild(minor);
   const distinct = async (command: string) => [...new Set((await outputOf(wanted.name, 'm1', command)).split(/\s+/))].toSorted();
-  const ofNodes = (path: string) => distinct(`${kubectl} get nodes -o 'jsonpath={.items[*].${path}}'`);
+  const ofNodes = (path: string) => distinct(`${kubectl} get nodes -l kubernetes.io/os -o 'jsonpath={.items[*].${path}}'`);
   expect(await ofNodes('status.nodeInfo.kubeletVersion')).toEqual([kubernetes]);
   expect(await ofNodes('status.nodeInfo.containerRuntimeVersion')).toEqual([`containerd://${containerRuntime.containerd}`]);
   expect(await ofNodes('spec.unschedulable')).toEqual(['']);
