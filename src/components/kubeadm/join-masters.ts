@@ -4,7 +4,7 @@ import { masters } from '../../model/cluster.ts';
 import type { Phase } from '../../model/phase.ts';
 import { Secret } from '../../model/secret.ts';
 import { fileSteps } from '../control-plane-files/control-plane-files.ts';
-import { machineId, readmitted } from '../host/removal-record.ts';
+import { machineId } from '../host/removal-record.ts';
 import { copyCertificates } from './copy-certificates.ts';
 import { founder } from './first-master.ts';
 import { joinEtcd } from './join-etcd.ts';
@@ -15,6 +15,7 @@ import { uploadCertsDocuments } from './kubeadm-config.ts';
 import { kubeletRestartedMarker } from './kubeadm-undo.ts';
 import { kubectl } from './kubectl.ts';
 import { kubernetesState } from './kubernetes-state.ts';
+import { readmitted } from './readmission.ts';
 
 /**
  * In parallel, which saves the time of certificates, kubelets and images. They join etcd one after another.

@@ -2,11 +2,12 @@
 
 import { workers } from '../../model/cluster.ts';
 import type { Phase } from '../../model/phase.ts';
-import { machineId, readmitted } from '../host/removal-record.ts';
+import { machineId } from '../host/removal-record.ts';
 import { kubeletBootstrapped, kubeletStarted } from './join-masters.ts';
 import { clusterCa, joinToken } from './join-secrets.ts';
 import { completedMaster, joinFileSteps, kubeadmJoinPhase, kubeadmJoinRest, kubeadmPreflight } from './joining.ts';
 import { kubernetesState } from './kubernetes-state.ts';
+import { readmitted } from './readmission.ts';
 
 export const joinWorkers: Phase = {
   name: 'join-workers',
