@@ -44,3 +44,6 @@ export interface Taint {
   readonly value: string | undefined;
   readonly effect: 'NoSchedule' | 'PreferNoSchedule' | 'NoExecute';
 }
+
+/** In one cluster: as many nodes as Kubernetes supports. */
+export const mostHosts = 5000;

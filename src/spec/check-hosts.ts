@@ -6,17 +6,14 @@ import { isHostAddress } from './ipv4.ts';
 
 export function hostFindings(draft: Draft): readonly Finding[] {
   const { hosts } = draft;
+  const byLogin = Map.groupBy(hosts, loginOf);
   return [
     ...repeated(hosts, 'name', (host) => host.name),
     // Two hosts behind one address differ in their SSH ports.
-    ...repeated(
-      hosts,
-      'address',
-      (host) => host.address && { path: host.address.path, value: `${host.address.value.text}:${host.sshPort}` },
-    ),
+    ...repeated(hosts, 'address', (host) => host.address && { path: host.address.path, value: loginOf(host) }),
     ...repeated(hosts, 'internal address', (host) => {
       const own = host.internalAddress;
-      return own && own !== host.address ? { path: own.path, value: own.value.text } : ownOrAddress(host, hosts);
+      return own && own !== host.address ? { path: own.path, value: own.value.text } : ownOrAddress(host, byLogin.get(loginOf(host)) ?? []);
     }),
     ...hosts.flatMap(dottedName),
     ...hosts.flatMap(roleLabel),
@@ -24,14 +21,15 @@ export function hostFindings(draft: Draft): readonly Finding[] {
   ];
 }
 
+function loginOf({ address, sshPort }: DraftHost): string {
+  return `${address?.value.text}:${sshPort}`;
+}
+
 /** The address as the internal one, unless the same pair is already reported as a repeated address. */
-function ownOrAddress(host: DraftHost, hosts: readonly DraftHost[]): Placed<string> | undefined {
+function ownOrAddress(host: DraftHost, withSameLogin: readonly DraftHost[]): Placed<string> | undefined {
   const address = host.address;
   if (address === undefined || host.internalAddress !== address) return undefined;
-  const reported = hosts.some(
-    (other) => other !== host && other.address?.value.text === address.value.text && other.sshPort === host.sshPort,
-  );
-  return reported ? undefined : { path: address.path, value: address.value.text };
+  return withSameLogin.length > 1 ? undefined : { path: address.path, value: address.value.text };
 }
 
 function repeated(hosts: readonly DraftHost[], what: string, pick: (host: DraftHost) => Placed<string> | undefined): readonly Finding[] {

@@ -1,6 +1,7 @@
 /** The cluster file's schema: every key with its description, its default and the values that it accepts. */
 
 import * as z from 'zod';
+import { mostHosts } from '../model/host.ts';
 import { defaultKubernetesVersion } from '../versions/versions.ts';
 import { backup } from './backup-schema.ts';
 import { drill } from './drill-schema.ts';
@@ -147,7 +148,7 @@ export const clusterSchema = z
             hosts: z
               .array(host, expects('a list of hosts'))
               .min(1, expects('at least one host'))
-              .describe('The hosts. To add one, add a line and run trivet up again. To remove one: trivet remove.'),
+              .describe(`The hosts, at most ${mostHosts}. To add one, add a line and run trivet up again. To remove one: trivet remove.`),
             controlPlaneEndpoint: controlPlaneEndpoint.prefault({}).describe('Address that clients use for the Kubernetes API.'),
             scheme,
             etcd,

@@ -9,14 +9,16 @@ export interface HostAddress {
 
 /** Removes the lines of hosts. undefined: the file is written in a way that a program cannot edit safely. Unknown names are ignored. */
 export function withoutHosts(text: string, names: readonly string[]): string | undefined {
+  if (names.length === 0) return text;
+  const hosts = hostsOf(text);
+  const unwanted = new Set<unknown>(names);
+  const items = hosts?.items.filter((item) => unwanted.has(nameOf(item))) ?? [];
+  if (hosts === undefined || (items.length > 0 && items.length === hosts.items.length)) return undefined;
   let edited = text;
-  for (const name of names) {
-    const hosts = hostsOf(edited);
-    if (hosts === undefined) return undefined;
-    const item = hosts.items.find((candidate) => nameOf(candidate) === name);
-    if (item === undefined) continue;
-    const lines = isMap(item) ? linesOf(edited, item) : undefined;
-    if (lines === undefined || hosts.items.length === 1) return undefined;
+  // From the end, so that the places of the others stay the same.
+  for (const item of items.toReversed()) {
+    const lines = isMap(item) ? linesOf(text, item) : undefined;
+    if (lines === undefined) return undefined;
     edited = edited.slice(0, lines.start) + edited.slice(lines.end);
   }
   return edited;

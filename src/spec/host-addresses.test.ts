@@ -22,7 +22,8 @@ test.each([
   ['m1.example.org', ['m1.example.org']],
   ['192.0.2.13-11', 'the range ends before it begins'],
   ['192.0.2.1-300', 'not a range of addresses'],
-  ['10.0.0.0-10.255.255.255', 'a range of more than 256 addresses'],
+  ['10.0.0.0-10.255.255.255', 'too many hosts for one cluster'],
+  ['10.0.0.1-10.0.15.0,10.1.0.1-10.1.15.0', 'too many hosts for one cluster'],
   ['192.0.2.11,,192.0.2.12', 'an empty address'],
   ['', 'an empty address'],
 ])('hostAddresses: %s', (text, expected) => {

@@ -1,5 +1,6 @@
 /** The hosts of --master, --node and --lb: single addresses, comma-separated lists and ranges, as in sealos. */
 
+import { mostHosts } from '../model/host.ts';
 import { formatIpv4, parseIpv4 } from './ipv4.ts';
 
 export interface FlagHost {
@@ -18,7 +19,6 @@ export type HostAddresses =
   | { readonly kind: 'ok'; readonly hosts: readonly FlagHost[] }
   | { readonly kind: 'wrong'; readonly typed: string; readonly message: string; readonly expected: string };
 
-const most = 256;
 const expected = 'an address, a comma-separated list, or a range such as 192.0.2.11-13';
 
 /** `192.0.2.11,192.0.2.21-23` → four hosts. Malformed addresses are reported by the later checks. */
@@ -49,7 +49,8 @@ export function hostAddresses(text: string): HostAddresses {
     const last = first === undefined ? undefined : rangeEnd(first, range[2] ?? '');
     if (first === undefined || last === undefined) return { kind: 'wrong', typed, message: 'not a range of addresses', expected };
     if (last < first) return { kind: 'wrong', typed, message: 'the range ends before it begins', expected };
-    if (last - first >= most) return { kind: 'wrong', typed, message: `a range of more than ${most} addresses`, expected };
+    if (hosts.length + last - first >= mostHosts)
+      return { kind: 'wrong', typed, message: 'too many hosts for one cluster', expected: `at most ${mostHosts}` };
     if (name !== undefined && last > first)
       return { kind: 'wrong', typed, message: 'one name for several hosts', expected: 'NAME=IP for each' };
     for (let value = first; value <= last; value += 1) add(formatIpv4(value));

@@ -39,7 +39,7 @@ describe('parseClusterFile: hostile text', () => {
       { length: 30 },
       (_, level) => `a${level}: &a${level} [${level === 0 ? 'x, x' : `*a${level - 1}, *a${level - 1}`}]`,
     );
-    expect(problems(levels.join('\n'))[0]).toMatch(/more than 20000 values once aliases are followed/);
+    expect(problems(levels.join('\n'))[0]).toMatch(/aliases repeat more than 100000 values/);
   });
 
   test.each([
@@ -47,7 +47,7 @@ describe('parseClusterFile: hostile text', () => {
     ['an alias without an anchor', 'a: *b', /alias|anchor/],
     ['brackets without end', '['.repeat(20_000), /nested too deeply/],
     ['maps without end', '{a: '.repeat(10_000), /nested too deeply/],
-    ['a huge file', 'a'.repeat(1_000_001), /larger than 1000000 characters/],
+    ['a huge file', 'a'.repeat(2_000_001), /larger than 2000000 characters/],
     ['nothing', '', /1:1 : the file is empty/],
     ['a comment', '# cluster\n', /1:1 : the file is empty/],
     ['a list', '- 1', /1:1 : a list is not valid/],

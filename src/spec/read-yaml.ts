@@ -1,6 +1,7 @@
 /** YAML text → plain data and the place of every key and value. Aliases, depth and size are limited, because the text is not trusted. */
 
 import { isAlias, isMap, isScalar, isSeq, LineCounter, type Node, type ParsedNode, parseAllDocuments, type YAMLError } from 'yaml';
+import { mostHosts } from '../model/host.ts';
 import type { Path } from './finding.ts';
 import { lookalikes } from './lookalikes.ts';
 
@@ -29,14 +30,16 @@ export interface YamlText {
   readonly problems: readonly YamlProblem[];
 }
 
-const maximumCharacters = 1_000_000;
-const maximumNodes = 20_000;
+/** Enough for each host to have a few labels and taints, of its own or by an alias. */
+const maximumCharacters = 400 * mostHosts;
+const maximumRepeated = 20 * mostHosts;
 const maximumDepth = 50;
 
 /** Never throws, whatever the text. */
 export function readYaml(text: string): YamlText {
   if (text.length > maximumCharacters) {
-    return { documents: [], problems: [{ message: `larger than ${maximumCharacters} characters`, breaks: true, start: 0, end: 0 }] };
+    const message = `larger than ${maximumCharacters} characters; a cluster has at most ${mostHosts} hosts`;
+    return { documents: [], problems: [{ message, breaks: true, start: 0, end: 0 }] };
   }
   try {
     const lineCounter = new LineCounter();
@@ -114,7 +117,8 @@ function readDocument(contents: ParsedNode | null, problems: YamlProblem[]): Yam
   const places = new Map<string, Place>();
   const anchors = new Map<string, Node>();
   const open = new Set<Node>();
-  let nodes = 0;
+  let aliases = 0;
+  let repeated = 0;
   let full = false;
 
   const refuse = (message: string, span: Span): null => {
@@ -125,17 +129,20 @@ function readDocument(contents: ParsedNode | null, problems: YamlProblem[]): Yam
   const walk = (node: unknown, path: Path, key: Span | undefined, fallback: Span): unknown => {
     const span = spanOf(node) ?? fallback;
     places.set(JSON.stringify(path), { key, value: span });
-    nodes += 1;
+    if (aliases > 0) repeated += 1;
     if (full) return null;
-    if (nodes > maximumNodes) {
+    if (repeated > maximumRepeated) {
       full = true;
-      return refuse(`more than ${maximumNodes} values once aliases are followed`, span);
+      return refuse(`aliases repeat more than ${maximumRepeated} values`, span);
     }
     if (isAlias(node)) {
       const target = anchors.get(node.source);
       if (target === undefined) return refuse(`there is no anchor &${node.source} before this alias`, span);
       if (open.has(target)) return refuse(`alias *${node.source} contains itself`, span);
-      return walk(target, path, key, span);
+      aliases += 1;
+      const value = walk(target, path, key, span);
+      aliases -= 1;
+      return value;
     }
     if (isScalar(node)) {
       if (node.anchor !== undefined) anchors.set(node.anchor, node);

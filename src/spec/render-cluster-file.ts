@@ -58,10 +58,18 @@ const anywhere = { directory: '/', home: '/', allowEven: true };
 
 /** Removes each setting that does not change the meaning of the file. */
 function shortened(
-  data: Readonly<Record<string, unknown>>,
-  spec: ClusterSpec,
+  whole: ReturnType<typeof clusterFileData>,
+  wholeSpec: ClusterSpec,
   sshDefaults: SshDefaults | undefined,
 ): Readonly<Record<string, unknown>> {
+  // Each attempt validates the file, and one worker of each kind tells as much as thousands.
+  const kinds = Map.groupBy(wholeSpec.hosts, ({ name, roles, ssh, adopted }) =>
+    roles.join() === 'worker' ? JSON.stringify([ssh, adopted]) : name,
+  );
+  const sample = new Set(Array.from(kinds.values(), ([first]) => first));
+  const isSampled = (_: unknown, index: number) => sample.has(wholeSpec.hosts[index]);
+  const spec = { ...wholeSpec, hosts: wholeSpec.hosts.filter(isSampled) };
+  const data: Readonly<Record<string, unknown>> = { ...whole, spec: { ...whole.spec, hosts: whole.spec.hosts.filter(isSampled) } };
   const contexts = sshDefaults === undefined ? [anywhere] : [anywhere, { ...anywhere, sshDefaults }];
   const means = (candidate: unknown) =>
     contexts.every((context) => isDeepStrictEqual(plain(validate(candidate, context).spec), plain(spec)));
@@ -71,7 +79,7 @@ function shortened(
     const [, candidate] = takeOut(short, path);
     if (means(candidate)) short = candidate;
   }
-  return short;
+  return { ...short, spec: { ...record(short.spec), hosts: whole.spec.hosts } };
 }
 
 /** Sections before their keys. The version is not among them: a later release will have another default. */

@@ -1,10 +1,12 @@
 /** The data of a cluster file → ClusterSpec, or all its problems. */
 
 import type { ClusterSpec } from '../model/cluster.ts';
+import { mostHosts } from '../model/host.ts';
 import { clusterSchema } from './cluster-schema.ts';
 import { type PathContext, toClusterSpec } from './cluster-spec.ts';
 import type { Finding } from './finding.ts';
 import { meaningFindings } from './meaning-findings.ts';
+import { record } from './record.ts';
 import { shapeFindings } from './shape-findings.ts';
 
 export interface ValidateOptions extends PathContext {
@@ -20,6 +22,11 @@ export interface Validated {
 }
 
 export function validate(data: unknown, options: ValidateOptions): Validated {
+  const { hosts } = record(record(data).spec);
+  if (Array.isArray(hosts) && hosts.length > mostHosts) {
+    const message = `${hosts.length} hosts are too many for one cluster`;
+    return { spec: undefined, findings: [{ path: ['spec', 'hosts'], at: 'key', message, expected: `at most ${mostHosts}` }], warnings: [] };
+  }
   const parsed = clusterSchema.safeParse(data);
   const shape = parsed.success ? [] : shapeFindings(parsed.error.issues, data);
   const meaning = meaningFindings(data, options.allowEven);

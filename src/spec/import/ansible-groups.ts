@@ -1,5 +1,6 @@
 /** The groups of an Ansible inventory, in INI or YAML, with their hosts and the variables beside them. */
 
+import { mostHosts } from '../../model/host.ts';
 import { readYaml } from '../read-yaml.ts';
 import { record } from '../record.ts';
 import type { ParsedFile } from './foreign-cluster.ts';
@@ -13,9 +14,6 @@ export interface Group {
   readonly children: Set<string>;
   variables: Variables;
 }
-
-/** A range such as node[1:3] must not fill the memory. */
-const mostHosts = 5000;
 
 type GroupOf = (name: string) => Group;
 

@@ -2,6 +2,7 @@
 
 import pLimit from 'p-limit';
 import { Failure } from '../../model/failure.ts';
+import { mostHosts } from '../../model/host.ts';
 import { parseIpv4 } from '../ipv4.ts';
 import { record } from '../record.ts';
 import { type CompletedCluster, type CompleteOptions, completeCluster, type ResolvedName } from './complete-cluster.ts';
@@ -61,6 +62,11 @@ export async function importCluster({ source, candidates, below }: ReadSource, o
     throw new Failure('USAGE', `the hosts are in ${source.path}`, { remedy: 'leave out the addresses, and add hosts to the new file' });
   }
   const cluster = withOverrides({ ...foreign, hosts: options.hosts.length > 0 ? options.hosts : foreign.hosts }, options.overrides);
+  if (cluster.hosts.length > mostHosts) {
+    throw new Failure('CLUSTER_FILE', `${source.path} has ${cluster.hosts.length} hosts, and a cluster has at most ${mostHosts}`, {
+      remedy: 'divide them among several clusters',
+    });
+  }
   const names = await resolveNames(cluster, options.resolve);
   const completed = completeCluster(cluster, source.path, { ...options, names });
   const others = found.slice(1).map(({ file: other }) => other.path);
