@@ -2,6 +2,11 @@
 
 import type { Problem } from '../../model/check.ts';
 import { masters } from '../../model/cluster.ts';
+import type { Host } from '../../model/host.ts';
+import { plural } from '../../model/text.ts';
+import { type HaproxyBackend, haproxyBackends, haproxyText } from './haproxy-file.ts';
+import { nginxText, nginxUpstreams } from './nginx-file.ts';
+import { type HostPort, hostPort, type ServerPool } from './server-pool.ts';
 import { type Examined, type ExaminedHost, problemsOf, type Subject } from './subject.ts';
 
 const { error, warning } = problemsOf('balancer-files');
@@ -10,118 +15,160 @@ export const balancerFiles: Subject = {
   means: 'Connections to the API fail or break although healthy apiservers exist.',
   see: 'cat /etc/haproxy/haproxy.cfg /etc/nginx/nginx.conf; ipvsadm -Ln',
   reads: {
-    haproxy: "[ -d /etc/haproxy ] && systemctl -q is-active haproxy && grep -vE 'auth|password' /etc/haproxy/haproxy.cfg",
-    nginx:
-      '[ -d /etc/nginx ] && systemctl -q is-active nginx && cat /etc/nginx/nginx.conf /etc/nginx/stream.d/*.conf /etc/nginx/streams-enabled/*',
+    haproxy: withAddresses(haproxyText),
+    nginx: withAddresses(nginxText),
     lvscare: 'cat /etc/kubernetes/manifests/*lvscare*',
     'nonlocal-bind': 'cat /proc/sys/net/ipv4/ip_nonlocal_bind',
   },
   judge: (examined) =>
-    examined.hosts.flatMap((on) => [
-      ...backends(on, examined, 'haproxy', /^\s*server\s+\S+\s+([\d.]+):\d+/gm, '/etc/haproxy/haproxy.cfg; systemctl reload haproxy'),
-      ...backends(on, examined, 'nginx', /^\s*server\s+([\d.]+):\d+/gm, '/etc/nginx/nginx.conf; systemctl reload nginx'),
-      ...backends(on, examined, 'lvscare', /--rs[=\s"'-]+([\d.]+):\d+/g, '/etc/kubernetes/manifests/kube-lvscare.yaml'),
-      ...haproxyTraps(on, examined),
-      ...nginxTraps(on, examined),
-    ]),
+    examined.hosts.flatMap((on) => {
+      const haproxy = ofApi(haproxyBackends(on.text('haproxy')), { on, examined, program: 'haproxy' });
+      const nginx = ofApi(nginxUpstreams(on.text('nginx')), { on, examined, program: 'nginx' });
+      const lvscare = ofApi([lvscarePool(on.text('lvscare'))], { on, examined, program: 'lvscare' });
+      const problems = [
+        ...haproxy.problems,
+        ...haproxy.pools.flatMap((backend) => haproxyTraps(backend, on, examined)),
+        ...nginx.problems,
+        ...lvscare.problems,
+      ];
+      // Several backends may have the same mistake.
+      return Array.from(new Map(problems.map((problem) => [problem.message, problem])).values());
+    }),
 };
 
-/** Nothing if the program balances over something else. */
-function backends({ host, text }: ExaminedHost, { cluster }: Examined, program: string, pattern: RegExp, file: string): readonly Problem[] {
-  const known = new Set(Array.from(text(program).matchAll(pattern), ([, address = '']) => address));
-  const control = masters(cluster);
-  if (!control.some(({ internalAddress }) => known.has(internalAddress))) return [];
-  const missing = control.filter(({ internalAddress }) => !known.has(internalAddress)).map(({ name }) => name);
-  const extra = [...known].filter((address) => !control.some(({ internalAddress }) => internalAddress === address));
-  return [
-    ...(missing.length === 0
-      ? []
-      : [error(host.name, `${program} does not know the control-plane node ${missing.join(', ')}`, `add it to ${file}`)]),
-    ...(extra.length === 0
-      ? []
-      : [
-          error(
-            host.name,
-            `${program} still sends connections to ${extra.join(', ')}, which is not a control-plane node`,
-            `remove it from ${file}`,
-          ),
-        ]),
-  ];
+const programs = {
+  haproxy: {
+    file: '/etc/haproxy/haproxy.cfg; systemctl reload haproxy',
+    keepIdle: 'timeout client 24h; timeout server 24h; option clitcpka; option srvtcpka; and no shorter timeout tunnel',
+  },
+  nginx: {
+    file: '/etc/nginx/nginx.conf; systemctl reload nginx',
+    keepIdle: 'proxy_timeout 24h (in http: proxy_read_timeout); and so_keepalive=on at listen',
+  },
+  lvscare: { file: '/etc/kubernetes/manifests/kube-lvscare.yaml', keepIdle: '' },
+};
+
+interface Balancer {
+  readonly on: ExaminedHost;
+  readonly examined: Examined;
+  readonly program: keyof typeof programs;
 }
 
-function balances({ text }: ExaminedHost, { cluster }: Examined, program: string): boolean {
-  return masters(cluster).some(({ internalAddress }) => text(program).includes(`${internalAddress}:`));
+/** Adds a comment `# address NAME IP` for each server with a name: only the host knows what the name means there. */
+function withAddresses(print: string): string {
+  return `text=$(${print}) && [ -n "$text" ] && printf '%s\\n' "$text" && {
+  for name in $(printf '%s\\n' "$text" | grep -w server | grep -oE '[A-Za-z0-9][-A-Za-z0-9_.]*:[0-9]+' | cut -d: -f1 | grep '[A-Za-z]' | sort -u | head -n 50); do
+    echo "# address $name $(timeout 2 getent ahostsv4 "$name" | sed 's/ .*//;q')" &
+  done | cat
+}`;
 }
 
-function haproxyTraps(on: ExaminedHost, examined: Examined): readonly Problem[] {
-  if (!balances(on, examined, 'haproxy')) return [];
-  const config = on.text('haproxy').replaceAll(/#.*/g, '');
-  const { name } = on.host;
-  const servers = config.match(/^\s*server\s.*$/gm) ?? [];
-  const cut = Array.from(
-    config.matchAll(/^\s*timeout\s+(client|server|tunnel)\s+(\d+)(ms|s|m|h|d)?/gm),
-    ([, side, value, unit = 'ms']) => ({ side, minutes: (Number(value) * (milliseconds[unit] ?? 1)) / 60_000 }),
+function lvscarePool(manifest: string): ServerPool {
+  const servers = Array.from(manifest.replaceAll(/#.*/g, '').matchAll(/--rs[=\s"',-]+([\w.-]+:\d+)/g), ([, server = '']) =>
+    hostPort(server),
   );
-  const idle = cut.find(({ side }) => side === 'tunnel') ?? cut.toSorted((a, b) => a.minutes - b.minutes)[0];
-  const [, inter = '2', unit = 's'] = /\binter\s+(\d+)(ms|s|m)?/.exec(servers[0] ?? '') ?? [];
-  const detection = ((Number(inter) * (milliseconds[unit] ?? 1)) / 1000) * Number(/\bfall\s+(\d+)/.exec(servers[0] ?? '')?.[1] ?? 3);
-  const bound = /^\s*bind\s+([\d.]+):/m.exec(config)?.[1];
-  return [
-    ...(servers.some((line) => !/\scheck\b/.test(line))
-      ? [
-          error(
-            name,
-            'haproxy does not check its servers: a part of all connections goes to a dead apiserver',
-            'add "check" to each server line',
-          ),
-        ]
-      : []),
-    ...(!/option\s+httpchk/.test(config)
-      ? [
-          warning(
-            name,
-            'haproxy only checks that a port is open: a hung apiserver stays in rotation',
-            'add: option httpchk GET /readyz, and check-ssl verify none to the servers',
-          ),
-        ]
-      : []),
-    ...(detection > 10 ? [warning(name, `haproxy needs ${detection} s to notice a dead apiserver`, 'check inter 1s fall 3')] : []),
-    ...(idle !== undefined && idle.minutes < 60
-      ? [
-          warning(
-            name,
-            `haproxy cuts connections that are idle for ${idle.minutes} minutes: watches, kubectl logs -f and exec`,
-            'timeout client 24h; timeout server 24h; option clitcpka; option srvtcpka',
-          ),
-        ]
-      : []),
-    ...(/^\s*nbproc\b/m.test(config)
-      ? [warning(name, 'haproxy 2.5 and newer refuse nbproc: it will not start after an update', 'remove that line')]
-      : []),
-    ...(bound === examined.cluster.endpoint.address && !bound.startsWith('127.') && on.text('nonlocal-bind') === '0'
-      ? [
-          error(
-            name,
-            `haproxy listens on ${bound}, which this host may not have when it starts`,
-            'listen on *, or: sysctl -w net.ipv4.ip_nonlocal_bind=1',
-          ),
-        ]
-      : []),
-  ];
+  return { name: '--rs', servers, listens: [], idleSeconds: Number.POSITIVE_INFINITY, unclear: undefined };
 }
 
-function nginxTraps(on: ExaminedHost, examined: Examined): readonly Problem[] {
-  if (!balances(on, examined, 'nginx')) return [];
-  const [, value = '10', unit = 'm'] = /^\s*proxy_timeout\s+(\d+)(ms|s|m|h|d)?/m.exec(on.text('nginx')) ?? [];
-  const minutes = (Number(value) * (milliseconds[unit] ?? 1000)) / 60_000;
-  if (minutes >= 60) return [];
-  return [
-    warning(
-      on.host.name,
-      `nginx cuts connections that are idle for ${minutes} minutes: watches, kubectl logs -f and exec`,
-      'proxy_timeout 24h; and so_keepalive=on at listen',
-    ),
-  ];
+/** The pools that balance over this cluster's apiservers, and their problems. The same program may serve an ingress or another cluster. */
+function ofApi<Pool extends ServerPool>(all: readonly Pool[], balancer: Balancer) {
+  const { on, examined, program } = balancer;
+  const isOwn = (server: HostPort) => !/^(127\.|localhost$)/.test(server.host) && typeof targetOf(server, balancer) === 'object';
+  const likely = all.filter(
+    ({ listens, servers }) =>
+      listens.some(({ port }) => port === examined.cluster.endpoint.port) || servers.some(({ port }) => port === 6443),
+  );
+  const usual = all.filter(({ servers }) => servers.some((server) => server.port === 6443 && isOwn(server)));
+  const isDoubtful = ({ servers, unclear }: Pool) =>
+    unclear !== undefined || servers.some((server) => targetOf(server, balancer) === undefined);
+  const found = usual.length > 0 ? usual : likely.filter((pool) => pool.servers.some(isOwn) || isDoubtful(pool));
+  const reasons = new Map(found.map((pool) => [pool, whyUnclear(pool, balancer)]));
+  const problems = Array.from(reasons).flatMap(([pool, reason]) =>
+    reason === undefined
+      ? poolProblems(pool, balancer)
+      : [warning(on.host.name, `${program}'s ${pool.name} was not examined: ${reason}`, 'check that it has every control-plane node')],
+  );
+  return { pools: found.filter((pool) => reasons.get(pool) === undefined), problems };
 }
 
-const milliseconds: Readonly<Record<string, number>> = { ms: 1, s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000 };
+function whyUnclear({ servers, unclear, idleSeconds }: ServerPool, balancer: Balancer): string | undefined {
+  const unknown = servers.filter((server) => targetOf(server, balancer) === undefined).map(({ host }) => host);
+  if (unknown.length > 0) return unclear ?? `the address of ${unknown.join(', ')} is unknown`;
+  return unclear ?? (Number.isNaN(idleSeconds) ? 'a timeout is not a number' : undefined);
+}
+
+/** The control-plane node behind a server; otherwise its address. undefined: a name or a variable whose meaning is unknown. */
+function targetOf({ host: name }: HostPort, { on, examined: { cluster, survey }, program }: Balancer): Host | string | undefined {
+  const resolved = on
+    .lines(program)
+    .find((line) => line.toLowerCase().startsWith(`# address ${name} `))
+    ?.split(/\s/)[3];
+  const address = /^[\d.]+$/.test(name) ? name : resolved || undefined;
+  if (address?.startsWith('127.') || name === 'localhost') return on.isMaster ? on.host : name;
+  if (address === undefined) {
+    const same = cluster.hosts.find((host) => host.name.split('.')[0] === name.split('.')[0]);
+    return same === undefined || same.roles.includes('master') ? same : name;
+  }
+  // The holder of the virtual IP has it among its addresses.
+  const others = (host: Host) =>
+    address === cluster.endpoint.address ? [] : (survey.hosts.find((each) => each.host === host)?.network?.addresses ?? []);
+  const owner = masters(cluster).find((host) => [host.internalAddress, host.address].includes(address));
+  return owner ?? masters(cluster).find((host) => others(host).includes(address)) ?? name;
+}
+
+function poolProblems({ servers, idleSeconds }: ServerPool, balancer: Balancer): readonly Problem[] {
+  const { on, examined, program } = balancer;
+  const { file, keepIdle } = programs[program];
+  const targets = servers.map((server) => targetOf(server, balancer));
+  const missing = masters(examined.cluster)
+    .flatMap((host) => (targets.includes(host) ? [] : [host.name]))
+    .join(', ');
+  const extra = Array.from(new Set(targets.filter((target) => typeof target === 'string'))).join(', ');
+  const { name } = on.host;
+  const found: Problem[] = [];
+  if (missing !== '') found.push(error(name, `${program} does not know the control-plane node ${missing}`, `add it to ${file}`));
+  if (extra !== '') {
+    found.push(error(name, `${program} still sends connections to ${extra}, which is not a control-plane node`, `remove it from ${file}`));
+  }
+  if (idleSeconds < 3600) {
+    found.push(
+      warning(name, `${program} cuts connections that are idle for ${time(idleSeconds)}: watches, kubectl logs -f and exec`, keepIdle),
+    );
+  }
+  return found;
+}
+
+function haproxyTraps(
+  { servers, boundHosts, checksAnswer, isLastResort }: HaproxyBackend,
+  on: ExaminedHost,
+  { cluster }: Examined,
+): readonly Problem[] {
+  const { name } = on.host;
+  const { address } = cluster.endpoint;
+  const detection = Math.max(...servers.map(({ isChecked, detectionSeconds }) => (isChecked ? detectionSeconds : 0)));
+  const found: Problem[] = [];
+  if (!isLastResort && servers.some(({ isChecked }) => !isChecked)) {
+    const message = 'haproxy does not check its servers: a part of all connections goes to a dead apiserver';
+    found.push(error(name, message, 'add "check" to each server line'));
+  }
+  if (!isLastResort && !checksAnswer) {
+    const message = 'haproxy only checks that a port is open: a hung apiserver stays in rotation';
+    found.push(warning(name, message, 'add: option httpchk GET /readyz, and check-ssl verify none to the servers'));
+  }
+  if (detection > 10) found.push(warning(name, `haproxy needs ${time(detection)} to notice a dead apiserver`, 'check inter 1s fall 3'));
+  if (/^\s*nbproc\b/m.test(on.text('haproxy'))) {
+    found.push(warning(name, 'haproxy 2.5 and newer refuse nbproc: it will not start after an update', 'remove that line'));
+  }
+  const isOwn = address.startsWith('127.') || [on.host.address, on.host.internalAddress].includes(address);
+  if (boundHosts.includes(address) && !isOwn && on.text('nonlocal-bind') === '0') {
+    const message = `haproxy listens on ${address}, which this host may not have when it starts`;
+    found.push(error(name, message, 'listen on *, or: sysctl -w net.ipv4.ip_nonlocal_bind=1'));
+  }
+  return found;
+}
+
+/** `50 s`, `90 s`, `10 minutes`. */
+function time(seconds: number): string {
+  const rounded = Number(seconds.toFixed(3));
+  return rounded % 60 === 0 ? plural(rounded / 60, 'minute') : `${rounded} s`;
+}

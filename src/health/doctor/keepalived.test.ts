@@ -76,6 +76,8 @@ describe('keepalived', () => {
       [1],
       /^m1: a failure of check lowers priority 150 by 2, and no other/,
     ],
+    ['a weight in track_script', { tracked: 'check weight -5', instance: 'nopreempt' }, [2], /^m2: nopreempt with weight -5 in check/],
+    ['the version of an instance', { instance: 'version 3' }, [2], /^vrrp_version .* 3 on m2/],
     ['an undefined script', { tracked: 'check_nginx' }, [1], /^m1: track_script check_nginx is defined nowhere/],
     ['a missing peer', { peers: [2] }, [1], /^m1: unicast_peer lacks m3/],
     ['equal priorities', { priority: 90 }, [1, 2], /^m1, m2 have the same priority 90/],
@@ -150,7 +152,6 @@ test('virtualRouter: another cluster uses the same id', () => {
 
 test('parseKeepalived: quotes, comments and braces on one line', () => {
   expect(parseKeepalived(file(1, { weight: '\nweight -20' }))).toMatchObject({
-    scripts: [{ name: 'check', command: 'curl -sfk https://127.0.0.1:6443/readyz', weight: -20 }],
     instances: [
       {
         name: 'VI_1',
@@ -158,10 +159,35 @@ test('parseKeepalived: quotes, comments and braces on one line', () => {
         id: 251,
         priority: 99,
         addresses: ['192.0.2.100'],
-        tracked: ['check'],
+        checks: [{ name: 'check', command: 'curl -sfk https://127.0.0.1:6443/readyz', weight: -20 }],
         source: '192.0.2.11',
         peers: ['192.0.2.12', '192.0.2.13'],
       },
     ],
+  });
+});
+
+describe('parseKeepalived reads as keepalived 2.2 does', () => {
+  const instance = (text: string) => parseKeepalived(text).instances[0];
+  const weighted = file(1, { weight: '\nweight -20' });
+
+  test('the weight in track_script wins, also if it is 0', () =>
+    expect(instance(file(1, { weight: '\nweight -20', tracked: 'check weight 0' }))?.checks).toMatchObject([{ weight: 0 }]));
+
+  test('a sync group adds its checks, and drops those with a weight', () => {
+    const group =
+      "vrrp_script shared {\nscript '/bin/check #1'\n}\nvrrp_sync_group G {\ngroup {\nVI_1\nVI_2\n}\ntrack_script {\nshared\n}\n}";
+    expect(instance(`${weighted}${group}`)?.checks).toMatchObject([{ name: 'shared', command: '/bin/check #1', weight: 0 }]);
+  });
+
+  test('parameters, lines for one host, and the last of repeated settings', () => {
+    const lines = '@m1 priority $HIGH\n@m2 priority 5\n@^m1 nopreempt';
+    expect(instance(`$HIGH=120\n${file(1, { instance: lines })}# host m1.example.org`)).toMatchObject({ priority: 120, nopreempt: false });
+  });
+
+  test.each(['priority $UNKNOWN', '~SEQ(I, 1, 2) priority 1', '@main priority 5'])('a file with %s is not examined', (line) => {
+    expect(found(keepalived, { texts: files({ instance: line }, [2]) })).toEqual([
+      expect.stringMatching(/^m2: keepalived.conf was not examined/),
+    ]);
   });
 });

@@ -1,7 +1,7 @@
 /** Subject: the keepalived files of all hosts fit together, and move the address when the host that holds it can no longer serve. */
 
 import type { Problem } from '../../model/check.ts';
-import { byHand, type KeepalivedFile, keepalivedReads, parseKeepalived, type VrrpInstance } from './keepalived-file.ts';
+import { byHand, keepalivedReads, parseKeepalived, type VrrpInstance } from './keepalived-file.ts';
 import { type Examined, type ExaminedHost, problemsOf, type Subject } from './subject.ts';
 
 const { error, warning } = problemsOf('keepalived');
@@ -11,7 +11,6 @@ const edit = 'correct /etc/keepalived/keepalived.conf there, then: systemctl rel
 /** An instance with a virtual IP, on one host. */
 interface Member {
   readonly on: ExaminedHost;
-  readonly file: KeepalivedFile;
   readonly instance: VrrpInstance;
 }
 
@@ -19,18 +18,23 @@ export const keepalived: Subject = {
   means: 'The virtual IP may be on two hosts at once, or stay where nothing serves.',
   see: 'cat /etc/keepalived/keepalived.conf; journalctl -u keepalived',
   reads: keepalivedReads,
-  judge: (examined) =>
-    [...virtualAddresses(examined.hosts)].flatMap(([address, members]) => [
+  judge: (examined) => [
+    ...examined.hosts.flatMap(({ host, text }) => {
+      const { unclear } = parseKeepalived(text('keepalived'));
+      return unclear === undefined ? [] : [warning(host.name, `keepalived.conf was not examined: ${unclear}`, 'keepalived --config-test')];
+    }),
+    ...[...virtualAddresses(examined.hosts)].flatMap(([address, members]) => [
       ...(members.length > 1 ? disagreements(address, members) : []),
       ...members.flatMap((member) => ownTraps(member, members, examined)),
       ...(examined.cluster.scheme.vipHosts(examined.cluster).length === 0 ? holderProblems(address, members, examined) : []),
     ]),
+  ],
 };
 
 function virtualAddresses(hosts: readonly ExaminedHost[]): ReadonlyMap<string, readonly Member[]> {
   const members = hosts.flatMap((on) => {
     const file = parseKeepalived(on.text('keepalived'));
-    return file.instances.flatMap((instance) => instance.addresses.map((address) => ({ address, member: { on, file, instance } })));
+    return file.instances.flatMap((instance) => instance.addresses.map((address) => ({ address, member: { on, instance } })));
   });
   const groups = Map.groupBy(members, ({ address }) => address);
   return new Map([...groups].map(([address, list]) => [address, list.map(({ member }) => member)]));
@@ -78,11 +82,11 @@ function disagreements(address: string, members: readonly Member[]): readonly Pr
   ];
 }
 
-function ownTraps({ on, file, instance }: Member, members: readonly Member[], { cluster, survey }: Examined): readonly Problem[] {
+function ownTraps({ on, instance }: Member, members: readonly Member[], { cluster, survey }: Examined): readonly Problem[] {
   const { name } = on.host;
   const found: Problem[] = [];
   const network = survey.hosts.find(({ host }) => host === on.host)?.network;
-  if (network !== undefined && network.interfaces.length > 0 && !network.interfaces.includes(instance.interface)) {
+  if (network !== undefined && network.interfaces.length > 0 && !['', ...network.interfaces].includes(instance.interface)) {
     found.push(
       error(
         name,
@@ -103,7 +107,7 @@ function ownTraps({ on, file, instance }: Member, members: readonly Member[], { 
       warning(name, 'nopreempt has no effect with state MASTER: the address moves back as soon as keepalived starts', 'set state BACKUP'),
     );
   }
-  for (const script of instance.tracked.filter((tracked) => !file.scripts.some((known) => known.name === tracked))) {
+  for (const script of instance.undefinedScripts) {
     found.push(
       error(name, `track_script ${script} is defined nowhere: keepalived ignores it, and the address stays on a dead apiserver`, edit),
     );
@@ -112,14 +116,13 @@ function ownTraps({ on, file, instance }: Member, members: readonly Member[], { 
     found.push(error(name, `the check script ${program} does not exist: the check always fails`, `install it, or ${edit}`));
   }
   const holdsEndpoint = instance.addresses.includes(cluster.endpoint.address);
-  return holdsEndpoint && byHand(on) ? [...found, ...checkTraps({ on, file, instance }, members)] : found;
+  return holdsEndpoint && byHand(on) ? [...found, ...checkTraps({ on, instance }, members)] : found;
 }
 
 /** Whether the address leaves a host whose apiserver has failed. */
-function checkTraps({ on, file, instance }: Member, members: readonly Member[]): readonly Problem[] {
+function checkTraps({ on, instance }: Member, members: readonly Member[]): readonly Problem[] {
   const { name } = on.host;
-  const scripts = file.scripts.filter((script) => instance.tracked.includes(script.name));
-  if (scripts.length === 0 && !instance.tracksMore && instance.tracked.length === 0) {
+  if (instance.checks.length === 0 && !instance.tracksFile && instance.undefinedScripts.length === 0) {
     return [
       warning(
         name,
@@ -130,7 +133,7 @@ function checkTraps({ on, file, instance }: Member, members: readonly Member[]):
   }
   const others = members.filter((member) => member.on !== on).map((member) => member.instance.priority);
   const best = Math.max(0, ...others);
-  return scripts.flatMap(({ name: script, command, weight }) => [
+  return instance.checks.flatMap(({ name: script, command, weight }) => [
     ...(weight !== 0 && instance.nopreempt
       ? [
           error(
