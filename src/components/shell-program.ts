@@ -4,20 +4,25 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { packageRoot } from '../local/package-root.ts';
 import { quote } from '../model/quote.ts';
+import { apiCurl } from './kubeadm/api-curl.ts';
 import { apiListFunction } from './kubeadm/api-list.ts';
 import { kubectl } from './kubeadm/kubectl.ts';
 
 /** By path. Every host gets most of them. */
 const texts = new Map<string, string>();
 
-const builtIn = { admin_kubectl: `admin_kubectl() { ${kubectl} "$@"; }\n`, api_list: apiListFunction };
+const builtIn = {
+  admin_kubectl: `admin_kubectl() { ${kubectl} "$@"; }\n`,
+  api_list: apiListFunction,
+  api_curl: `api_curl() { ${apiCurl} "$@"; }\n`,
+};
 
 export type ShellParameters = Readonly<Record<string, string | number>>;
 
 /**
  * The program's text with `name='value'` lines after its first line. Paths are relative to src/, for example
  * `components/keepalived/vip-watch.sh`. The file names its parameters with `: "${name:?}"`, and files of functions with a line such as
- * `# uses: deadline.sh etcd/x.sh`, relative to src/components. It may call `admin_kubectl` and `api_list`, which are defined for it.
+ * `# uses: deadline.sh etcd/x.sh`, relative to src/components. It may call `admin_kubectl`, `api_list` and `api_curl`, which are defined for it.
  */
 export function shellProgram(path: string, parameters: ShellParameters): string {
   const { interpreter, body, uses } = read(path);

@@ -6,6 +6,7 @@ import type { ReadFact } from '../model/fact.ts';
 import { Failure } from '../model/failure.ts';
 import type { Host } from '../model/host.ts';
 import type { RollingStage } from '../model/operation.ts';
+import type { Watch } from '../model/phase.ts';
 import { factReader } from './fact-reader.ts';
 import type { Run } from './run.ts';
 
@@ -47,6 +48,33 @@ export async function passGate(
     reported = line(first);
     // On a busy computer the checks themselves would delay the recovery.
     await run.clock.sleep(Math.max(everyMs, run.clock.now() - began), run.signal);
+  }
+}
+
+const watchSeconds = 300;
+
+/** Waits until the change of `host` has proved harmless. Throws STEP_FAILED for a lasting problem, and for any after the deadline. */
+export async function passWatch(run: Run, { check, steadySeconds }: Watch, host: Host): Promise<void> {
+  const start = run.clock.now();
+  let since = start;
+  let reported = '';
+  for (;;) {
+    const problems = await problemsOf(run, check, undefined, factReader(run));
+    const first = problems.find(({ lasting }) => lasting) ?? problems[0];
+    if (first === undefined && run.clock.now() - since >= steadySeconds * 1000) return;
+    if (first !== undefined) {
+      since = run.clock.now();
+      if (first.lasting || since - start >= watchSeconds * 1000) {
+        throw new Failure('STEP_FAILED', `after the change of ${host.name}, ${first.message}; no further host was started`, {
+          findings: problems.filter((problem) => problem !== first).map(line),
+          remedy: first.remedy,
+          host: host.name,
+        });
+      }
+      if (reported !== first.message) run.emit({ kind: 'progress', task: 'gate', message: `waiting for ${host.name}: ${first.message}` });
+      reported = first.message;
+    }
+    await run.clock.sleep(2 * everyMs, run.signal);
   }
 }
 

@@ -55,7 +55,7 @@ export async function planAhead(run: Run, stages: readonly Stage[]): Promise<rea
   return settled;
 }
 
-interface Visit {
+export interface Visit {
   readonly phase: Phase;
   readonly host: Host;
 }
@@ -66,15 +66,17 @@ interface Planned extends Visit {
   readonly steps: readonly Step[] | undefined;
 }
 
-/** In the order in which the stage would run. */
-function visits(cluster: Cluster, { kind, phases }: Stage): readonly Visit[] {
+/** In the order in which the stage would run. Hosts that leave the cluster come last. */
+export function visits(cluster: Cluster, { kind, phases }: Stage): readonly Visit[] {
   const all = phases.flatMap((phase) => hostsOfPhase(phase, cluster).map((host) => ({ phase, host })));
   if (kind === 'parallel') return all;
-  return reachableHosts(cluster, cluster.hosts).flatMap((host) => all.filter((visit) => visit.host === host));
+  const byHost = Map.groupBy(all, ({ host }) => host);
+  return [...new Set([...cluster.hosts, ...byHost.keys()])].flatMap((host) => byHost.get(host) ?? []);
 }
 
 async function plan({ cluster }: Run, { phase, host }: Visit, stage: Stage, read: ReadFact): Promise<Planned> {
-  const steps = await planSteps(phase, { cluster, host, read }).catch(() => undefined);
+  // A delegate acts on the cluster as it is in the host's turn.
+  const steps = phase.delegate === undefined ? await planSteps(phase, { cluster, host, read }).catch(() => undefined) : undefined;
   return { phase, host, stage, steps };
 }
 

@@ -97,7 +97,7 @@ export async function runOperation(input: RunOperationInput): Promise<RunOperati
   const seconds = secondsSince(clock, start);
   emit({ ...common, state: 'finished', changed, seconds });
   // Waiting alone is no change: a node or an apiserver may only have answered late.
-  const changes = planned.some(({ action }) => action.kind !== 'wait') ? planned : [];
+  const changes = planned.some(({ action }) => action.kind !== 'wait' || action.attempt !== undefined) ? planned : [];
   return { changed, planned: changes, seconds, skipped };
 }
 

@@ -1,18 +1,20 @@
 /** Runs the phases of a stage: in parallel on all their hosts, or host by host with a gate in between. */
 
-import { reachableHosts } from '../model/cluster.ts';
+import pLimit from 'p-limit';
 import type { EventBody } from '../model/event.ts';
 import type { Host } from '../model/host.ts';
 import type { RollingStage, Stage } from '../model/operation.ts';
-import { hostsOfPhase, type Phase } from '../model/phase.ts';
+import { hostsOfPhase, type Phase, type PlanInput, type Watch } from '../model/phase.ts';
 import { secondsSince } from './clock.ts';
 import { factReader } from './fact-reader.ts';
 import { asFailure } from './failures.ts';
-import { passGate } from './gate.ts';
+import { passGate, passWatch } from './gate.ts';
 import type { HostSession } from './host-session.ts';
-import type { PhasePlan } from './plan-ahead.ts';
+import { patiently } from './patience.ts';
+import { type PhasePlan, type Visit, visits } from './plan-ahead.ts';
 import type { Run } from './run.ts';
 import { type HostResult, reportPlan, runHost } from './run-host.ts';
+import { type Place, turnQueue } from './turn-queue.ts';
 
 export interface StageResult {
   readonly hosts: readonly HostResult[];
@@ -44,56 +46,100 @@ async function runParallel(run: Run, phase: Phase): Promise<StageResult> {
   const beforeChange = async () => {
     run.shared.results = undefined;
   };
-  const visit = async (host: Host): Promise<void> => {
+  const take = async (host: Host): Promise<void> => {
     try {
-      run.signal.throwIfAborted();
-      const input = { cluster: run.cluster, host, read };
-      hosts.push(await runHost(await sessionOf(run, host, phase.name), phase, input, run.mode, () => factReader(run), beforeChange));
+      hosts.push(await visit(run, phase, { cluster: run.cluster, host, read }, beforeChange));
     } catch (error) {
       failures.push(asFailure(error, run.signal, host.name));
     }
   };
-  await Promise.all(hostsOfPhase(phase, run.cluster).map((host) => run.limit(() => visit(host))));
+  await Promise.all(hostsOfPhase(phase, run.cluster).map((host) => run.limit(() => take(host))));
   end(failures.length === 0);
   return { hosts, failures };
 }
 
+/** The one rolling loop. Where turns may overlap, hosts are also compared ahead of their turn, so an idle stage is as fast as a parallel one. */
 async function runRolling(run: Run, stage: RollingStage): Promise<StageResult> {
-  const { phases } = stage;
-  const results: HostResult[] = [];
-  const ends = phases.map((phase) => reportStart(run, phase));
-  let current: Host | undefined;
+  const hosts: HostResult[] = [];
+  const failures: Error[] = [];
+  const ends = stage.phases.map((phase) => reportStart(run, phase));
+  const turns = [...Map.groupBy(visits(run.cluster, stage), ({ host }) => host)];
+  const atOnce = stage.atOnce?.(run.cluster);
+  let common = factReader(run, run.shared);
   let changed = false;
-  let read = factReader(run, run.shared);
-  try {
-    for (const host of reachableHosts(run.cluster, run.cluster.hosts)) {
-      current = host;
-      let open = false;
-      let outdated = false;
-      const beforeChange = async () => {
-        run.shared.results = undefined;
-        outdated = true;
-        if (!open) await passGate(run, stage, host);
-        open = true;
-        changed = true;
-      };
-      for (const phase of phases.filter((candidate) => hostsOfPhase(candidate, run.cluster).includes(host))) {
-        run.signal.throwIfAborted();
-        const input = { cluster: run.cluster, host, read };
-        const result = await runHost(await sessionOf(run, host, phase.name), phase, input, run.mode, () => factReader(run), beforeChange);
-        results.push(result);
+  const take = async (host: Host, own: readonly Visit[], { enter, leave }: Place): Promise<void> => {
+    let read = common;
+    let open = false;
+    let begun = false;
+    try {
+      for (const { phase } of own) {
+        if (failures.length > 0 && !begun) return;
+        let outdated = false;
+        const result = await visit(run, phase, { cluster: run.cluster, host, read }, async () => {
+          if (outdated) return;
+          await enter();
+          if (failures.length > 0 && !begun) throw notStarted;
+          run.shared.results = undefined;
+          if (!open) await passGate(run, stage, host);
+          // A drain takes minutes: the gate is passed again before the host itself changes.
+          open ||= phase.delegate === undefined;
+          outdated = begun = changed = true;
+        });
+        hosts.push(result);
         // Facts read before a change, or before the gate waited, may be outdated.
         if (outdated) read = factReader(run);
-        outdated = false;
       }
+      if (atOnce === undefined) common = read;
+    } catch (error) {
+      if (error !== notStarted) failures.push(asFailure(error, run.signal, host.name));
+    } finally {
+      leave();
     }
-    if (changed) await passGate(run, stage, undefined);
+  };
+  try {
+    const unfinished = new Set(turns.length === 0 ? [] : await stage.unfinished?.(run.cluster, common));
+    const place = turnQueue(atOnce ?? 1);
+    const limit = pLimit(atOnce === undefined ? 1 : Math.max(atOnce, run.limit.concurrency));
+    const first = turns.filter(([{ name }]) => unfinished.has(name));
+    await Promise.all(first.map(([host, own]) => limit(() => take(host, own, { enter: async () => {}, leave: () => {} }))));
+    const others = turns.filter(([{ name }]) => !unfinished.has(name));
+    await Promise.all(others.map(([host, own]) => limit(() => take(host, own, place()))));
+    if (changed && failures.length === 0) await passGate(run, stage, undefined);
   } catch (error) {
-    for (const end of ends) end(false);
-    return { hosts: results, failures: [asFailure(error, run.signal, current?.name ?? '')] };
+    failures.push(asFailure(error, run.signal, turns.at(-1)?.[0].name ?? ''));
   }
-  for (const end of ends) end(true);
-  return { hosts: results, failures: [] };
+  for (const end of ends) end(failures.length === 0);
+  return { hosts, failures };
+}
+
+const notStarted = new Error('another host has failed');
+
+/** One phase for one host: on that host, or on its delegate. */
+async function visit(run: Run, phase: Phase, input: PlanInput, beforeChange: () => Promise<void>): Promise<HostResult> {
+  run.signal.throwIfAborted();
+  const { host } = input;
+  const again = () => ({ ...input, read: factReader(run) });
+  const patient = <T>(work: (input: PlanInput) => Promise<T> | undefined) =>
+    patiently({ ...run, task: phase.name, limitSeconds: 90 }, async (attempt) => work(attempt === 0 ? input : again()));
+  const delegate = await patient((fresh) => phase.delegate?.(fresh));
+  const acting: Phase = delegate === undefined ? phase : { ...phase, plan: (given) => phase.plan({ ...given, host, delegate }) };
+  const session = await sessionOf(run, delegate ?? host, phase.name);
+  let watching: Promise<Watch | undefined> | undefined;
+  const result = await runHost(
+    session,
+    acting,
+    { ...input, host: delegate ?? host },
+    run.mode,
+    () => factReader(run),
+    async () => {
+      await beforeChange();
+      watching ??= patient(() => phase.watch?.(again()));
+      await watching;
+    },
+  );
+  const watch = await watching;
+  if (watch !== undefined) await passWatch(run, watch, host);
+  return result;
 }
 
 /** Reports that the phase has started; the returned function reports its end. */

@@ -4,6 +4,7 @@
  */
 
 import { expiredCertificates } from '../components/certificates/expired-certificates.ts';
+import { kubeletRoom } from '../components/drain/kubelet-room.ts';
 import { vrrpPeers } from '../components/keepalived/vrrp-peers.ts';
 import { authorityKey } from '../components/kubeadm/authority-key.ts';
 import { borrowedAddresses } from '../components/kubeadm/borrowed-addresses.ts';
@@ -113,7 +114,7 @@ export const preflightChecks: readonly Check[] = checksOf(gatherSurvey, {
 });
 
 /** Before changed settings are applied. */
-export const settingsChecks: readonly Check[] = [fixedSettings, encryptionKeys, mountedFiles];
+export const settingsChecks: readonly Check[] = [fixedSettings, kubeletRoom, encryptionKeys, mountedFiles];
 
 /** Preflight checks that belong to components. They read their own facts, and throw if they cannot. */
 export const componentChecks: readonly Check[] = [

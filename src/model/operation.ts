@@ -1,6 +1,8 @@
 /** An operation on a cluster: the hosts that it needs, and its phases, stage by stage. */
 
 import type { Check } from './check.ts';
+import { type Cluster, workers } from './cluster.ts';
+import type { ReadFact } from './fact.ts';
 import type { Phase } from './phase.ts';
 
 /** An operation with arguments is a function that returns an Operation: `renew(hosts)`. */
@@ -28,7 +30,7 @@ export interface ParallelStage {
   readonly phases: readonly Phase[];
 }
 
-/** Phases that run host by host, in the cluster file's order. */
+/** Phases that run host by host, in the cluster file's order. A host's turn is all phases, and waits for no other turn. */
 export interface RollingStage {
   readonly kind: 'rolling';
   readonly phases: readonly Phase[];
@@ -39,12 +41,21 @@ export interface RollingStage {
   readonly gate: readonly Check[];
   /** Timeout of the gate, each time it is passed. */
   readonly gateSeconds: number;
+  /** How many turns may overlap, once the first host that had to change has completed its turn alone. Absent: none overlap. */
+  readonly atOnce?: (cluster: Cluster) => number;
+  /** Names the hosts whose turn an earlier run began. They continue first, all together: the others may depend on their pods. */
+  readonly unfinished?: (cluster: Cluster, read: ReadFact) => Promise<readonly string[]>;
 }
 
 export function parallel(...phases: readonly Phase[]): Stage {
   return { kind: 'parallel', phases };
 }
 
-export function rolling(phases: readonly Phase[], gate: readonly Check[], gateSeconds = 300): Stage {
+export function rolling(phases: readonly Phase[], gate: readonly Check[], gateSeconds = 300): RollingStage {
   return { kind: 'rolling', phases, gate, gateSeconds };
+}
+
+/** The default number of overlapping turns: a tenth of the workers, and at most 16. */
+export function tenthOfWorkers(cluster: Cluster): number {
+  return Math.min(16, Math.max(1, Math.floor(workers(cluster).length / 10)));
 }

@@ -1,5 +1,6 @@
 /** A phase: a named group of steps on some hosts. */
 
+import type { Check } from './check.ts';
 import { type Cluster, reachableHosts } from './cluster.ts';
 import type { ReadFact } from './fact.ts';
 import type { Host } from './host.ts';
@@ -10,6 +11,8 @@ export interface PlanInput {
   readonly host: Host;
   /** Reads a fact from this or another host; each fact is read once per phase. */
   readonly read: ReadFact;
+  /** The host of the steps, for a phase that names a delegate. */
+  readonly delegate?: Host;
 }
 
 export interface Phase {
@@ -24,6 +27,17 @@ export interface Phase {
   readonly adopted?: true;
   /** Must depend only on the cluster and on facts: the same facts give the same steps. */
   readonly plan: (input: PlanInput) => Promise<readonly Step[]>;
+  /** Chooses another host that runs the steps on behalf of each host, such as a control-plane node for a drain. Absent: the host itself. */
+  readonly delegate?: (input: PlanInput) => Promise<Host>;
+  /** Called before the phase first changes a host. The host's turn ends once the returned check has passed for some seconds. */
+  readonly watch?: (input: PlanInput) => Promise<Watch | undefined>;
+}
+
+/** Compares the cluster with its state before a change. A lasting problem ends the run at once. */
+export interface Watch {
+  readonly check: Check;
+  /** For how long the check must pass without a break. */
+  readonly steadySeconds: number;
 }
 
 /** Returns the hosts that a run visits in this phase. */

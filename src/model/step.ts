@@ -73,6 +73,11 @@ export interface CommandAction {
 export interface WaitAction {
   readonly kind: 'wait';
   readonly argv: readonly string[];
+  /**
+   * Repeated in place of argv: a request that the API may refuse for a while, which exits 0 once argv would. It does not take the host's
+   * lock, so a drain that waits for a budget delays no other node.
+   */
+  readonly attempt?: readonly string[];
   readonly everySeconds: number;
   readonly deadlineSeconds: number;
   readonly hint: string;

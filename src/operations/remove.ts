@@ -20,13 +20,13 @@ import { kernelState, restoredKernelState } from '../components/kernel-state/ker
 import { kubeadmReset } from '../components/kubeadm/kubeadm-reset.ts';
 import { finish } from '../components/nodes/finish.ts';
 import { leaveEtcd } from '../components/nodes/leave-etcd.ts';
-import { deleteNodes, drain } from '../components/nodes/leaving-nodes.ts';
+import { cordon, deleteNodes, detachVolumes, drain } from '../components/nodes/leaving-nodes.ts';
 import { registeredNodes } from '../components/nodes/registered-nodes.ts';
 import { packages } from '../components/packages/packages.ts';
 import { podNetwork } from '../components/pod-network/pod-network.ts';
 import { settledChecks } from '../health/checks.ts';
 import type { Host } from '../model/host.ts';
-import { type Operation, parallel, rolling, type Stage } from '../model/operation.ts';
+import { type Operation, parallel, rolling, type Stage, tenthOfWorkers } from '../model/operation.ts';
 import type { Phase } from '../model/phase.ts';
 import { endpoint } from '../schemes/endpoint.ts';
 import { backupFirst } from './backup.ts';
@@ -39,7 +39,8 @@ const { undo, proveGone } = undoEverything(({ leaving = [] }) =>
 
 /** The cluster's `leaving` hosts leave it. Each stage does nothing for a host that has passed it. */
 const leave: readonly Stage[] = [
-  parallel(drain),
+  parallel(cordon),
+  { ...rolling([drain, detachVolumes], []), atOnce: tenthOfWorkers },
   parallel(releaseVip, clearLeftovers),
   parallel(leaveEtcd),
   parallel(kubeadmReset),
@@ -110,4 +111,4 @@ export function withBackup(operation: Operation, leaving: readonly Host[], joini
 }
 
 /** By stage: beside the backup, and then those of `leave`. The stages of `up` find them done. */
-const preparation: readonly (readonly Phase[])[] = [[packages, binaries], [runtime, kernelState], [], [images]];
+const preparation: readonly (readonly Phase[])[] = [[packages, binaries], [runtime, kernelState], [], [], [images]];

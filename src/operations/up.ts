@@ -24,14 +24,14 @@ import { podNetwork } from '../components/pod-network/pod-network.ts';
 import { controlPlaneSettings, etcdSettings, kubeletSettings, workerSettings } from '../components/settings/phases.ts';
 import { publishSettings } from '../components/settings/publish-settings.ts';
 import { servingChecks, settledChecks } from '../health/checks.ts';
-import { type Operation, parallel, rolling, type Stage } from '../model/operation.ts';
+import { type Operation, parallel, rolling, type Stage, tenthOfWorkers } from '../model/operation.ts';
 import { endpoint, movableVip } from '../schemes/endpoint.ts';
 
-/** Changed settings, such as the endpoints of an external etcd: first on the nodes, one control-plane node after another. */
+/** Changed settings, such as the endpoints of an external etcd: first on the nodes, one control-plane node after another; then one worker, and the others. */
 export const settings: readonly Stage[] = [
   rolling([controlPlaneSettings, kubeletSettings], servingChecks),
   rolling([etcdSettings], [etcdRedundancy, ...servingChecks]),
-  parallel(workerSettings),
+  { ...rolling([workerSettings], []), atOnce: tenthOfWorkers },
   parallel(publishSettings),
 ];
 

@@ -6,12 +6,13 @@
 import type { BackupRequest } from '../components/backup/take-backup.ts';
 import { certificateRenewal } from '../components/certificates/certificate-renewal.ts';
 import { clusterFile } from '../components/cluster-file/cluster-file.ts';
+import { nodeTurns } from '../components/drain/node-turns.ts';
+import type { KubeNode } from '../components/drain/objects.ts';
 import { etcdAuthority } from '../components/etcd/etcd-phases.ts';
 import { etcdRedundancy } from '../components/etcd/etcd-redundancy.ts';
 import { forgetUpgrade } from '../components/kubeadm/upgrade-record.ts';
 import { publishSettings } from '../components/settings/publish-settings.ts';
 import { checkArguments } from '../components/upgrade/check-arguments.ts';
-import { drainNodes, uncordonNodes } from '../components/upgrade/node-turns.ts';
 import { recordUpgrade } from '../components/upgrade/record-upgrade.ts';
 import { upgradeDns, upgradeKubeProxy } from '../components/upgrade/upgrade-addons.ts';
 import { upgradeApiservers, upgradeControllers } from '../components/upgrade/upgrade-control-plane.ts';
@@ -25,7 +26,7 @@ import type { Bundle } from '../model/bundle.ts';
 import type { Check } from '../model/check.ts';
 import { type ClusterSpec, masters, workers } from '../model/cluster.ts';
 import type { Host } from '../model/host.ts';
-import { type Operation, parallel, rolling, type Stage } from '../model/operation.ts';
+import { type Operation, parallel, rolling, type Stage, tenthOfWorkers } from '../model/operation.ts';
 import type { Phase } from '../model/phase.ts';
 import { backupFirst } from './backup.ts';
 import { failedApiservers } from './upgrade/failed-apiservers.ts';
@@ -37,6 +38,8 @@ export interface UpgradeOptions {
   readonly bundles: readonly Bundle[];
   /** For all evictions on a node; 0: pods stay. */
   readonly drainSeconds: number;
+  /** Workers whose turns may overlap. Default: a tenth of them. */
+  readonly atOnce?: number | undefined;
 }
 
 export interface UpgradePart {
@@ -137,15 +140,17 @@ const controllers: UpgradePart = {
   ],
 };
 
-function kubelets(cluster: ClusterSpec, { drainSeconds }: UpgradeOptions): UpgradePart {
+function kubelets({ kubernetes }: ClusterSpec, { drainSeconds, atOnce }: UpgradeOptions): UpgradePart {
+  const concerns = ({ status }: KubeNode) => status?.nodeInfo?.kubeletVersion !== kubernetes.version;
+  const turns = { concerns, drainSeconds };
   return {
-    title: 'replace the kubelets: control-plane nodes one by one, then the workers in batches. Their pods move to other nodes before',
-    stages: batches(cluster).flatMap((batch) => [
-      parallel(drainNodes(batch, drainSeconds)),
+    title:
+      'replace the kubelets: control-plane nodes one by one, then one worker, then several at once. Their pods move to other nodes before',
+    stages: [
       // A control-plane node restarts its etcd and its apiserver, too.
-      batch.some(({ roles }) => roles.includes('master')) ? rolling([upgradeKubelets(batch)], serving) : parallel(upgradeKubelets(batch)),
-      parallel(uncordonNodes(batch)),
-    ]),
+      nodeTurns({ ...turns, change: upgradeKubelets(masters), gate: serving }),
+      nodeTurns({ ...turns, change: upgradeKubelets(workers), gate: [], atOnce: (cluster) => atOnce ?? tenthOfWorkers(cluster) }),
+    ],
   };
 }
 
@@ -171,12 +176,4 @@ function complete(cluster: ClusterSpec): UpgradePart {
       rolling([forgetUpgrade], onEveryHost),
     ],
   };
-}
-
-/** Control-plane nodes alone, as each has a member of etcd; workers by tenths. */
-function batches(cluster: ClusterSpec): readonly (readonly Host[])[] {
-  const others = workers(cluster);
-  const size = Math.max(1, Math.floor(others.length / 10));
-  const groups = Array.from({ length: Math.ceil(others.length / size) }, (_, index) => others.slice(index * size, (index + 1) * size));
-  return [...masters(cluster).map((host) => [host]), ...groups];
 }

@@ -47,6 +47,10 @@ export interface FakeCluster {
   readonly kubelets: Map<string, string>;
   /** Nodes that accept no pods; true: an upgrade has cordoned them. */
   readonly cordoned: Map<string, boolean>;
+  /** Nodes whose pods were evicted. */
+  readonly drained: Set<string>;
+  /** What users have created, by resource: pods, poddisruptionbudgets. */
+  readonly objects: Map<string, readonly object[]>;
   readonly tokens: Set<string>;
   /** The apiservers answer clients without credentials. */
   anonymous: boolean;
@@ -78,6 +82,8 @@ export function fakeCluster(deaths: readonly string[] = []): FakeCluster {
     restarts: [],
     kubelets: new Map(),
     cordoned: new Map(),
+    drained: new Set(),
+    objects: new Map(),
     tokens: new Set(),
     anonymous: true,
     certificateKeys: [],

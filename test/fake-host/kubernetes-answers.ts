@@ -10,6 +10,7 @@ import type { RunResult } from '../../src/model/connection.ts';
 import type { Host } from '../../src/model/host.ts';
 import { addonAnswers } from './addon-answers.ts';
 import { balancerAnswers } from './balancer-answers.ts';
+import { drainAnswers } from './drain-answers.ts';
 import { etcdAnswers } from './etcd-answers.ts';
 import { fakeRelease, imagesOf, versionOfArchive } from './fake-bundle.ts';
 import { addressesOf, endpointAnswers, type FakeCluster } from './fake-cluster.ts';
@@ -47,6 +48,7 @@ export function kubernetesMachine({
     files: { '/etc/hosts': `127.0.0.1 localhost\n127.0.1.1 ${host.name}\n`, ...files },
     answers: [
       ...answers,
+      drainAnswers(cluster),
       moveAnswers(cluster),
       upgradeAnswers(cluster),
       settingsAnswers(cluster),

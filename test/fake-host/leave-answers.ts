@@ -34,7 +34,7 @@ export function leaveAnswers(cluster: FakeCluster): Answer {
     }
     if (script.includes("Removes trivet's files and units") || script.includes('# member-sources.sh')) return {};
     const keepsFenced = script.includes('keep-fenced.sh run ');
-    const leaves = ['# leave-etcd.sh', '# drain.sh', '# delete-node.sh', '#   bar-worker.sh'].some((name) => script.includes(name));
+    const leaves = ['# leave-etcd.sh', '# delete-node.sh', '#   bar-worker.sh'].some((name) => script.includes(name));
     if (!leaves && !keepsFenced) return undefined;
     if (!machine.files.has('/etc/kubernetes/admin.conf') || !serves(cluster)) return { code: 1, stderr: 'connection refused\n' };
     if (script.includes('# leave-etcd.sh')) {
@@ -42,7 +42,7 @@ export function leaveAnswers(cluster: FakeCluster): Answer {
     }
     if (script.includes('#   bar-worker.sh')) return barWorker(cluster, verb, value('node'), value('record'));
     if (keepsFenced) return keepFenced(cluster, verb, value('hosts'), value('records'));
-    return script.includes('# drain.sh') ? drain(cluster, verb, value('node')) : deleteNode(cluster, verb, value('node'), value('record'));
+    return deleteNode(cluster, verb, value('node'), value('record'));
   };
 }
 
@@ -101,12 +101,6 @@ function leaveEtcd(cluster: FakeCluster, verb: string, address: string): Partial
   }
   cluster.members.delete(name);
   return {};
-}
-
-function drain(cluster: FakeCluster, verb: string, name: string): Partial<RunResult> {
-  const node = cluster.nodes.get(name);
-  if (verb !== 'check' && node !== undefined) node.taints.push('node.kubernetes.io/unschedulable:NoSchedule');
-  return { code: node === undefined || node.taints.includes('node.kubernetes.io/unschedulable:NoSchedule') ? 0 : 1 };
 }
 
 function deleteNode(cluster: FakeCluster, verb: string, name: string, record: string): Partial<RunResult> {

@@ -8,7 +8,7 @@ import type { JsonObject } from '../../src/model/cluster.ts';
 import type { Connection, RunResult } from '../../src/model/connection.ts';
 import { isOlder } from '../../src/versions/upgrade-path.ts';
 import { isOlderMinor } from '../../src/versions/versions.ts';
-import { type FakeCluster, readyNodes, serves } from './fake-cluster.ts';
+import { type FakeCluster, serves } from './fake-cluster.ts';
 import type { Answer, FakeMachine } from './fake-machine.ts';
 import { parameter, replace } from './settings-answers.ts';
 
@@ -44,9 +44,9 @@ export function upgradeAnswers(cluster: FakeCluster): Answer {
     if (name === 'replace-together') return replaceAll(cluster, machine, ['kube-controller-manager', 'kube-scheduler'], stdin);
     if (name === 'relink-etcd') return relinkEtcd(cluster, machine, script, words[0] === '--check');
     if (name === 'replace-kubelet') return replaceKubelet(cluster, machine, script, words, stdin);
-    if (name !== 'node-turn' && name !== 'roll-image') return undefined;
+    if (name !== 'roll-image') return undefined;
     if (!serves(cluster)) return { code: 1, stderr: 'connection refused\n' };
-    return name === 'node-turn' ? takeTurn(cluster, script, words.join(' ')) : rollImage(cluster, script, words[0] === '--check');
+    return rollImage(cluster, script, words[0] === '--check');
   };
 }
 
@@ -113,33 +113,6 @@ function replaceKubelet(
   cluster.kubelets.set(name, version);
   cluster.restarts.push(`${name} kubelet ${version}`);
   return {};
-}
-
-function takeTurn(cluster: FakeCluster, script: string, verb: string): Partial<RunResult> {
-  const [node, version, seconds] = ['node', 'version', 'seconds'].map((name) => parameter(script, name));
-  if (node === undefined) return { code: 2 };
-  const upgraded = (cluster.kubelets.get(node) ?? created) === version;
-  const ready = readyNodes(cluster).includes(node);
-  switch (verb) {
-    case 'check drain':
-      return { code: upgraded || cluster.cordoned.has(node) ? 0 : 1 };
-    case 'drain':
-      if (seconds !== '0' && cluster.badSettings.has(`drain ${node}`)) {
-        cluster.cordoned.set(node, cluster.cordoned.get(node) ?? true);
-        return { code: 1, stdout: 'Cannot evict pod as it would violate the pod’s disruption budget.\n' };
-      }
-      if (!cluster.cordoned.has(node)) cluster.cordoned.set(node, true);
-      cluster.restarts.push(`${node} ${seconds === '0' ? 'cordoned' : 'drained'}`);
-      return {};
-    case 'check uncordon':
-      return { code: upgraded && ready && cluster.cordoned.get(node) !== true ? 0 : 1 };
-    case 'uncordon':
-      if (!upgraded || !ready) return { code: 1, stdout: `${node} is not Ready\n` };
-      if (cluster.cordoned.get(node) === true) cluster.cordoned.delete(node);
-      return {};
-    default:
-      return { code: 64 };
-  }
 }
 
 function rollImage(cluster: FakeCluster, script: string, checks: boolean): Partial<RunResult> {

@@ -6,34 +6,6 @@ import { shellProgram } from '../shell-program.ts';
 
 const server = 'https://192.0.2.12:6443';
 
-describe('drain.sh', () => {
-  const run = (verb: string, { ready = 'True', cordoned = 'true', pods = '', code = 0 } = {}) =>
-    runProgram(shellProgram('components/nodes/drain.sh', { node: 'm3', server, seconds: 60 }), [verb], {
-      kubectl: `case "$*" in
-  *conditions*) printf %s '${ready}' ;;
-  *unschedulable*) printf %s '${cordoned}' ;;
-  *' drain '*) printf '%s' '${pods}'; exit ${code} ;;
-  *) exit 64 ;;
-esac`,
-    });
-
-  test('evicts all pods but those of DaemonSets, through an apiserver that stays, and fails if some cannot be evicted', () => {
-    const { status, calls } = run('evict');
-    expect(status).toBe(0);
-    expect(calls.at(-1)).toBe(
-      `kubectl --kubeconfig /etc/kubernetes/admin.conf --request-timeout=20s --server=${server} drain m3 --ignore-daemonsets --delete-emptydir-data --force --timeout=60s`,
-    );
-    expect(run('evict', { code: 1 }).status).toBe(1);
-  });
-
-  test('check: passes once the node is cordoned and empty, or if nobody could confirm that a pod has ended', () => {
-    expect(run('check').status).toBe(0);
-    expect(run('check', { cordoned: '' }).status).toBe(1);
-    expect(run('check', { pods: 'evicting pod default/web-1 (dry run)\n' }).status).toBe(1);
-    for (const ready of ['Unknown', 'False', '']) expect(run('check', { ready, cordoned: '' }).status).toBe(0);
-  });
-});
-
 describe('delete-node.sh', () => {
   const run = (verb: string, record: string, { node = 'node/m3', machine = '0123', records = '' } = {}) =>
     runProgram(shellProgram('components/nodes/delete-node.sh', { node: 'm3', server, record }), [verb], {
@@ -49,9 +21,9 @@ esac`,
   test('records the removal of a host that is off before it deletes the node', () => {
     expect(commands(run('delete', 'trivet-removed-m3-').calls).slice(2)).toEqual([
       '-n kube-system create configmap trivet-removed-m3-0123 --from-literal=host=m3',
-      'delete node m3 --ignore-not-found',
+      'delete node m3 --ignore-not-found --timeout=60s',
     ]);
-    expect(commands(run('delete', '').calls).slice(1)).toEqual(['delete node m3 --ignore-not-found']);
+    expect(commands(run('delete', '').calls).slice(1)).toEqual(['delete node m3 --ignore-not-found --timeout=60s']);
   });
 
   test('records it too if somebody has deleted the node before: nobody knows the machine id then', () => {
@@ -64,5 +36,30 @@ esac`,
     expect([run('check', '').status, run('check', '', { node: '' }).status]).toEqual([1, 0]);
     const check = (records: string) => run('check', 'trivet-removed-m3-', { node: '', records }).status;
     expect([check('configmap/trivet-removed-m3-0123\n'), check('configmap/trivet-removed-m30-0123\n')]).toEqual([0, 1]);
+  });
+
+  /** `states`: Ready and the attached volumes, at one reading after another. */
+  const dead = (verb: string, states: readonly string[], deletes = 0) => {
+    const { status, calls } = runProgram(shellProgram('components/nodes/delete-node.sh', { node: 'w1', server, record: '' }), [verb], {
+      kubectl: `case "$*" in
+  *machineID*) printf 0123 ;;
+  *volumesAttached*) echo >> $state; printf '%s\\n' ${states.join(' ')} | sed -n "$(wc -l < $state)p" ;;
+  *' delete '*) exit ${deletes} ;;
+esac`,
+      sleep: '',
+    });
+    return [status, ...calls.flatMap((call) => /^sleep|taint node.*|delete node/.exec(call) ?? [])];
+  };
+  const taint = 'taint node w1 node.kubernetes.io/out-of-service';
+
+  test('taints a dead node as out of service, and deletes it once its volumes are detached', () => {
+    const states = ['Unknown,disk', 'Unknown,disk', 'Unknown,'];
+    expect(dead('delete-dead', states)).toEqual([0, `${taint}=nodeshutdown:NoExecute --overwrite`, 'sleep', 'delete node']);
+  });
+
+  test('never taints a node whose kubelet reports, and leaves no taint on a node that stays', () => {
+    for (const state of ['True,disk', 'False,disk']) expect(dead('delete-dead', [state])).toEqual([0, 'delete node']);
+    expect(dead('delete', ['Unknown,disk'])).toEqual([0, 'delete node']);
+    expect(dead('delete-dead', ['Unknown,', 'Unknown,'], 1)).toEqual([1, expect.stringContaining('NoExecute'), 'delete node', `${taint}-`]);
   });
 });

@@ -1,47 +1,79 @@
-/** Phases: hosts that leave the cluster lose their pods, and at the end their nodes. */
+/** Phases: hosts that leave the cluster lose their pods and volumes, and at the end their nodes. */
 
 import { type LeavingHost, masters } from '../../model/cluster.ts';
-import type { Phase, PlanInput } from '../../model/phase.ts';
-import type { CommandAction, Step } from '../../model/step.ts';
+import type { Phase } from '../../model/phase.ts';
+import { list } from '../drain/cluster-objects.ts';
+import { cordonPhase, type DrainRules, drainPhase, nodePhase } from '../drain/drain-phases.ts';
+import { claimOf, hasCondition, type Volume } from '../drain/objects.ts';
+import { podsOn } from '../drain/pods.ts';
 import { removalRecord } from '../host/removal-record.ts';
 import { shellProgram } from '../shell-program.ts';
 import { answeringCluster } from './living-cluster.ts';
 
-export const drain: Phase = {
-  name: 'drain',
-  summary: 'move the pods to other nodes, within their disruption budgets',
-  usualSeconds: 10,
-  hosts: masters,
-  adopted: true,
-  plan: (input) =>
-    perNode(input, isDrained, ({ host, drainSeconds: seconds }, server) => {
-      const program = shellProgram('components/nodes/drain.sh', { node: host.name, server, seconds });
-      return [
-        step(input, `drain/${host.name}`, `evict the pods on ${host.name}`, program, 'evict', {
-          timeoutSeconds: seconds + 60,
-          hint: `the log names the pods that stayed: a PodDisruptionBudget may allow no eviction (kubectl get pdb -A). Then run the same command again, or skip this with --drain-timeout 0; kubectl uncordon ${host.name} keeps the node`,
-        }),
-      ];
-    }),
+const rules: DrainRules = {
+  hosts: ({ leaving = [] }) => leaving.filter(isDrained).map(({ host }) => host),
+  leaves: true,
+  concerns: (node) => hasCondition(node, 'Ready'),
+  seconds: ({ leaving = [] }, host) => leaving.find((one) => one.host === host)?.drainSeconds ?? 0,
+  remedy: ({ name }) =>
+    `correct what keeps these pods (kubectl get pdb -A) and run the same command again, or stop them without an eviction: --drain-timeout 0. To keep the node: kubectl uncordon ${name}`,
 };
 
+/** All of them before the first drain, so that no pod moves twice. */
+export const cordon: Phase = cordonPhase('cordon', rules);
+
+export const drain: Phase = drainPhase('drain', rules);
+
+/** Only a running kubelet reports that a volume is unmounted. Without that report, the next pod waits six minutes for it. */
+export const detachVolumes: Phase = nodePhase(
+  { name: 'detach-volumes', summary: 'wait until the volumes of the evicted pods are detached', usualSeconds: 1 },
+  rules,
+  async ({ cluster, host, api, node, request }) => {
+    const attached = node.status?.volumesAttached ?? [];
+    if (attached.length === 0 || !rules.concerns(node)) return [];
+    const [pods, volumes] = await Promise.all([podsOn(api, [host.name]), list<Volume>(api, '/api/v1/persistentvolumes')]);
+    const claims = new Set(pods.flatMap((pod) => (pod.ended ? [] : pod.claims)));
+    const used = volumes
+      .filter((one) => claims.has(claimOf(one)))
+      .map(({ spec: { csi } }) => `kubernetes.io/csi/${csi?.driver}^${csi?.volumeHandle}`);
+    const words = attached.map(({ name }) => name).filter((name) => !used.includes(name));
+    const hint = `kubectl get volumeattachments shows why. Then run the same command again; --drain-timeout 0 does not wait`;
+    const title = `wait until the volumes of ${host.name} are detached`;
+    return words.length === 0 ? [] : [request({ id: '', title, check: 'detached', words, seconds: rules.seconds(cluster, host), hint })];
+  },
+);
+
+/** The steps run on one control-plane node that stays, at its own apiserver. Finding it takes 4 s while a member of etcd is down. */
 export const deleteNodes: Phase = {
   name: 'delete-nodes',
   summary: 'delete the nodes from Kubernetes',
   usualSeconds: 2,
   hosts: masters,
   adopted: true,
-  plan: (input) =>
-    perNode(input, isNode, ({ host, state }, server) => {
-      const record = state === 'unreachable' && host.roles.includes('master') ? removalRecord(host.name) : '';
-      const program = shellProgram('components/nodes/delete-node.sh', { node: host.name, server, record });
-      return [
-        step(input, `delete-nodes/${host.name}`, `delete the node ${host.name}`, program, 'delete', {
-          timeoutSeconds: 120,
-          hint: `kubectl delete node ${host.name}`,
-        }),
-      ];
-    }),
+  plan: async ({ cluster, host: master, read }) => {
+    const among = (cluster.leaving ?? []).filter(isNode);
+    if (among.length === 0 || (await answeringCluster(cluster, read)).master !== master) return [];
+    return among.map(({ host: { name, roles }, state }) => {
+      const program = shellProgram('components/nodes/delete-node.sh', {
+        node: name,
+        server: `https://${master.internalAddress}:6443`,
+        record: state === 'unreachable' && roles.includes('master') ? removalRecord(name) : '',
+      });
+      const run = (verb: string) => ['sh', '-c', program, 'trivet', verb];
+      return {
+        id: `delete-nodes/${name}`,
+        host: master.name,
+        title: `delete the node ${name}`,
+        action: {
+          kind: 'command',
+          argv: run(state === 'serving' ? 'delete' : 'delete-dead'),
+          check: run('check'),
+          timeoutSeconds: 300,
+          hint: `kubectl delete node ${name}`,
+        },
+      };
+    });
+  },
 };
 
 function isNode({ host }: LeavingHost): boolean {
@@ -50,28 +82,4 @@ function isNode({ host }: LeavingHost): boolean {
 
 function isDrained(leaving: LeavingHost): boolean {
   return isNode(leaving) && leaving.state === 'serving' && leaving.drainSeconds > 0;
-}
-
-/** The steps run on one control-plane node that stays, at its own apiserver. Finding it takes 4 s while a member of etcd is down. */
-async function perNode(
-  { cluster, host, read }: PlanInput,
-  concerns: (leaving: LeavingHost) => boolean,
-  stepsOf: (leaving: LeavingHost, server: string) => readonly Step[],
-): Promise<readonly Step[]> {
-  const { leaving = [] } = cluster;
-  const among = leaving.filter(concerns);
-  if (among.length === 0 || (await answeringCluster(cluster, read)).master !== host) return [];
-  return among.flatMap((one) => stepsOf(one, `https://${host.internalAddress}:6443`));
-}
-
-function step(
-  { host }: PlanInput,
-  id: string,
-  title: string,
-  program: string,
-  verb: string,
-  more: Pick<CommandAction, 'timeoutSeconds' | 'hint'>,
-): Step {
-  const run = (argument: string) => ['sh', '-c', program, 'trivet', argument];
-  return { id, host: host.name, title, action: { kind: 'command', argv: run(verb), check: run('check'), ...more } };
 }

@@ -5,6 +5,7 @@ import { masters, nodes } from '../../model/cluster.ts';
 import type { Host } from '../../model/host.ts';
 import type { Phase } from '../../model/phase.ts';
 import { fileSteps } from '../control-plane-files/control-plane-files.ts';
+import { keptPods } from '../drain/kept-pods.ts';
 import { kubernetesState } from '../kubeadm/kubernetes-state.ts';
 import { asObject } from './apply-difference.ts';
 import { certificateSteps } from './certificate-names.ts';
@@ -61,7 +62,7 @@ export const etcdSettings: Phase = {
   plan: async (input) => (masters(input.cluster).some((host) => input.cluster.skipped?.includes(host)) ? [] : settingsSteps(input, etcd)),
 };
 
-/** In a rolling stage: a configuration that no kubelet accepts stops at the first node. */
+/** For a rolling stage: it stops at the first node whose kubelet refuses the configuration, or ends pods with it. */
 export const kubeletSettings = kubeletPhase('kubelet-settings', 'control-plane nodes', masters);
 
 export const workerSettings = kubeletPhase('worker-settings', 'workers', (cluster) => {
@@ -83,5 +84,6 @@ function kubeletPhase(name: string, where: string, hosts: (cluster: Cluster) => 
     hosts,
     adopted: true,
     plan: (input) => settingsSteps(input, part),
+    watch: keptPods,
   };
 }

@@ -3,7 +3,6 @@
 import { createHash } from 'node:crypto';
 import type { Fact } from '../../model/fact.ts';
 import { apiCurl, apiFunction, wholeLines } from '../kubeadm/api-curl.ts';
-import { kubectlArgv } from '../kubeadm/kubectl.ts';
 
 export interface DeprecatedApi {
   /** flowcontrol.apiserver.k8s.io/v1beta3 flowschemas */
@@ -70,19 +69,3 @@ interface ResourceList {
 function storageHash(groupVersion: string, kind: string): string {
   return createHash('sha256').update(`${groupVersion}/${kind}`).digest().toString('base64', 0, 8);
 }
-
-/** Running pods that no controller would replace, as NODE NAMESPACE/NAME. For a control-plane node. */
-export const barePods: Fact<readonly { readonly node: string; readonly pod: string }[]> = {
-  name: 'bare-pods',
-  argv: [
-    ...[...kubectlArgv, 'get', 'pods', '-A'],
-    ...['--field-selector=status.phase!=Succeeded,status.phase!=Failed', '-o'],
-    'go-template={{range .items}}{{if not .metadata.ownerReferences}}{{.spec.nodeName}} {{.metadata.namespace}}/{{.metadata.name}}{{"\\n"}}{{end}}{{end}}',
-  ],
-  timeoutSeconds: 60,
-  parse: ({ stdout }) =>
-    stdout.split('\n').flatMap((line) => {
-      const [node = '', pod] = line.split(' ');
-      return pod === undefined ? [] : [{ node, pod }];
-    }),
-};

@@ -1,6 +1,5 @@
 /** Phase: the kubelets of some nodes run with the next version, with the programs beside them and the sandbox image that belongs to it. */
 
-import type { Host } from '../../model/host.ts';
 import type { Phase } from '../../model/phase.ts';
 import type { Step } from '../../model/step.ts';
 import { binaries } from '../binaries/binaries.ts';
@@ -13,12 +12,12 @@ import { upgradedFiles } from './upgraded-files.ts';
 const configuration = { component: 'kubelet', path: '/var/lib/kubelet/config.yaml' };
 
 /** Their pods have moved to other nodes, but not those of DaemonSets and the control plane. */
-export function upgradeKubelets(batch: readonly Host[]): Phase {
+export function upgradeKubelets(hosts: Phase['hosts']): Phase {
   return {
     name: 'upgrade-kubelets',
-    summary: `the kubelet on ${batch.map(({ name }) => name).join(', ')}`,
+    summary: 'replace the kubelets',
     usualSeconds: 30,
-    hosts: (cluster) => cluster.hosts.filter((host) => batch.includes(host)),
+    hosts,
     plan: async (input) => {
       const { cluster, host, read } = input;
       const { version } = cluster.kubernetes;

@@ -21,7 +21,7 @@ export async function executeStep(session: HostSession, step: Step): Promise<'ch
       return setService(session, action);
     case 'wait':
       await waitUntil(session, step, action);
-      return 'unchanged';
+      return action.attempt === undefined ? 'unchanged' : 'changed';
     case 'command':
       session.units.stale = true;
       return runCommand(session, step, action);

@@ -9,7 +9,7 @@ import { redact } from '../redact.ts';
 
 const progressEverySeconds = 5;
 
-/** Throws WAIT_EXPIRED with the output of the last attempt. */
+/** Throws WAIT_EXPIRED, or STEP_FAILED for a request, with the output of the last attempt. */
 export async function waitUntil(session: HostSession, step: Step, action: WaitAction): Promise<void> {
   const { clock, signal } = session;
   const host = session.connection.host.name;
@@ -22,11 +22,15 @@ export async function waitUntil(session: HostSession, step: Step, action: WaitAc
     if (output === undefined) return;
     const waited = secondsSince(clock, start);
     if (waited >= action.deadlineSeconds) {
-      throw new Failure('WAIT_EXPIRED', `${step.title}: timed out after ${action.deadlineSeconds} s`, {
-        host,
-        remedy: action.hint,
-        findings: output === '' ? [] : [redact(output)],
-      });
+      throw new Failure(
+        action.attempt === undefined ? 'WAIT_EXPIRED' : 'STEP_FAILED',
+        `${step.title}: timed out after ${action.deadlineSeconds} s`,
+        {
+          host,
+          remedy: action.hint,
+          findings: output === '' ? [] : [redact(output)],
+        },
+      );
     }
     if (waited - reportedAt >= progressEverySeconds) {
       reportedAt = waited;
@@ -43,7 +47,7 @@ export async function waitUntil(session: HostSession, step: Step, action: WaitAc
 /** Returns undefined on success, otherwise the last line of output. */
 async function tryOnce(connection: Connection, action: WaitAction, seconds: number, signal: AbortSignal): Promise<string | undefined> {
   try {
-    const result = await connection.run(action.argv, { signal, timeoutSeconds: seconds });
+    const result = await connection.run(action.attempt ?? action.argv, { signal, timeoutSeconds: seconds });
     if (result.code === 0) return undefined;
     return (result.stderr.trim() || result.stdout.trim()).split('\n').at(-1) ?? '';
   } catch (error) {

@@ -10,7 +10,7 @@ import type { Fact, ReadFact } from '../../model/fact.ts';
 import type { Host } from '../../model/host.ts';
 import { versionsToBuild } from '../../versions/versions.ts';
 import { planRollback, planUpgrade } from './plan-upgrade.ts';
-import { apiProblems, bareProblems, cgroupProblems, diskProblems, kubeletProblems, upgradeProblems } from './upgrade-problems.ts';
+import { apiProblems, cgroupProblems, diskProblems, kubeletProblems, upgradeProblems } from './upgrade-problems.ts';
 
 const [v135 = '', v136 = '', v137 = ''] = ['1.35', '1.36', '1.37'].map((minor) => versionsToBuild(minor).kubernetes);
 const file = clusterFile({ masters: 3, workers: 1, version: 'v1.34.4' });
@@ -172,13 +172,6 @@ describe('problems of a start', () => {
       { severity: 'error', message: 'clients use x/v1beta1 ys, which Kubernetes 1.35 no longer has' },
     ]);
     expect(await apiProblems({ ...start, allowRemovedApis: true }, reading(used('1.35')))).toMatchObject([{ severity: 'warning' }]);
-  });
-
-  test('bareProblems: pods without a controller, on nodes that are drained', async () => {
-    // The only worker is not drained.
-    expect(await bareProblems(target, m1, reading({ 'bare-pods': 'm2 default/debug\nw1 default/other\n' }))).toMatchObject([
-      { host: 'm2', message: expect.stringContaining('default/debug has no controller') },
-    ]);
   });
 
   test('cgroupProblems: control groups of version 1, unless the cluster file accepts them', async () => {

@@ -6,8 +6,7 @@ import { hostEnvironment } from '../../components/host/environment.ts';
 import { completedMaster } from '../../components/kubeadm/joining.ts';
 import { kubernetesState } from '../../components/kubeadm/kubernetes-state.ts';
 import { currentSettings } from '../../components/settings/cluster-settings.ts';
-import { barePods, deprecatedApis } from '../../components/upgrade/cluster-use.ts';
-import { hasRefuge } from '../../components/upgrade/node-turns.ts';
+import { deprecatedApis } from '../../components/upgrade/cluster-use.ts';
 import { type ApiserverView, apiserverView } from '../../health/apiserver-view.ts';
 import { clusterChecks } from '../../health/checks.ts';
 import { unlessIgnored } from '../../health/preflight/unless-ignored.ts';
@@ -40,12 +39,7 @@ export async function upgradeProblems(start: UpgradeStart, read: ReadFact): Prom
   const master = await completedMaster(cluster, read);
   if (master === undefined) return [];
   const view = await read(master, apiserverView(master.internalAddress));
-  const found = await Promise.all([
-    diskProblems(start, read),
-    cgroupProblems(start, master, read),
-    start.drainSeconds === 0 ? [] : bareProblems(cluster, master, read),
-    apiProblems(start, read),
-  ]);
+  const found = await Promise.all([diskProblems(start, read), cgroupProblems(start, master, read), apiProblems(start, read)]);
   return [...kubeletProblems(start, view), ...memberProblems(cluster), ...found.flat()];
 }
 
@@ -138,19 +132,6 @@ export async function cgroupProblems(start: UpgradeStart, master: Host, read: Re
       'control groups are version 1, which the kubelet refuses from 1.35 on',
       `boot with systemd.unified_cgroup_hierarchy=1; or accept them: add ${missing.join(' and ')} to spec.kubernetes, and run trivet up`,
       name,
-    ),
-  );
-}
-
-export async function bareProblems(cluster: Cluster, master: Host, read: ReadFact): Promise<readonly Problem[]> {
-  const drained = nodes(cluster).filter((host) => hasRefuge(cluster, host));
-  const pods = (await read(master, barePods)).filter(({ node }) => drained.some(({ name }) => name === node));
-  return pods.map(({ node, pod }) =>
-    problem(
-      'upgrade-bare-pods',
-      `${pod} has no controller that would start it again elsewhere`,
-      'delete these pods, or keep all pods where they are while the kubelets restart: --drain-timeout 0',
-      node,
     ),
   );
 }

@@ -223,7 +223,7 @@ test('a member list that keeps failing stops the removal before any host is clea
   const stopped = await run(
     remove,
     target,
-    failing((number) => number >= 2),
+    failing(() => true),
   );
   expect(String(stopped.error)).toContain('etcd');
   // A host that is cleaned while it still has its vote would cost the cluster its quorum.
@@ -232,7 +232,7 @@ test('a member list that keeps failing stops the removal before any host is clea
   const delayed = await run(
     remove,
     target,
-    failing((number) => number === 2),
+    failing((number) => number === 1),
   );
   expect(delayed.error).toBeUndefined();
   expect([...fake.members.keys()]).toEqual(['m1']);
@@ -393,10 +393,11 @@ describe('withBackup', () => {
 
   test('nothing leaves etcd before the backup is made, and a new host is prepared in the meantime', () => {
     const stages = phasesOf(withBackup(replace, [m1], [m4]));
-    expect(stages.slice(0, 5)).toEqual([
+    expect(stages.slice(0, 6)).toEqual([
       'machine',
       'backup,packages,binaries',
-      'drain,runtime,kernel-state',
+      'cordon,runtime,kernel-state',
+      'drain,detach-volumes',
       'release-vip,clear-leftovers',
       'leave-etcd,images',
     ]);

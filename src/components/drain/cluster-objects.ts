@@ -1,0 +1,79 @@
+/** Reads Kubernetes objects through one control-plane node. */
+
+import { gunzipSync } from 'node:zlib';
+import { masters, reachableHosts } from '../../model/cluster.ts';
+import type { Fact, ReadFact } from '../../model/fact.ts';
+import { Failure, isUnreachable } from '../../model/failure.ts';
+import type { Host } from '../../model/host.ts';
+import type { PlanInput } from '../../model/phase.ts';
+import { type ApiList, apiListFunction, itemsOf, listSeconds, parseList } from '../kubeadm/api-list.ts';
+import type { KubeNode } from './objects.ts';
+
+/** A control-plane node whose own apiserver answers. */
+export interface Api {
+  readonly master: Host;
+  readonly read: ReadFact;
+}
+
+/** Prefers a control-plane node that stays and is not `host`. Throws KUBERNETES_UNREACHABLE if no apiserver knows an answer about `host`. */
+export async function apiFor({ cluster, host, read }: PlanInput): Promise<Api> {
+  const leaving = (cluster.leaving ?? []).filter((one) => one.host.roles.includes('master'));
+  const others = reachableHosts(cluster, masters(cluster)).filter(({ name }) => !leaving.some((one) => one.host.name === name));
+  const last = [...others.filter((one) => one === host), ...leaving.flatMap((one) => (one.state === 'serving' ? [one.host] : []))];
+  for (const master of [...others.filter((one) => one !== host), ...last]) {
+    const list = await read(
+      master,
+      objects(master, nodePath(host.name), (node) => node),
+    ).catch((error: unknown) => {
+      if (!isUnreachable(error)) throw error;
+    });
+    if (list !== undefined && (list.kind === 'listed' || list.kind === 'busy')) return { master, read };
+  }
+  throw new Failure('KUBERNETES_UNREACHABLE', 'no control-plane node has an apiserver that answers', {
+    remedy: 'trivet status shows them; then run the same command again: it continues from here',
+  });
+}
+
+/** Throws unless the list is complete. `pick` reduces each page before the next one is parsed. */
+export async function listPicked<Item, Picked>(
+  { master, read }: Api,
+  path: string,
+  pick: (item: Item) => Picked,
+): Promise<readonly Picked[]> {
+  return itemsOf(await read(master, objects(master, path, pick)), `the ${path.replace(/\?.*/, '').split('/').at(-1)}`);
+}
+
+export function list<Item>(api: Api, path: string): Promise<readonly Item[]> {
+  return listPicked(api, path, (item: Item) => item);
+}
+
+/** undefined: the cluster has no such node. */
+export async function nodeNamed(api: Api, name: string): Promise<KubeNode | undefined> {
+  return (await list<KubeNode>(api, nodePath(name)))[0];
+}
+
+function nodePath(name: string): string {
+  return `/api/v1/nodes?fieldSelector=metadata.name%3D${name}`;
+}
+
+/** Each page is compressed on the host: 30,000 pods are some hundred megabytes of JSON. */
+function objects<Item, Picked>({ internalAddress }: Host, path: string, pick: (item: Item) => Picked): Fact<ApiList<Picked>> {
+  const script = `${apiListFunction}api_address=$2; api_list "$1" | SHELL=/bin/sh split -l 1 --filter='gzip -1 | base64 -w 0; echo'`;
+  return {
+    name: `cluster-objects ${path}`,
+    argv: ['sh', '-c', script, 'cluster-objects', path, internalAddress],
+    timeoutSeconds: listSeconds,
+    slow: true,
+    // Pods have passwords in their environment.
+    secret: true,
+    parse: ({ stdout }) => {
+      const pages = stdout.split('\n').filter((line) => line.startsWith('H4sI'));
+      const text = (page: string) => gunzipSync(Buffer.from(page, 'base64')).toString();
+      const last = pages.pop();
+      const end = parseList<Picked>(last === undefined ? '' : text(last));
+      return end.kind === 'listed'
+        ? { kind: 'listed', items: pages.flatMap((page) => (JSON.parse(text(page)).items ?? []).map(pick)) }
+        : end;
+    },
+  };
+}

@@ -1,0 +1,225 @@
+import { describe, expect, test } from 'vitest';
+import { fakePod, listAnswer, resourceOf } from '../../../test/fake-host/drain-answers.ts';
+import { bind, clusterFile, specOf } from '../../../test/fake-host/rehearsal.ts';
+import { type LeavingHost, workers } from '../../model/cluster.ts';
+import type { ReadFact } from '../../model/fact.ts';
+import { removalEffects, turnEffects } from './drain-effects.ts';
+import { milli } from './objects.ts';
+
+const cluster = bind(specOf(clusterFile({ masters: 1, workers: 2 })), undefined);
+const hostname = 'kubernetes.io/hostname';
+
+const node = (name: string, spec: object = {}, ready = 'True') => ({
+  metadata: { name, labels: { [hostname]: name } },
+  spec,
+  status: { conditions: [{ type: 'Ready', status: ready }], allocatable: { cpu: '2', pods: '110' } },
+});
+const m1 = node('m1', { taints: [{ key: 'node-role.kubernetes.io/control-plane', effect: 'NoSchedule' }] });
+const budget = (app: string, [expectedPods, currentHealthy, desiredHealthy]: readonly number[], name = app, spec: object = {}) => ({
+  metadata: { name, namespace: 'shop' },
+  spec: { selector: { matchLabels: { app } }, ...spec },
+  status: { observedGeneration: 1, expectedPods, currentHealthy, desiredHealthy },
+});
+const volume = (name: string, on: string) => ({
+  metadata: { name },
+  spec: {
+    claimRef: { namespace: 'shop', name },
+    local: { path: `/data/${name}` },
+    nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions: [{ key: hostname, operator: 'In', values: [on] }] }] } },
+  },
+});
+const claiming = (claimName: string) => ({ volumes: [{ name: 'data', persistentVolumeClaim: { claimName } }] });
+const bare = { metadata: { ownerReferences: [] } };
+const cache = { spec: { volumes: [{ name: 'cache', emptyDir: {} }] } };
+const tolerant = { tolerations: [{ operator: 'Exists' }] };
+
+type Objects = Readonly<Record<string, readonly object[]>>;
+
+function reading(objects: Objects): ReadFact {
+  const all: Objects = { nodes: [m1, node('w1'), node('w2')], ...objects };
+  return async (_, { argv: [, , , , path = ''], parse }) =>
+    parse({ code: 0, stdout: listAnswer(path, all[resourceOf(path)] ?? []), stderr: '' });
+}
+
+const leaving = (more: Partial<LeavingHost>) =>
+  workers(cluster)
+    .slice(0, 1)
+    .map((host): LeavingHost => ({ host, state: 'serving', drainSeconds: 300, ...more }));
+const removal = (objects: Objects, more: Partial<LeavingHost> = {}) => removalEffects(cluster, leaving(more), reading(objects));
+const upgrade = (objects: Objects, seconds = 300) => turnEffects(cluster, workers(cluster), seconds, reading(objects));
+const found = async (objects: Objects, effects: (objects: Objects) => ReturnType<typeof upgrade> = removal) =>
+  (await effects(objects)).problems.map(({ severity, message, remedy }) => `${severity}: ${message}; ${remedy}`);
+const one = (pattern: RegExp) => [expect.stringMatching(pattern)];
+
+describe('what is destroyed', () => {
+  const objects = {
+    pods: [
+      fakePod('debug', 'w1', bare),
+      fakePod('done', 'w1', { ...bare, status: { phase: 'Succeeded' } }),
+      fakePod('static', 'w1', { metadata: { ownerReferences: [], annotations: { 'kubernetes.io/config.mirror': 'x' } } }),
+      fakePod('web-1', 'w1', cache),
+      fakePod('db-0', 'w1', { spec: claiming('loose') }),
+      fakePod('other', 'w2', { ...bare, ...cache }),
+    ],
+    persistentvolumes: [
+      volume('here', 'w1'),
+      volume('there', 'w2'),
+      { metadata: { name: 'loose' }, spec: { claimRef: { namespace: 'shop', name: 'loose' }, hostPath: { path: '/srv' } } },
+    ],
+  };
+  const lines = [
+    'the pod shop/debug on w1: no controller starts it again',
+    'the emptyDir data of the pod shop/web-1 on w1: cache',
+    'access to the PersistentVolume here of the claim shop/here: its data exist only on w1, in /data/here',
+    'access to the PersistentVolume loose of the claim shop/loose: its data exist only on w1, in /srv',
+  ];
+
+  test('removalEffects names bare pods, emptyDir data and local volumes, also of a node that is dead or deleted', async () => {
+    expect(await removal(objects)).toEqual({ destroys: lines, problems: [] });
+    for (const nodes of [
+      [m1, node('w1', {}, 'Unknown'), node('w2')],
+      [m1, node('w2')],
+    ]) {
+      const blocking = { ...objects, nodes, poddisruptionbudgets: [budget('web', [1, 1, 1])] };
+      expect(await removal(blocking, { state: 'unreachable', drainSeconds: 0 })).toEqual({ destroys: lines, problems: [] });
+    }
+  });
+
+  test('removalEffects names the budgets that a removal without a drain ignores', async () => {
+    const { destroys, problems } = await removal(
+      { pods: [fakePod('web-1', 'w1')], poddisruptionbudgets: [budget('web', [1, 1, 1])] },
+      { drainSeconds: 0 },
+    );
+    expect([destroys, problems]).toEqual([one(/budget shop\/web: its pods stop without an eviction/), []]);
+  });
+
+  test('turnEffects names emptyDir data, and the bare pods, which stay', async () => {
+    expect((await upgrade(objects)).destroys).toEqual([lines[1]]);
+    expect(await found(objects, upgrade)).toEqual([...one(/^warning: the pod shop\/debug .* stays/), ...one(/shop\/other/)]);
+    expect(await upgrade(objects, 0)).toEqual({ destroys: [], problems: [] });
+  });
+});
+
+describe('what blocks a drain', () => {
+  const pair = (spec: object) => ({
+    pods: ['web-1', 'web-2'].map((name) => fakePod(name, 'w1', { spec })),
+    poddisruptionbudgets: [budget('web', [2, 2, 1])],
+  });
+  const repelling = {
+    affinity: {
+      podAntiAffinity: {
+        requiredDuringSchedulingIgnoredDuringExecution: [{ topologyKey: hostname, labelSelector: { matchLabels: { app: 'web' } } }],
+      },
+    },
+  };
+
+  test.each([
+    [
+      'a budget that never allows it',
+      [budget('web', [1, 1, 1])],
+      /^error: .*never allows the eviction of shop\/web-1.*kubectl -n shop edit pdb web/,
+    ],
+    ['a budget that is used up', [budget('web', [3, 2, 2])], /^error: .*now: 2 of 3 pods are healthy/],
+    ['two budgets', [budget('web', [3, 3, 1]), budget('web', [3, 3, 1], 'all')], /^error: .*several disruption budgets.*delete pdb all/],
+  ])('%s', async (_, poddisruptionbudgets, pattern) => {
+    for (const effects of [removal, upgrade])
+      expect(await found({ pods: [fakePod('web-1', 'w1')], poddisruptionbudgets }, effects)).toEqual(one(pattern));
+  });
+
+  test('no budget blocks pods that are not evicted, are pending, or are unready and free to go', async () => {
+    const pods = [
+      fakePod('web-1', 'w1', { metadata: { ownerReferences: [{ apiVersion: 'apps/v1', kind: 'DaemonSet', uid: 'd', controller: true }] } }),
+      fakePod('web-2', 'w1', { status: { phase: 'Pending' } }),
+      fakePod('web-3', 'w1', { status: { conditions: [] } }),
+    ];
+    const strict = (spec: object) => ({ pods, poddisruptionbudgets: [budget('web', [3, 1, 3], 'web', spec)] });
+    expect(await found(strict({ unhealthyPodEvictionPolicy: 'AlwaysAllow' }))).toEqual([]);
+    expect(await found(strict({}))).toEqual(one(/shop\/web-3/));
+  });
+
+  test.each([
+    [{ nodeSelector: { [hostname]: 'w1' } }, {}, 'it selects no other node'],
+    [claiming('here'), { persistentvolumes: [volume('here', 'w1')] }, 'no other node can use its volume'],
+    [{}, { nodes: [m1, node('w1'), node('w2', { unschedulable: true })] }, 'no other node is ready, uncordoned'],
+    [{ containers: [{ resources: { requests: { cpu: '1500m' } } }] }, {}, 'no other node has room'],
+    [repelling, {}, 'its anti-affinity'],
+  ])('a pod with nowhere to go uses up the budget of the next one (%#)', async (spec, more, reason) => {
+    expect(await found({ ...pair(spec), ...more })).toEqual(one(new RegExp(`^error: .*has nowhere to go: ${reason}`)));
+  });
+
+  test('pods that can move one after another, and replicas that each wait for their own node, block nothing', async () => {
+    expect(await found(pair({}))).toEqual([]);
+    const pods = ['w1', 'w2'].map((name) => fakePod(`web-${name}`, name, { spec: claiming(name) }));
+    const spread = { ...pair({}), pods, persistentvolumes: [volume('w1', 'w1'), volume('w2', 'w2')] };
+    expect([await found(spread), await found(spread, upgrade)]).toEqual([[], []]);
+  });
+
+  test('a pod that tolerates everything blocks nothing, unless more return to a leaving node than their budget can lose', async () => {
+    expect(await found({ ...pair({}), pods: [fakePod('web-1', 'w1', { spec: tolerant })] })).toEqual([]);
+    expect(await found(pair(tolerant), upgrade)).toEqual([]);
+    expect(await found(pair(tolerant))).toEqual(one(/^error: .*tolerate a cordon/));
+  });
+
+  test('a pod that is stuck terminating is an error; a finalizer and a long grace period are warnings', async () => {
+    const pods = [
+      fakePod('held', 'w1', { metadata: { finalizers: ['example.org/hold'] } }),
+      fakePod('job', 'w1', { metadata: { finalizers: ['batch.kubernetes.io/job-tracking'] } }),
+      fakePod('slow', 'w1', { spec: { terminationGracePeriodSeconds: 3600 } }),
+      fakePod('stuck', 'w1', { metadata: { deletionTimestamp: '2020-01-01T00:00:00Z' } }),
+    ];
+    expect(await found({ pods })).toEqual([
+      ...one(/^error: .*kubectl -n shop delete pod stuck --force/),
+      ...one(/^warning: .*example.org\/hold.*patch pod held/),
+      ...one(/^warning: .*--drain-timeout 3660/),
+    ]);
+  });
+
+  const webhook = (resource: string, spec: object, more: object = {}, serving = ['uid-hook-1']) => ({
+    pods: [fakePod('hook-1', 'w1', { spec })],
+    endpointslices: [{ endpoints: serving.map((uid) => ({ targetRef: { uid } })) }],
+    namespaces: [{ metadata: { name: 'shop', labels: { own: 'yes' } } }],
+    validatingwebhookconfigurations: [
+      {
+        metadata: { name: 'policy' },
+        webhooks: [
+          {
+            name: 'policy.example.org',
+            clientConfig: { service: { namespace: 'shop', name: 'hook' } },
+            rules: [{ apiGroups: [''], operations: ['*'], resources: [resource] }],
+            ...more,
+          },
+        ],
+      },
+    ],
+  });
+
+  test('a webhook whose only pod is evicted: an error if it blocks its own successor, or cannot move and covers what trivet writes', async () => {
+    const pinned = { nodeSelector: { [hostname]: 'w1' } };
+    expect(await found(webhook('pods', {}), upgrade)).toEqual(
+      one(/^error: .*block the replacement.*validatingwebhookconfigurations\/policy/),
+    );
+    expect(await found(webhook('secrets', pinned))).toEqual(one(/^error: .*cannot move/));
+    expect(await found(webhook('services', pinned))).toEqual(one(/^warning: .*cannot move/));
+    const exempt = { namespaceSelector: { matchExpressions: [{ key: 'own', operator: 'DoesNotExist' }] } };
+    const harmless = [
+      webhook('pods', {}, exempt),
+      webhook('pods', {}, { failurePolicy: 'Ignore' }),
+      webhook('pods', {}, {}, ['uid-hook-1', 'elsewhere']),
+    ];
+    for (const objects of harmless) expect(await found(objects)).toEqual([]);
+  });
+});
+
+test('milli reads the quantities of Kubernetes', () => {
+  expect(['100m', '1.1', 2, '1Ki', '1k', '1e3', '1Gi', '1n', undefined].map(milli)).toEqual([
+    100,
+    1100,
+    2000,
+    1024e3,
+    1e6,
+    1e6,
+    2 ** 30 * 1000,
+    1,
+    0,
+  ]);
+});

@@ -1,0 +1,212 @@
+/** What draining or removing nodes destroys, and what will block their drain: found before the first change. */
+
+import type { Problem } from '../../model/check.ts';
+import { type Cluster, type LeavingHost, nodes } from '../../model/cluster.ts';
+import type { ReadFact } from '../../model/fact.ts';
+import type { Host } from '../../model/host.ts';
+import { type Budget, budgetProblems, covers } from './budget-problems.ts';
+import { type Api, apiFor, list } from './cluster-objects.ts';
+import { hasRefuge } from './node-turns.ts';
+import { claimOf, hasCondition, type KubeNode, type Metadata, selectsNode, type Volume } from './objects.ts';
+import { ignoresCordon, strandedIn } from './placement.ts';
+import { allPods, isEvicted, type Pod, podsOn } from './pods.ts';
+import { interrupted, requiredWebhooks, webhookProblems } from './webhooks.ts';
+
+export interface DrainEffects {
+  /** One line for each thing that is lost. */
+  readonly destroys: readonly string[];
+  readonly problems: readonly Problem[];
+}
+
+/** For hosts that leave together, alive or dead. `joinedBefore`: hosts that become nodes before the drain. */
+export async function removalEffects(
+  cluster: Cluster,
+  leaving: readonly LeavingHost[],
+  read: ReadFact,
+  joinedBefore: readonly Host[] = [],
+): Promise<DrainEffects> {
+  const hosts = nodes({ ...cluster, hosts: leaving.map(({ host }) => host) });
+  const [host] = hosts;
+  if (host === undefined) return { destroys: [], problems: [] };
+  const names = new Set(hosts.map(({ name }) => name));
+  const seen = await survey(await apiFor({ cluster: { ...cluster, leaving }, host, read }), [...names], joinedBefore);
+  const ready = new Set(seen.nodes.filter((node) => hasCondition(node, 'Ready')).map(({ metadata }) => metadata.name));
+  const live = leaving.filter((one) => one.state === 'serving' && ready.has(one.host.name));
+  const drained = new Set(live.filter(({ drainSeconds }) => drainSeconds > 0).map((one) => one.host.name));
+  const doomed = seen.pods.filter((pod) => isEvicted(pod, true));
+  const evicted = doomed.filter(({ node }) => drained.has(node));
+  const unasked = doomed.filter(({ node, ready: serves }) => serves && ready.has(node) && !drained.has(node));
+  const seconds = Math.max(0, ...live.map(({ drainSeconds }) => drainSeconds));
+  const destroys = [
+    doomed.flatMap((pod) => (pod.controller === undefined ? [`the pod ${pod.id} on ${pod.node}: no controller starts it again`] : [])),
+    emptyDirs(seen.pods.filter(({ ended, isStatic }) => !ended && !isStatic)),
+    localVolumes(seen, hosts),
+    [...new Set(unasked.flatMap((pod) => seen.budgets.get(pod.namespace)?.filter((budget) => covers(budget, pod)) ?? []))].map(
+      ({ metadata }) => `the protection of the disruption budget ${metadata.namespace}/${metadata.name}: its pods stop without an eviction`,
+    ),
+  ];
+  return { destroys: destroys.flatMap(bounded), problems: await drainProblems(seen, evicted, { names, seconds, leaves: true }) };
+}
+
+/** For nodes that are drained in turn, and return. */
+export async function turnEffects(cluster: Cluster, hosts: readonly Host[], seconds: number, read: ReadFact): Promise<DrainEffects> {
+  const drained = seconds === 0 ? [] : hosts.filter((one) => hasRefuge(cluster, one));
+  const [host] = drained;
+  if (host === undefined) return { destroys: [], problems: [] };
+  const seen = await survey(
+    await apiFor({ cluster, host, read }),
+    drained.map(({ name }) => name),
+    [],
+  );
+  const evicted = seen.pods.filter((pod) => isEvicted(pod, false));
+  const problems: Problem[] = [];
+  for (const [name, pods] of Map.groupBy(evicted, ({ node }) => node)) {
+    problems.push(...(await drainProblems(seen, pods, { names: new Set([name]), seconds, leaves: false })));
+  }
+  const bare = seen.pods.filter((pod) => isEvicted(pod, true) && !isEvicted(pod, false));
+  const staying = bare.map((pod) =>
+    warning(
+      pod,
+      'upgrade-bare-pods',
+      'has no controller, so it is not evicted: it stays while the kubelet restarts',
+      `to stop it before: ${deletion(pod)}`,
+    ),
+  );
+  // A budget is reported for its first node only.
+  const distinct = [...Map.groupBy(problems, ({ remedy, severity }) => `${severity} ${remedy}`).values()].flatMap((same) =>
+    same.slice(0, 1),
+  );
+  return { destroys: bounded(emptyDirs(evicted)), problems: [...distinct, ...staying.slice(0, most)] };
+}
+
+type Survey = Awaited<ReturnType<typeof survey>>;
+
+/** The pods of other nodes are read only if an answer depends on them. */
+async function survey(api: Api, names: readonly string[], joining: readonly Host[]) {
+  const [known, pods, volumes, budgets, webhooks] = await Promise.all([
+    list<KubeNode>(api, '/api/v1/nodes'),
+    podsOn(api, names),
+    list<Volume>(api, '/api/v1/persistentvolumes'),
+    list<Budget>(api, '/apis/policy/v1/poddisruptionbudgets'),
+    requiredWebhooks(api),
+  ]);
+  const everywhere = once(() => allPods(api));
+  const future = nodesOf(
+    joining.filter(({ roles }) => roles.includes('worker')),
+    known,
+  );
+  return {
+    ...{ nodes: known, pods, volumes, webhooks },
+    budgets: Map.groupBy(budgets, ({ metadata }) => metadata.namespace ?? ''),
+    stranded: once(async () => strandedIn({ nodes: [...new Set([...known, ...future])], pods: await everywhere(), volumes })),
+    starting: once(async () => (await everywhere()).filter(({ ready, createdAt }) => !ready && Date.now() - createdAt < 120_000)),
+    namespaces: once(async () => (await list<{ readonly metadata: Metadata }>(api, '/api/v1/namespaces')).map(({ metadata }) => metadata)),
+  };
+}
+
+interface Drain {
+  readonly names: ReadonlySet<string>;
+  readonly seconds: number;
+  readonly leaves: boolean;
+}
+
+async function drainProblems(seen: Survey, evicted: readonly Pod[], { names, seconds, leaves }: Drain): Promise<readonly Problem[]> {
+  const stranded = once(async () => {
+    // On a node that returns, a pod that tolerates the cordon starts again at once.
+    const moving = evicted.filter((pod) => pod.controller !== undefined && (leaves || !ignoresCordon(pod)));
+    const bare = evicted.filter(({ controller }) => controller === undefined).map((pod) => [pod, 'it has no controller'] as const);
+    return new Map([...(await seen.stranded())(moving, names), ...bare]);
+  });
+  const recovers = async (budget: Budget) => (await seen.starting()).some((pod) => covers(budget, pod));
+  const problems = [...(await budgetProblems({ evicted, leaves, budgets: seen.budgets, stranded, recovers }))];
+  for (const hook of interrupted(seen.webhooks, evicted)) {
+    const own = evicted.filter(({ uid }) => hook.serving.includes(uid));
+    const reasons = await stranded();
+    const pod = own.find((one) => !reasons.has(one)) ?? own[0];
+    if (pod !== undefined) problems.push(...webhookProblems(hook, pod, reasons.get(pod), await seen.namespaces()));
+  }
+  return [...problems, ...evicted.flatMap((pod) => slowPod(pod, seconds))]
+    .toSorted((a, b) => a.severity.localeCompare(b.severity))
+    .slice(0, most);
+}
+
+/** A finalizer does not block the drain, which waits only until the kubelet has stopped the pod. */
+function slowPod(pod: Pod, seconds: number): readonly Problem[] {
+  if (pod.deletedAt !== undefined && !pod.released && Date.now() - pod.deletedAt > 60_000) {
+    const remedy = `journalctl -u kubelet on that host shows why; if its containers have stopped: ${deletion(pod)} --force --grace-period=0`;
+    return [{ ...warning(pod, 'drain-pods', 'is stuck in its termination', remedy), severity: 'error' }];
+  }
+  const finalizers = pod.finalizers.filter((name) => name !== 'batch.kubernetes.io/job-tracking');
+  if (finalizers.length > 0) {
+    const remedy = `if no controller removes it: kubectl -n ${pod.namespace} patch pod ${pod.name} --type=merge -p '{"metadata":{"finalizers":null}}'`;
+    return [
+      warning(pod, 'drain-pods', `has the finalizer ${finalizers.join(', ')}: it stops, but keeps its name until that is removed`, remedy),
+    ];
+  }
+  if (pod.graceSeconds <= seconds) return [];
+  return [
+    warning(
+      pod,
+      'drain-pods',
+      `may take ${pod.graceSeconds} s to stop, and a drain has ${seconds} s`,
+      `add --drain-timeout ${pod.graceSeconds + 60}`,
+    ),
+  ];
+}
+
+function emptyDirs(pods: readonly Pod[]): readonly string[] {
+  return pods.flatMap(({ id, node, emptyDirs: names }) =>
+    names.length === 0 ? [] : [`the emptyDir data of the pod ${id} on ${node}: ${names.join(', ')}`],
+  );
+}
+
+/** A hostPath volume may name no node: its data are where its pod runs. */
+function localVolumes({ volumes, nodes: known, pods }: Survey, hosts: readonly Host[]): readonly string[] {
+  const leaving = nodesOf(hosts, known);
+  const staying = known.filter((node) => !leaving.includes(node));
+  const users = new Map(pods.flatMap(({ claims, node }) => claims.map((claim) => [claim, node] as const)));
+  return volumes.flatMap((volume) => {
+    const { nodeAffinity, local, hostPath } = volume.spec;
+    const reaches = (node: KubeNode) => selectsNode(nodeAffinity?.required, node);
+    const path = (local ?? hostPath)?.path;
+    const only = leaving.find(reaches);
+    const isBound = only !== undefined && nodeAffinity !== undefined && !staying.some(reaches);
+    const node = isBound ? only.metadata.name : path === undefined ? undefined : users.get(claimOf(volume));
+    if (node === undefined || claimOf(volume) === '') return [];
+    const where = path === undefined ? `only ${node} can use it` : `its data exist only on ${node}, in ${path}`;
+    return [`access to the PersistentVolume ${volume.metadata.name} of the claim ${claimOf(volume)}: ${where}`];
+  });
+}
+
+/** The node of each host; for a host without one, the node that it would be. */
+function nodesOf(hosts: readonly Host[], known: readonly KubeNode[]): readonly KubeNode[] {
+  const byName = new Map(known.map((node) => [node.metadata.name, node]));
+  return hosts.map(
+    ({ name, labels, taints }) =>
+      byName.get(name) ?? {
+        metadata: { name, labels: { 'kubernetes.io/hostname': name, 'kubernetes.io/os': 'linux', ...labels } },
+        spec: { taints },
+        status: { conditions: [{ type: 'Ready', status: 'True' }] },
+      },
+  );
+}
+
+/** Lines of one kind that are shown. */
+const most = 200;
+
+function bounded(lines: readonly string[]): readonly string[] {
+  return lines.length <= most ? lines : [...lines.slice(0, most), `and ${lines.length - most} more of this kind`];
+}
+
+function warning({ id, node }: Pod, check: string, message: string, remedy: string): Problem {
+  return { severity: 'warning', check, host: node, message: `the pod ${id} ${message}`, remedy };
+}
+
+function deletion({ namespace, name }: Pod): string {
+  return `kubectl -n ${namespace} delete pod ${name}`;
+}
+
+function once<T>(make: () => Promise<T>): () => Promise<T> {
+  let made: Promise<T> | undefined;
+  return () => (made ??= make());
+}

@@ -1,0 +1,145 @@
+/** The one drain: phases that a control-plane node runs on behalf of a node, whether that node leaves or returns. */
+
+import type { Cluster } from '../../model/cluster.ts';
+import type { Host } from '../../model/host.ts';
+import type { Phase, PlanInput, Watch } from '../../model/phase.ts';
+import type { Step } from '../../model/step.ts';
+import { plural } from '../../model/text.ts';
+import { shellProgram } from '../shell-program.ts';
+import { type Api, apiFor, nodeNamed } from './cluster-objects.ts';
+import { hasCondition, type KubeNode } from './objects.ts';
+import { isEvicted, podsOn } from './pods.ts';
+import { interrupted, requiredWebhooks } from './webhooks.ts';
+
+export interface DrainRules {
+  readonly hosts: (cluster: Cluster) => readonly Host[];
+  /** The node leaves for good. */
+  readonly leaves: boolean;
+  /** False for a node that needs no drain, or no longer. */
+  readonly concerns: (node: KubeNode) => boolean;
+  /** For the evictions on a node; 0: its pods stay. */
+  readonly seconds: (cluster: Cluster, host: Host) => number;
+  /** What to do after a drain that timed out. */
+  readonly remedy: (host: Host) => string;
+}
+
+/** On a node while it is cordoned by trivet. A cordon without it is the owner's, and stays. */
+export function cordonMark(leaves: boolean): string {
+  return `trivet.dev/${leaves ? 'leaving' : 'upgrade'}`;
+}
+
+export interface Turn extends PlanInput {
+  readonly api: Api;
+  readonly node: KubeNode;
+  readonly request: (request: Request) => Step;
+}
+
+interface Request {
+  readonly id: string;
+  readonly title: string;
+  /** Verbs of drain.sh. Without `attempt`, the step only waits. */
+  readonly attempt?: string;
+  readonly check: string;
+  readonly words?: readonly string[];
+  readonly seconds: number;
+  readonly hint: string;
+}
+
+/** Plans nothing for a host without a node. */
+export function nodePhase(
+  about: Pick<Phase, 'name' | 'summary' | 'usualSeconds'>,
+  { hosts, leaves }: DrainRules,
+  plan: (turn: Turn) => Promise<readonly Step[]>,
+): Phase {
+  return {
+    ...about,
+    hosts,
+    adopted: true,
+    delegate: async (input) => (await apiFor(input)).master,
+    plan: async (input) => {
+      const { host, read, delegate: master = host } = input;
+      const api = { master, read };
+      const node = await nodeNamed(api, host.name);
+      const parameters = { node: host.name, address: master.internalAddress, mark: cordonMark(leaves).replace(/.*\//, '') };
+      const program = shellProgram('components/drain/drain.sh', parameters);
+      const request = ({ id, title, attempt, check, words = [], seconds: deadlineSeconds, hint }: Request): Step => {
+        const run = (verb: string) => ['sh', '-c', program, 'drain', verb, ...words];
+        const repeated = attempt === undefined ? {} : { attempt: run(attempt) };
+        const action = { kind: 'wait', argv: run(check), ...repeated, everySeconds: 2, deadlineSeconds, hint } as const;
+        return { id: `${about.name}/${host.name}${id}`, host: master.name, title, action };
+      };
+      return node === undefined ? [] : plan({ ...input, api, node, request });
+    },
+  };
+}
+
+/** Must precede the drain, which lists the pods once. */
+export function cordonPhase(name: string, rules: DrainRules): Phase {
+  const about = { name, summary: 'keep new pods off the nodes', usualSeconds: 1 };
+  return nodePhase(about, rules, async (turn) => (rules.concerns(turn.node) ? cordon(turn) : []));
+}
+
+/** What cannot be taken back comes late: pods without a controller after the others. Webhooks come last, as they admit the others' successors. */
+export function drainPhase(name: string, rules: DrainRules): Phase {
+  const about = { name, summary: 'move the pods to other nodes, within their disruption budgets', usualSeconds: 10 };
+  const phase = nodePhase(about, rules, async (turn) => {
+    const { cluster, host, api, node, request } = turn;
+    const seconds = rules.seconds(cluster, host);
+    // Only a running kubelet confirms that a pod has ended.
+    if (!rules.concerns(node) || seconds === 0 || !hasCondition(node, 'Ready')) return [];
+    const [pods, webhooks] = await Promise.all([podsOn(api, [host.name]), requiredWebhooks(api)]);
+    const admitting = new Set(webhooks.flatMap(({ serving }) => serving));
+    const waves = Map.groupBy(
+      pods.filter((pod) => isEvicted(pod, rules.leaves)),
+      ({ uid, controller }) => (admitting.has(uid) ? '/webhooks' : controller === undefined ? '/bare' : ''),
+    );
+    const kinds = [
+      ['', ''],
+      ['/bare', ' without a controller'],
+      ['/webhooks', ' of webhooks'],
+    ] as const;
+    return kinds.flatMap(([id, kind]) => {
+      const words = waves.get(id)?.map((pod) => `${pod.id}/${pod.uid}`) ?? [];
+      const title = `evict ${plural(words.length, 'pod')}${kind} on ${host.name}`;
+      return words.length === 0
+        ? []
+        : [request({ id, title, attempt: 'evict', check: 'evicted', words, seconds, hint: rules.remedy(host) })];
+    });
+  });
+  return { ...phase, watch: (input) => webhooksReturn(input, rules.leaves) };
+}
+
+function cordon({ host: { name }, node, request }: Turn): readonly Step[] {
+  if (node.spec?.unschedulable) return [];
+  return [
+    request({
+      id: '',
+      title: `cordon ${name}`,
+      attempt: 'cordon',
+      check: 'cordoned',
+      seconds: 60,
+      hint: `kubectl cordon ${name} shows why`,
+    }),
+  ];
+}
+
+/** The run goes on once each interrupted webhook answers again, unless its pod can only start after that. */
+async function webhooksReturn(input: PlanInput, leaves: boolean): Promise<Watch | undefined> {
+  const api = await apiFor(input);
+  const [pods, webhooks] = await Promise.all([podsOn(api, [input.host.name]), requiredWebhooks(api)]);
+  const evicted = pods.filter((pod) => pod.controller !== undefined && isEvicted(pod, leaves));
+  const awaited = interrupted(webhooks, evicted);
+  if (awaited.length === 0) return undefined;
+  const run: Watch['check']['run'] = async ({ read }) => {
+    const [now, waiting] = await Promise.all([requiredWebhooks({ ...api, read }), podsOn({ ...api, read }, [''])]);
+    const homeless = new Set(waiting.filter(({ unschedulable }) => unschedulable).map(({ controller }) => controller?.uid));
+    return awaited.flatMap(({ name, configuration, serving }) => {
+      const pod = evicted.find(({ uid }) => serving.includes(uid));
+      const isDown = now.some((hook) => hook.name === name && hook.configuration === configuration && hook.serving.length === 0);
+      if (!isDown || homeless.has(pod?.controller?.uid)) return [];
+      const remedy = `kubectl -n ${pod?.namespace} get pods,events shows why; then run the same command again`;
+      return [{ severity: 'error', check: 'drain-webhooks', message: `the webhook ${name} has no ready pod`, remedy }];
+    });
+  };
+  return { check: { name: 'drain-webhooks', run }, steadySeconds: 0 };
+}

@@ -1,0 +1,64 @@
+/** Runs drain.sh with a fake kubectl and a fake curl. */
+
+import { expect, test } from 'vitest';
+import { runProgram } from '../../../test/fake-host/run-program.ts';
+import { shellProgram } from '../shell-program.ts';
+
+const program = shellProgram('components/drain/drain.sh', { node: 'w1', address: '192.0.2.12', mark: 'upgrade' });
+const refusal =
+  '{"kind":"Status","message":"Cannot evict pod.","details":{"causes":[{"message":"The disruption budget web needs 2"}]},"code":429}';
+
+/** `node`: kubelet, Ready, cordoned, mark; empty: the API does not answer. `pods`: UID, grace period of its deletion, phase. */
+function run(words: string, { node = 'v2,True,true,cordoned', pods = '', attached = '' } = {}) {
+  const { status, calls, stdout } = runProgram(program, words.split(' '), {
+    kubectl: `case "$*" in
+  *kubeletVersion*) [ -n '${node}' ] && printf %s '${node}' ;;
+  *'get pods'*) [ -n '${node}' ] && printf '%s\\n' ${pods} ;;
+  *volumesAttached*) printf '%s\\n' ${attached} ;;
+esac`,
+    curl: `echo '${refusal}'`,
+  });
+  return { status, stdout, changes: calls.flatMap((call) => /patch node.*|namespaces\/.*/.exec(call) ?? []) };
+}
+
+test('cordon marks the node in the same request, unless its owner has cordoned it', () => {
+  expect(run('cordon', { node: 'v1,True,,' }).changes).toEqual([
+    'patch node w1 --type=merge -p {"spec":{"unschedulable":true},"metadata":{"annotations":{"trivet.dev/upgrade":"cordoned"}}}',
+  ]);
+  expect(run('cordon', { node: 'v1,True,true,' })).toMatchObject({ status: 0, changes: [] });
+  expect(run('cordoned', { node: 'v1,True,,' })).toMatchObject({ status: 1, changes: [] });
+});
+
+test('evict asks for each pod that is not terminating yet, and names the budget that refuses', () => {
+  const pods = 'a,,Running b,30,Running';
+  expect(run('evict shop/web-1/a shop/web-2/b', { pods })).toEqual({
+    status: 1,
+    stdout: '2 left; shop/web-1: The disruption budget web needs 2; shop/web-2: terminating\n',
+    changes: ['namespaces/shop/pods/web-1/eviction'],
+  });
+  expect(run('evicted shop/web-1/a', { pods })).toMatchObject({ status: 1, changes: [] });
+});
+
+test('evict is done although a successor has returned to the node, or a finalizer keeps a pod that has stopped', () => {
+  const pods = 'successor,,Running b,0,Failed c,,Succeeded';
+  expect(run('evict shop/any-1/a shop/held/b shop/job/c', { pods })).toMatchObject({ status: 0, changes: [] });
+});
+
+test('uncordon opens only what trivet has cordoned, and only with the new kubelet', () => {
+  expect(run('uncordon v2').changes).toEqual([
+    'patch node w1 --type=merge -p {"spec":{"unschedulable":null},"metadata":{"annotations":{"trivet.dev/upgrade":null}}}',
+  ]);
+  expect(run('uncordon v2', { node: 'v2,True,true,' })).toMatchObject({ status: 0, changes: [] });
+  for (const words of ['uncordon v3', 'uncordoned v2']) expect(run(words)).toMatchObject({ status: 1, changes: [] });
+});
+
+test('detached waits only for the given volumes', () => {
+  expect(['a', 'b'].map((volume) => run(`detached csi/x^${volume}`, { attached: "'csi/x^a' 'csi/x^bb'" }).status)).toEqual([1, 0]);
+});
+
+test.each(['cordon', 'evict shop/a/a', 'evicted shop/a/a', 'uncordon v2'])(
+  '%s: an apiserver that does not answer is no answer',
+  (words) => {
+    expect(run(words, { node: '' })).toMatchObject({ status: 1, changes: [] });
+  },
+);

@@ -1,0 +1,133 @@
+/** Check: the running pods still fit on their nodes with a changed kubelet configuration. */
+
+import type { Check, Problem } from '../../model/check.ts';
+import { type JsonObject, masters, nodes } from '../../model/cluster.ts';
+import { Failure } from '../../model/failure.ts';
+import { hostCapacity } from '../host/capacity.ts';
+import { completedMaster } from '../kubeadm/joining.ts';
+import { asObject } from '../settings/apply-difference.ts';
+import { currentSettings } from '../settings/cluster-settings.ts';
+import { sameSettings, wantedSettings } from '../settings/settings.ts';
+import { apiFor, list } from './cluster-objects.ts';
+import { type KubeNode, milli } from './objects.ts';
+import { type Pod, podsOn, requested } from './pods.ts';
+
+const reservations = ['kubeReserved', 'systemReserved'];
+const thresholds = ['evictionHard', 'evictionSoft'];
+
+/** By resource: the settings that limit it. */
+const limiting = {
+  pods: ['maxPods', 'podsPerCore'],
+  cpu: [...reservations, 'reservedSystemCPUs'],
+  memory: [...reservations, ...thresholds],
+  'ephemeral-storage': [...reservations, ...thresholds],
+} as const;
+
+/** Reads nodes and pods only if one of these settings changes. Like fixedSettings, it reports nothing while the settings cannot be read. */
+export const kubeletRoom: Check = {
+  name: 'kubelet-room',
+  run: async ({ cluster, hosts, read }) => {
+    const master = await completedMaster({ ...cluster, hosts: masters(cluster).filter((host) => hosts.includes(host)) }, read);
+    if (master === undefined) return [];
+    const before = await currentSettings(cluster, master, read).catch((error: unknown) => {
+      if (!(error instanceof Failure && error.code === 'KUBERNETES_UNREACHABLE')) throw error;
+    });
+    if (before === undefined) return [];
+    const { kubelet } = wantedSettings(cluster, before);
+    const changed = [...new Set(Object.values(limiting).flat())].filter((key) => !sameSettings(before.kubelet[key], kubelet[key]));
+    if (changed.length === 0) return [];
+    const api = await apiFor({ cluster, host: master, read });
+    const own = nodes({ ...cluster, hosts });
+    const [known, pods] = await Promise.all([
+      list<KubeNode>(api, '/api/v1/nodes'),
+      podsOn(
+        api,
+        own.map(({ name }) => name),
+      ),
+    ]);
+    const byName = new Map(known.map((node) => [node.metadata.name, node]));
+    const byNode = Map.groupBy(pods, ({ node }) => node);
+    const found = own.map(async (host) => {
+      const node = byName.get(host.name);
+      if (node?.status?.capacity === undefined) return [];
+      const disks = changed.some((key) => thresholds.includes(key)) ? (await read(host, hostCapacity)).disks : [];
+      const full = disks.flatMap(({ mount, paths, freeBytes, totalBytes }) =>
+        Object.entries({ 'nodefs.available': '/var/lib/kubelet', 'imagefs.available': '/var/lib/containerd' }).flatMap(([signal, path]) => {
+          const [had = 0, wants = 0] = [before.kubelet, kubelet].map((one) => threshold(one, thresholds, signal, totalBytes * 1000) / 1000);
+          if (!paths.includes(path) || wants <= freeBytes || had > freeBytes) return [];
+          return [
+            problem(
+              host.name,
+              `${mount} has ${shown('disk', freeBytes * 1000)} free, less than the new threshold ${signal}: the kubelet would evict pods`,
+            ),
+          ];
+        }),
+      );
+      return [...shortages(node, byNode.get(host.name) ?? [], kubelet, changed), ...full];
+    });
+    return (await Promise.all(found)).flat();
+  },
+};
+
+/** A kubelet that restarts admits its pods anew, against its capacity less what is reserved and its hard thresholds. */
+function shortages(
+  { metadata, status }: KubeNode,
+  pods: readonly Pod[],
+  kubelet: JsonObject,
+  changed: readonly string[],
+): readonly Problem[] {
+  const capacity = (resource: string) => milli(status?.capacity?.[resource]);
+  const reserved = (resource: string) => reservations.reduce((sum, key) => sum + milli(asObject(kubelet[key])[resource]), 0);
+  const left = (resource: string, signal: string) =>
+    capacity(resource) - reserved(resource) - threshold(kubelet, ['evictionHard'], signal, capacity(resource));
+  const hugePages = Object.keys(status?.capacity ?? {}).reduce(
+    (sum, name) => sum + (name.startsWith('hugepages-') ? capacity(name) : 0),
+    0,
+  );
+  const room: Readonly<Record<string, number>> = {
+    pods: Math.min(milli(kubelet.maxPods || 110), Number(kubelet.podsPerCore || Infinity) * capacity('cpu')),
+    cpu: capacity('cpu') - (kubelet.reservedSystemCPUs ? 1000 * processors(String(kubelet.reservedSystemCPUs)) : reserved('cpu')),
+    memory: left('memory', 'memory.available') - hugePages,
+    'ephemeral-storage': left('ephemeral-storage', 'nodefs.available'),
+  };
+  return Object.entries(limiting).flatMap(([resource, keys]) => {
+    const [has, needs] = [Math.max(0, room[resource] ?? 0), requested(pods, resource)];
+    const causes = keys.filter((key) => changed.includes(key));
+    if (causes.length === 0 || needs <= has || has >= milli(status?.allocatable?.[resource])) return [];
+    const use = resource === 'pods' ? `it runs ${needs / 1000} pods` : `its pods request ${shown(resource, needs)} of ${resource}`;
+    return [
+      problem(
+        metadata.name,
+        `${use}, and the new ${causes.join(' and ')} would leave room for ${shown(resource, has)}: the kubelet would end pods`,
+      ),
+    ];
+  });
+}
+
+/** In thousandths. The kubelet's defaults apply only while evictionHard is absent, or if they are merged. */
+function threshold(kubelet: JsonObject, keys: readonly string[], signal: string, capacity: number): number {
+  const defaults = { 'memory.available': '100Mi', 'nodefs.available': '10%', 'imagefs.available': '15%' };
+  const evictionHard = {
+    ...(!kubelet.evictionHard || kubelet.mergeDefaultEvictionSettings ? defaults : {}),
+    ...asObject(kubelet.evictionHard),
+  };
+  const values = keys.map((key) => String(asObject(key === 'evictionHard' ? evictionHard : kubelet[key])[signal]));
+  // 100% turns a threshold off.
+  return Math.max(...values.map((value) => (value.endsWith('%') ? ((Number.parseFloat(value) % 100) * capacity) / 100 : milli(value))));
+}
+
+/** Counts a list such as 0-3,8. */
+function processors(set: string): number {
+  const ranges = set.split(',').map((range) => range.split('-').map(Number));
+  return ranges.reduce((sum, [first = 0, last = first]) => sum + last - first + 1, 0);
+}
+
+function shown(resource: string, amount: number): string {
+  if (resource === 'pods') return String(amount / 1000);
+  return resource === 'cpu' ? `${amount}m` : `${Math.round(amount / 1000 / 2 ** 20)}Mi`;
+}
+
+function problem(host: string, message: string): Problem {
+  const remedy = `correct spec.kubernetes.kubeadm.kubeletConfiguration, or first move pods away: kubectl drain ${host} --ignore-daemonsets`;
+  return { severity: 'error', check: 'kubelet-room', host, message, remedy };
+}

@@ -1,0 +1,69 @@
+/** A node's turn: it is cordoned, drained and changed, and accepts pods again once it is ready. */
+
+import type { Check } from '../../model/check.ts';
+import { type Cluster, masters } from '../../model/cluster.ts';
+import type { Host } from '../../model/host.ts';
+import { type RollingStage, rolling } from '../../model/operation.ts';
+import type { Phase } from '../../model/phase.ts';
+import { apiFor, list } from './cluster-objects.ts';
+import { cordonMark, cordonPhase, type DrainRules, drainPhase, nodePhase } from './drain-phases.ts';
+import { hasCondition, type KubeNode } from './objects.ts';
+
+export interface NodeTurns {
+  /** Names the nodes. Afterwards their kubelets must have the cluster's version. */
+  readonly change: Phase;
+  /** Whether the node is still to be changed. */
+  readonly concerns: (node: KubeNode) => boolean;
+  /** For the evictions on a node; 0: pods stay. */
+  readonly drainSeconds: number;
+  readonly gate: readonly Check[];
+  /** Absent: one after another. */
+  readonly atOnce?: (cluster: Cluster) => number;
+}
+
+export function nodeTurns({ change, concerns, drainSeconds, gate, atOnce }: NodeTurns): RollingStage {
+  const rules: DrainRules = {
+    hosts: change.hosts,
+    leaves: false,
+    concerns,
+    seconds: (cluster, host) => (hasRefuge(cluster, host) ? drainSeconds : 0),
+    remedy: ({ name }) =>
+      `${name} stays cordoned. Correct what keeps these pods (kubectl get pdb -A), and run trivet upgrade again; with --drain-timeout 0, pods stay while the kubelets restart`,
+  };
+  const stage = rolling([cordonPhase('cordon-nodes', rules), drainPhase('drain-nodes', rules), change, uncordonPhase(rules)], gate);
+  const unfinished: RollingStage['unfinished'] = async (cluster, read) => {
+    const [host] = change.hosts(cluster);
+    const all = host === undefined ? [] : await list<KubeNode>(await apiFor({ cluster, host, read }), '/api/v1/nodes');
+    return all.filter(isMarked).map(({ metadata }) => metadata.name);
+  };
+  return { ...stage, unfinished, ...(atOnce === undefined ? {} : { atOnce }) };
+}
+
+/** Whether pods of this node could run on another one. If not, evicting them would only interrupt them. */
+export function hasRefuge(cluster: Cluster, host: Host): boolean {
+  if (!host.roles.includes('worker')) return masters(cluster).length > 1;
+  const isOpen = ({ roles, taints }: Host) => roles.includes('worker') && taints.every(({ effect }) => effect === 'PreferNoSchedule');
+  return cluster.hosts.some((other) => other !== host && isOpen(other));
+}
+
+function uncordonPhase(rules: DrainRules): Phase {
+  const about = { name: 'uncordon-nodes', summary: 'wait until the nodes are ready, and let them accept pods again', usualSeconds: 5 };
+  return nodePhase(about, rules, async ({ cluster, host: { name }, node, request }) => {
+    if (!rules.concerns(node) && !isMarked(node) && hasCondition(node, 'Ready')) return [];
+    return [
+      request({
+        id: '',
+        title: `let ${name} accept pods again`,
+        attempt: 'uncordon',
+        check: 'uncordoned',
+        words: [cluster.kubernetes.version],
+        seconds: 240,
+        hint: `kubectl describe node ${name} shows what it lacks; on that host: journalctl -u kubelet -n 50`,
+      }),
+    ];
+  });
+}
+
+function isMarked({ metadata }: KubeNode): boolean {
+  return metadata.annotations?.[cordonMark(false)] !== undefined;
+}

@@ -1,0 +1,103 @@
+/** The fields of Kubernetes objects that decide a drain, and their selectors and quantities. */
+
+export type Strings = Readonly<Record<string, string>>;
+
+export interface Metadata {
+  readonly name: string;
+  readonly namespace?: string;
+  readonly labels?: Strings;
+  readonly annotations?: Strings;
+}
+
+export interface Condition {
+  readonly type: string;
+  readonly status: string;
+  readonly reason?: string;
+  readonly message?: string;
+}
+
+export interface Taint {
+  readonly key?: string;
+  readonly value?: string | undefined;
+  readonly effect?: string;
+}
+
+export interface KubeNode {
+  readonly metadata: Metadata;
+  readonly spec?: { readonly unschedulable?: boolean; readonly taints?: readonly Taint[] };
+  readonly status?: {
+    readonly conditions?: readonly Condition[];
+    readonly capacity?: Strings;
+    readonly allocatable?: Strings;
+    readonly nodeInfo?: { readonly kubeletVersion?: string };
+    readonly volumesAttached?: readonly { readonly name: string }[];
+  };
+}
+
+export interface Volume {
+  readonly metadata: Metadata;
+  readonly spec: {
+    readonly claimRef?: { readonly namespace: string; readonly name: string };
+    readonly local?: { readonly path: string };
+    readonly hostPath?: { readonly path: string };
+    readonly csi?: { readonly driver: string; readonly volumeHandle: string };
+    readonly nodeAffinity?: { readonly required?: NodeSelector };
+  };
+}
+
+interface Requirement {
+  readonly key: string;
+  readonly operator: string;
+  readonly values?: readonly string[];
+}
+
+export interface Selector {
+  readonly matchLabels?: Strings;
+  readonly matchExpressions?: readonly Requirement[];
+}
+
+export interface NodeSelector {
+  readonly nodeSelectorTerms: readonly {
+    readonly matchExpressions?: readonly Requirement[];
+    readonly matchFields?: readonly Requirement[];
+  }[];
+}
+
+export function hasCondition(object: Pick<KubeNode, 'status'> | undefined, type: string): boolean {
+  return object?.status?.conditions?.some((one) => one.type === type && one.status === 'True') === true;
+}
+
+/** NAMESPACE/NAME of the claim; empty for a volume without one. */
+export function claimOf({ spec: { claimRef } }: Volume): string {
+  return claimRef === undefined ? '' : `${claimRef.namespace}/${claimRef.name}`;
+}
+
+/** An empty selector matches everything. */
+export function selects({ matchLabels = {}, matchExpressions = [] }: Selector, labels: Strings = {}): boolean {
+  return Object.entries(matchLabels).every(([key, value]) => labels[key] === value) && matchExpressions.every((one) => holds(one, labels));
+}
+
+/** True without a selector. */
+export function selectsNode(selector: NodeSelector | undefined, { metadata: { name, labels = {} } }: KubeNode): boolean {
+  return (
+    selector?.nodeSelectorTerms.some(
+      ({ matchExpressions = [], matchFields = [] }) =>
+        matchExpressions.every((one) => holds(one, labels)) && matchFields.every((one) => holds(one, { 'metadata.name': name })),
+    ) ?? true
+  );
+}
+
+function holds({ key, operator, values = [] }: Requirement, labels: Strings): boolean {
+  const value = Object.hasOwn(labels, key) ? labels[key] : undefined;
+  if (value === undefined) return operator === 'NotIn' || operator === 'DoesNotExist';
+  if (operator === 'In' || operator === 'NotIn') return values.includes(value) === (operator === 'In');
+  if (operator === 'Gt') return Number(value) > Number(values[0]);
+  return operator === 'Lt' ? Number(value) < Number(values[0]) : operator === 'Exists';
+}
+
+/** In thousandths, rounded up, as Kubernetes counts CPU: 100m is 100, and 1Ki is 1,024,000. 0 for anything that is not a quantity. */
+export function milli(quantity: unknown): number {
+  const [, number = '0', prefix = '', binary] = /^\+?([\d.]+(?:[eE][+-]?\d+)?)([numkKMGTPE]?)(i)?$/.exec(String(quantity)) ?? [];
+  const power = prefix === '' ? 0 : 'num_KMGTPE'.indexOf(prefix === 'k' ? 'K' : prefix) - 3;
+  return Math.ceil(Number((Number(number) * (binary ? 1024 : 1000) ** power * 1000).toPrecision(15))) || 0;
+}

@@ -1,0 +1,151 @@
+/** The cluster's pods, and the rules that say which of them a drain evicts. The checks before a drain use the same rules. */
+
+import { type Api, listPicked } from './cluster-objects.ts';
+import {
+  type Condition,
+  hasCondition,
+  type Metadata,
+  milli,
+  type NodeSelector,
+  type Selector,
+  type Strings,
+  type Taint,
+} from './objects.ts';
+
+export type Pod = ReturnType<typeof podOf>;
+
+/**
+ * As kubectl drain: static pods and those of DaemonSets stay. So do pods that have ended, with their logs. `leaves`: the node leaves for
+ * good. Otherwise a pod without a controller stays too, because nothing would start it again.
+ */
+export function isEvicted({ isStatic, controller, ended }: Pod, leaves: boolean): boolean {
+  if (isStatic || ended) return false;
+  return controller === undefined ? leaves : controller.kind !== 'DaemonSet' || controller.apiVersion !== 'apps/v1';
+}
+
+/** `names`: of nodes; the empty name stands for pods that have no node yet. Beyond a few nodes, one list of all pods is cheaper. */
+export async function podsOn(api: Api, names: readonly string[]): Promise<readonly Pod[]> {
+  const wanted = new Set(names);
+  if (wanted.size > 3) return (await allPods(api)).filter(({ node }) => wanted.has(node));
+  return (
+    await Promise.all([...wanted].map((name) => listPicked(api, `/api/v1/pods?fieldSelector=spec.nodeName%3D${name}`, podOf)))
+  ).flat();
+}
+
+export function allPods(api: Api): Promise<readonly Pod[]> {
+  return listPicked(api, '/api/v1/pods', podOf);
+}
+
+/** The sum of the requests of the pods that hold resources, in thousandths. Each pod requests one of `pods`. */
+export function requested(pods: readonly Pod[], resource: string): number {
+  return pods.reduce((sum, { ended, requests }) => sum + (ended ? 0 : (requests[resource] ?? 0)), 0);
+}
+
+interface Container {
+  readonly restartPolicy?: string;
+  readonly resources?: { readonly requests?: Strings };
+  readonly ports?: readonly { readonly hostPort?: number; readonly protocol?: string }[];
+}
+
+interface Repulsion {
+  readonly topologyKey: string;
+  readonly labelSelector?: Selector;
+  readonly namespaces?: readonly string[];
+}
+
+export interface PodObject {
+  readonly metadata: Metadata & {
+    readonly uid: string;
+    readonly creationTimestamp?: string;
+    readonly deletionTimestamp?: string;
+    readonly deletionGracePeriodSeconds?: number;
+    readonly finalizers?: readonly string[];
+    readonly ownerReferences?: readonly {
+      readonly apiVersion: string;
+      readonly kind: string;
+      readonly uid: string;
+      readonly controller?: boolean;
+    }[];
+  };
+  readonly spec: Pick<Container, 'resources'> & {
+    readonly nodeName?: string;
+    readonly nodeSelector?: Strings;
+    readonly priority?: number;
+    readonly terminationGracePeriodSeconds?: number;
+    readonly tolerations?: readonly (Taint & { readonly operator?: string })[];
+    readonly containers: readonly Container[];
+    readonly initContainers?: readonly Container[];
+    readonly overhead?: Strings;
+    readonly volumes?: readonly {
+      readonly name: string;
+      readonly emptyDir?: object;
+      readonly persistentVolumeClaim?: { readonly claimName: string };
+    }[];
+    readonly affinity?: {
+      readonly nodeAffinity?: { readonly requiredDuringSchedulingIgnoredDuringExecution?: NodeSelector };
+      readonly podAntiAffinity?: { readonly requiredDuringSchedulingIgnoredDuringExecution?: readonly Repulsion[] };
+    };
+  };
+  readonly status?: {
+    readonly phase?: string;
+    readonly reason?: string;
+    readonly message?: string;
+    readonly conditions?: readonly Condition[];
+  };
+}
+
+function podOf({ metadata, spec, status = {} }: PodObject) {
+  const { name, namespace = '', uid, labels = {}, deletionTimestamp, finalizers = [] } = metadata;
+  const { volumes = [], affinity } = spec;
+  return {
+    id: `${namespace}/${name}`,
+    name,
+    namespace,
+    uid,
+    labels,
+    finalizers,
+    node: spec.nodeName ?? '',
+    controller: metadata.ownerReferences?.find((owner) => owner.controller),
+    isStatic: metadata.annotations?.['kubernetes.io/config.mirror'] !== undefined,
+    createdAt: Date.parse(metadata.creationTimestamp ?? ''),
+    /** The end of its grace period; undefined: it is not being deleted. */
+    deletedAt: deletionTimestamp === undefined ? undefined : Date.parse(deletionTimestamp),
+    /** Only finalizers keep it. */
+    released: metadata.deletionGracePeriodSeconds === 0,
+    graceSeconds: spec.terminationGracePeriodSeconds ?? 30,
+    running: status.phase === 'Running',
+    ended: status.phase === 'Succeeded' || status.phase === 'Failed',
+    ready: hasCondition({ status }, 'Ready'),
+    unschedulable: status.conditions?.some(({ reason }) => reason === 'Unschedulable') === true,
+    /** Why the kubelet has rejected or evicted it. A pod whose own program failed has no reason. */
+    rejection: status.phase === 'Failed' && status.reason !== undefined ? `${status.reason}: ${status.message ?? ''}`.trim() : undefined,
+    emptyDirs: volumes.flatMap((volume) => (volume.emptyDir === undefined ? [] : [volume.name])),
+    claims: volumes.flatMap(({ persistentVolumeClaim: claim }) => (claim === undefined ? [] : [`${namespace}/${claim.claimName}`])),
+    requests: requestsOf(spec),
+    priority: spec.priority ?? 0,
+    hostPorts: spec.containers.flatMap(({ ports = [] }) =>
+      ports.flatMap(({ hostPort, protocol }) => (hostPort ? [`${hostPort}/${protocol}`] : [])),
+    ),
+    tolerations: spec.tolerations ?? [],
+    nodeSelector: spec.nodeSelector ?? {},
+    nodeAffinity: affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution,
+    repulsions: affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? [],
+  };
+}
+
+/** As PodRequests in k8s.io/component-helpers: an init container runs beside the sidecars before it, and the others beside all sidecars. */
+function requestsOf({ containers, initContainers = [], resources, overhead }: PodObject['spec']): Readonly<Record<string, number>> {
+  const names = [{ resources }, ...containers, ...initContainers].flatMap((one) => Object.keys(one.resources?.requests ?? {}));
+  const totals = [...new Set(names)].map((resource) => {
+    const of = (container: Container) => milli(container.resources?.requests?.[resource]);
+    let sidecars = 0;
+    let peak = 0;
+    for (const container of initContainers) {
+      peak = Math.max(peak, sidecars + of(container));
+      if (container.restartPolicy === 'Always') sidecars += of(container);
+    }
+    const running = containers.reduce((sum, container) => sum + of(container), sidecars);
+    return [resource, (milli(resources?.requests?.[resource]) || Math.max(peak, running)) + milli(overhead?.[resource])] as const;
+  });
+  return { ...Object.fromEntries(totals), pods: 1000 };
+}

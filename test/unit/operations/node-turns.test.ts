@@ -1,0 +1,145 @@
+/** The rolling loop on fake hosts: overlapping turns, and kubelet settings on nodes that run pods. */
+
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { kubeletRoom } from '../../../src/components/drain/kubelet-room.ts';
+import { nodeTurns } from '../../../src/components/drain/node-turns.ts';
+import type { PodObject } from '../../../src/components/drain/pods.ts';
+import { detachVolumes } from '../../../src/components/nodes/leaving-nodes.ts';
+import type { Bundle } from '../../../src/model/bundle.ts';
+import { workers } from '../../../src/model/cluster.ts';
+import type { Connection } from '../../../src/model/connection.ts';
+import type { ReadFact } from '../../../src/model/fact.ts';
+import { up } from '../../../src/operations/up.ts';
+import { fakePod, listAnswer, resourceOf } from '../../fake-host/drain-answers.ts';
+import { fakeBundle } from '../../fake-host/fake-bundle.ts';
+import { livingCluster } from '../../fake-host/living-cluster.ts';
+import { bind, clusterFile, specOf } from '../../fake-host/rehearsal.ts';
+import { parameter } from '../../fake-host/settings-answers.ts';
+import { phase } from '../../fake-host/small-operation.ts';
+
+let directory = '';
+let bundle: Bundle;
+
+beforeAll(async () => {
+  directory = await mkdtemp(join(tmpdir(), 'trivet-turns-'));
+  bundle = await fakeBundle(directory, 'v1.34.4');
+});
+afterAll(() => rm(directory, { recursive: true }));
+
+const file = clusterFile({ masters: 1, workers: 4, version: 'v1.34.4' });
+
+describe('nodeTurns', () => {
+  /** The nodes in `sharing` have one pod each of a budget that allows one to be missing, and that pod runs only on its own node. */
+  async function turns(atOnce: number, sharing: readonly string[], interrupted?: string) {
+    const { fake, cluster, run } = await livingCluster(file, bundle);
+    if (interrupted !== undefined) {
+      fake.cordoned.set(interrupted, true);
+      fake.drained.add(interrupted);
+    }
+    const cordoned: string[] = [];
+    const budgeted = (connection: Connection): Connection => ({
+      ...connection,
+      run: async (argv, options) => {
+        await new Promise(setImmediate);
+        const node = argv[4] === 'evict' ? parameter(argv[2] ?? '', 'node') : '';
+        if (sharing.includes(node) && sharing.some((other) => fake.drained.has(other))) return { code: 1, stdout: 'budget\n', stderr: '' };
+        cordoned.push([...fake.cordoned.keys()].join());
+        return connection.run(argv, options);
+      },
+    });
+    const mark = { kind: 'file', path: '/changed', content: '', mode: 0o600, owner: 'root:root' } as const;
+    const change = phase('change', { mark }, { hosts: workers });
+    const stage = nodeTurns({ change, concerns: () => true, drainSeconds: 600, gate: [], atOnce: () => atOnce });
+    const { error, steps } = await run({ name: 'test', summary: '', needs: 'every-host', stages: [stage] }, cluster, budgeted);
+    const changed = steps('changed').flatMap((step) => /^w\d(?= change)/.exec(step) ?? []);
+    return { error, changed, cordoned: [...new Set(cordoned)].filter(Boolean), left: fake.cordoned.size };
+  }
+
+  test('one node alone, then overlapping turns; nodes that share a budget do not wait for each other for ever', async () => {
+    const { error, changed, cordoned, left } = await turns(2, ['w2', 'w3']);
+    expect([error, changed.toSorted(), left]).toEqual([undefined, ['w1', 'w2', 'w3', 'w4'], 0]);
+    expect(cordoned.filter((names) => names.includes('w1'))).toEqual(['w1']);
+    expect(Math.max(...cordoned.map((names) => names.split(',').length))).toBe(2);
+  });
+
+  test('a node that an interrupted run has drained comes first, as the others may need its pods', async () => {
+    expect(await turns(1, ['w1', 'w3'], 'w3')).toMatchObject({ error: undefined, changed: ['w3', 'w1', 'w2', 'w4'], left: 0 });
+  });
+});
+
+describe('kubelet settings', () => {
+  const withKubelet = (settings: string) =>
+    bind(specOf(file.replace('kubernetes: {', `kubernetes: { kubeadm: { kubeletConfiguration: { ${settings} } },`)), bundle);
+  const spec = { containers: [{ resources: { requests: { cpu: '100m', memory: '200Mi' } } }] };
+  const pods = Array.from({ length: 13 }, (_, index) => fakePod(`web-${index}`, 'w2', { spec }));
+
+  test.each([
+    ['maxPods: 10', 'it runs 14 pods, and the new maxPods would leave room for 10'],
+    ['podsPerCore: 6', 'room for 12'],
+    ['kubeReserved: { cpu: 500m }, systemReserved: { cpu: 300m }', 'request 1300m of cpu'],
+    ['reservedSystemCPUs: "0"', 'room for 1000m'],
+    ['systemReserved: { memory: 1400Mi }', 'room for 2596Mi'],
+    ['maxPods: 14, kubeReserved: { cpu: 700m }', undefined],
+  ])('kubeletRoom with %s', async (settings, message) => {
+    const { fake, read } = await livingCluster(file, bundle);
+    fake.objects.set('pods', pods);
+    const cluster = withKubelet(settings);
+    const expected = message === undefined ? [] : [{ severity: 'error', host: 'w2', message: expect.stringContaining(message) }];
+    expect(await kubeletRoom.run({ cluster, hosts: cluster.hosts, read: read() })).toMatchObject(expected);
+  });
+
+  test('kubeletRoom lists nothing while these settings stay', async () => {
+    const { read, cluster } = await livingCluster(file, bundle);
+    const names: string[] = [];
+    const recording: ReadFact = (host, fact) => {
+      names.push(fact.name);
+      return read()(host, fact);
+    };
+    expect(await kubeletRoom.run({ cluster, hosts: cluster.hosts, read: recording })).toEqual([]);
+    expect(names.filter((name) => name.startsWith('cluster-objects'))).toEqual([]);
+  });
+
+  test.each<[string, readonly PodObject[], string | undefined]>([
+    ['is rejected', [fakePod('web-1', 'w2', { status: { phase: 'Failed', reason: 'SysctlForbidden' } })], 'has ended the pod shop/web-1'],
+    [
+      'is gone, and its successor finds no node',
+      [fakePod('web-2', '', { status: { phase: 'Pending', conditions: [] } })],
+      'shop/web-2 is not ready',
+    ],
+    ['completes', [fakePod('web-1', 'w2', { status: { phase: 'Succeeded', conditions: [] } })], undefined],
+  ])('up, when a pod %s after its kubelet has restarted', async (_, after, message) => {
+    const { fake, run } = await livingCluster(file, bundle);
+    fake.objects.set('pods', [fakePod('web-1', 'w2')]);
+    fake.restarts.length = 0;
+    const { error } = await run(up, withKubelet('maxPods: 100'), (connection) => ({
+      ...connection,
+      run: (...args) => {
+        if (fake.restarts.includes('w2 config.yaml')) fake.objects.set('pods', after);
+        return connection.run(...args);
+      },
+    }));
+    expect(error).toEqual(
+      message && expect.objectContaining({ code: 'STEP_FAILED', host: 'w2', message: expect.stringContaining(message) }),
+    );
+    expect(fake.restarts.map((line) => line.slice(0, 2)).join()).toBe(message === undefined ? 'm1,w1,w2,w3,w4' : 'm1,w1,w2');
+  });
+});
+
+test('detachVolumes waits for the volumes of a leaving node, except those of pods that stay on it', async () => {
+  const cluster = bind(specOf(file), undefined);
+  const [host] = workers(cluster);
+  if (host === undefined) throw new Error('no worker');
+  const volumesAttached = ['moved', 'used'].map((handle) => ({ name: `kubernetes.io/csi/disk^${handle}` }));
+  const objects: Readonly<Record<string, readonly object[]>> = {
+    nodes: [{ metadata: { name: 'w1' }, status: { conditions: [{ type: 'Ready', status: 'True' }], volumesAttached } }],
+    pods: [fakePod('agent', 'w1', { spec: { volumes: [{ name: 'data', persistentVolumeClaim: { claimName: 'data' } }] } })],
+    persistentvolumes: [{ spec: { claimRef: { namespace: 'shop', name: 'data' }, csi: { driver: 'disk', volumeHandle: 'used' } } }],
+  };
+  const read: ReadFact = async (_, { argv: [, , , , path = ''], parse }) =>
+    parse({ code: 0, stdout: listAnswer(path, objects[resourceOf(path)] ?? []), stderr: '' });
+  const steps = await detachVolumes.plan({ cluster: { ...cluster, leaving: [{ host, state: 'serving', drainSeconds: 60 }] }, host, read });
+  expect(steps.map(({ action }) => action.kind === 'wait' && action.argv.slice(4))).toEqual([['detached', 'kubernetes.io/csi/disk^moved']]);
+});
