@@ -36,21 +36,46 @@ export function hostConnection(host: Host, context: HostContext): OpenableConnec
   const link = reopeningLink(host, context);
   const place = { host, sshCommand: formatSshCommand(host, context.prefix) };
   const start = (command: RemoteCommand, whenStopped: Promise<StopReason>) => startCommand({ place, link, command, whenStopped });
-  const execute = (command: RemoteCommand) =>
-    limit(() => untilStopped(command, async (whenStopped) => await settle({ place, link, command, whenStopped })));
+  const { budget } = context;
+  // Only workers are many. A held command or a tunnel keeps the connection for the rest of the run.
+  let users = host.roles.every((role) => role === 'worker') ? 0 : 1;
+  const keep = () => {
+    users += 1;
+    budget.busy(link.suspend);
+  };
+  const using = async <T>(work: () => Promise<T>): Promise<T> => {
+    keep();
+    try {
+      return await work();
+    } finally {
+      users -= 1;
+      if (users === 0) await budget.idle(link.suspend);
+    }
+  };
+  const run = async (command: RemoteCommand) => {
+    // The login does not count towards the time limit of the command.
+    if (link.isSuspended() && !command.signal?.aborted) await link.get(command.signal);
+    return untilStopped(command, (whenStopped) => settle({ place, link, command, whenStopped }));
+  };
+  const execute = (command: RemoteCommand) => limit(() => budget.session(() => using(() => run(command))));
   return {
     host,
-    open: async (signal) => void (await link.get(signal)),
-    tunnel: async (target, signal) => openTunnel((await link.get(signal)).master.link, target),
+    open: async (signal) => void (link.isSuspended() || (await using(() => link.get(signal)))),
+    tunnel: async (target, signal) => {
+      keep();
+      return openTunnel((await link.get(signal)).master.link, target);
+    },
     run: (argv, options = {}) => execute(withEtcdPrograms(host, remoteCommandOf(argv, options))),
     ...hostFiles(host, execute),
-    hold: (argv) =>
-      holdCommand({
+    hold: (argv) => {
+      keep();
+      return holdCommand({
         host,
         argv,
         token: context.token,
         start: (command) => untilStopped(command, (whenStopped) => start(command, whenStopped)),
-      }),
+      });
+    },
     close: async () => {
       await link.close();
       context.closed();

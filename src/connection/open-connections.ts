@@ -1,12 +1,12 @@
-/** The SSH connections of one run: one per host, closed when this process ends. */
+/** The SSH connections of one run: at most one per host, closed when this process ends. */
 
 import { randomBytes } from 'node:crypto';
 import type { Duplex } from 'node:stream';
-import pLimit from 'p-limit';
 import type { Connect } from '../model/connection.ts';
 import type { Emit } from '../model/event.ts';
 import type { Host } from '../model/host.ts';
 import type { Secret } from '../model/secret.ts';
+import { connectionBudget, mostIdle } from './connection-budget.ts';
 import { hostConnection, type OpenableConnection } from './host-connection.ts';
 import type { TunnelTarget } from './open-tunnel.ts';
 import { readPasswords } from './read-passwords.ts';
@@ -35,7 +35,7 @@ export interface Connections {
 }
 
 export function openConnections(options: ConnectionOptions): Connections {
-  const limit = pLimit(options.limit ?? 16);
+  const budget = connectionBudget(options.limit ?? 16);
   const open = new Map<string, OpenableConnection>();
   const directory = socketDirectory();
   const warn = (message: string, host?: string) => options.emit?.({ kind: 'warning', message, ...(host === undefined ? {} : { host }) });
@@ -50,6 +50,7 @@ export function openConnections(options: ConnectionOptions): Connections {
       prefix: options.prefix ?? [],
       environment: withoutPassword(options.environment, host),
       passwords,
+      budget,
       nextName: () => String(names++),
       warn,
       closed: () => void open.delete(key),
@@ -65,14 +66,14 @@ export function openConnections(options: ConnectionOptions): Connections {
     if (first !== undefined) return first;
     const connection = open.get(key) ?? make(host, key);
     open.set(key, connection);
-    await limit(() => connection.open(signal));
+    await connection.open(signal);
     return connection;
   };
   return {
     connect,
     begin: async (hosts, signal) => {
       // Not if a password must be typed: the command may yet refuse to run.
-      for (const host of hosts.filter(({ ssh }) => ssh.password?.kind !== 'prompt')) {
+      for (const host of hosts.filter(({ ssh }) => ssh.password?.kind !== 'prompt').slice(0, mostIdle)) {
         const opening = connect(host, AbortSignal.any([signal, closing.signal]));
         opening.catch(() => undefined);
         begun.set(keyOf(host), opening);

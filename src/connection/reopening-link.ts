@@ -5,6 +5,7 @@ import { Failure } from '../model/failure.ts';
 import type { Host } from '../model/host.ts';
 import { becomeRoot } from './become-root.ts';
 import { unfinished } from './command-failure.ts';
+import type { ConnectionBudget } from './connection-budget.ts';
 import { type Master, type MasterContext, openMaster } from './open-master.ts';
 import type { RootAccess } from './remote-script.ts';
 import { formatSshCommand } from './ssh-argv.ts';
@@ -19,10 +20,14 @@ export interface OpenLink {
 export interface ReopeningLink {
   /** Returns the open connection. Concurrent callers share one attempt to open it. */
   readonly get: (signal?: AbortSignal) => Promise<OpenLink>;
+  /** Closes a connection that has no commands. The next get() opens it again, without a warning. */
+  readonly suspend: () => Promise<void>;
+  readonly isSuspended: () => boolean;
   readonly close: () => Promise<void>;
 }
 
 export interface LinkContext extends MasterContext {
+  readonly budget: ConnectionBudget;
   readonly warn: (message: string, host: string) => void;
   /** Aborted when the run ends. What still runs then must not open a connection that nobody closes: this process would not end. */
   readonly ended: AbortSignal;
@@ -31,20 +36,38 @@ export interface LinkContext extends MasterContext {
 export function reopeningLink(host: Host, context: LinkContext): ReopeningLink {
   let current: OpenLink | undefined;
   let opening: Promise<OpenLink> | undefined;
+  let suspended = false;
+  const refuseAfterEnd = () => {
+    if (context.ended.aborted) throw new Failure('INTERRUPTED', `the run ended before this command on ${host.name}`, { host: host.name });
+  };
   const open = async (signal: AbortSignal | undefined): Promise<OpenLink> => {
     if (current !== undefined) context.warn(`the connection to ${host.name} broke; reconnecting`, host.name);
-    current = await openAsRoot(host, context, signal);
+    try {
+      current = await context.budget.login(() => {
+        refuseAfterEnd();
+        return openAsRoot(host, context, signal);
+      });
+    } finally {
+      suspended = false;
+    }
     return current;
   };
   return {
     get: async (signal) => {
-      if (context.ended.aborted) throw new Failure('INTERRUPTED', `the run ended before this command on ${host.name}`, { host: host.name });
+      refuseAfterEnd();
       if (opening === undefined && current?.master.isOpen()) return current;
       opening ??= open(signal).finally(() => {
         opening = undefined;
       });
       return await opening;
     },
+    suspend: async () => {
+      const master = current?.master;
+      suspended = master?.isOpen() === true;
+      current = undefined;
+      await master?.close();
+    },
+    isSuspended: () => suspended,
     close: async () => {
       await opening?.catch(() => undefined);
       await current?.master.close();
