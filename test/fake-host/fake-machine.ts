@@ -103,8 +103,9 @@ export function fakeHost(name: string, more: Partial<Host> = {}): Host {
 
 /** Connects to the machine with the host's name. */
 export function connectTo(...machines: readonly Connection[]): Connect {
+  const byName = new Map(machines.toReversed().map((machine) => [machine.host.name, machine]));
   return async (host) => {
-    const machine = machines.find((candidate) => candidate.host.name === host.name);
+    const machine = byName.get(host.name);
     if (machine === undefined) throw new Error(`there is no fake machine ${host.name}`);
     return machine;
   };

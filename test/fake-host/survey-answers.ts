@@ -1,0 +1,68 @@
+/** What preflight and the guard read of a healthy host, derived from its files. */
+
+import { hostCapacity } from '../../src/components/host/capacity.ts';
+import { clusterTraces } from '../../src/components/host/cluster-traces.ts';
+import { endpointAsBuilt, moveRecordPath, schemeRecordPath } from '../../src/components/host/endpoint-as-built.ts';
+import { hostSettings } from '../../src/components/host/host-settings.ts';
+import { hostIdentity } from '../../src/components/host/identity.ts';
+import { hostKernel } from '../../src/components/host/kernel.ts';
+import { hostListeners } from '../../src/components/host/listeners.ts';
+import { clusterNamePath, receiptPath } from '../../src/model/receipt.ts';
+import { fakeRelease } from './fake-bundle.ts';
+import type { Answer } from './fake-machine.ts';
+import { digest } from './machine-state.ts';
+
+const builtScript = endpointAsBuilt('').argv[2];
+
+export const surveyAnswers: Answer = ([program, , script, , file], { files, host }) => {
+  const text = (path: string) => files.get(path)?.content ?? '';
+  const existing = (...paths: readonly string[]) => paths.filter((path) => files.has(path)).join('\n');
+  if (program === 'grep' && script === '1') return { stdout: /.*image:.*/.exec(text(file ?? ''))?.[0] ?? '' };
+  if (script === hostIdentity.argv[2]) {
+    const release = `ID=debian\nVERSION_ID=13\nVERSION_CODENAME=${fakeRelease}`;
+    return sections({
+      hostname: host.name,
+      'machine-id': text('/etc/machine-id'),
+      'os-release': release,
+      machine: 'x86_64',
+      init: 'systemd',
+    });
+  }
+  if (script === hostKernel.argv[2]) {
+    return sections({ release: '6.12.0', loaded: 'overlay\nbr_netfilter\nnf_tables', filesystem: 'cgroup2fs', controllers: 'memory' });
+  }
+  if (script === hostListeners([]).argv[2] || script === hostSettings('').argv[2]) return {};
+  if (script === hostCapacity.argv[2]) return sections({ processors: '4', memory: 'MemTotal: 8000000 kB' });
+  if (script === clusterTraces.argv[2]) {
+    return sections({
+      receipt: existing(receiptPath),
+      cluster: text(clusterNamePath),
+      kubernetes: existing('/etc/kubernetes/kubelet.conf', '/etc/kubernetes/manifests/etcd.yaml', '/etc/trivet/etcd-client/client.key'),
+      ca: files.has('/etc/kubernetes/pki/ca.crt') ? digest(text('/etc/kubernetes/pki/ca.crt')) : '',
+    });
+  }
+  if (script !== builtScript) return undefined;
+  const isMaster = files.has('/etc/kubernetes/admin.conf');
+  return sections({
+    scheme: text(schemeRecordPath),
+    move: existing(moveRecordPath),
+    named: /^# BEGIN trivet cluster.*\n(.*)/m.exec(text('/etc/hosts'))?.[1] ?? '',
+    ...(isMaster && { server: 'server: https://apiserver.cluster.local:6443', certificate, serves: '200' }),
+  });
+};
+
+export function sections(texts: Readonly<Record<string, string>>) {
+  return { stdout: Object.entries(texts).reduce((all, [name, text]) => `${all}\n==section ${name}\n${text}`, '') };
+}
+
+/** For apiserver.cluster.local and 192.0.2.100. The private key was deleted. */
+const certificate = `-----BEGIN CERTIFICATE-----
+MIIBczCCASWgAwIBAgIUcFfjEpZHFCBgqTAHvYeCkHJ3UicwBQYDK2VwMBkxFzAV
+BgNVBAMMDmt1YmUtYXBpc2VydmVyMCAXDTI2MTIyNjEyMzA1MVoYDzIxMjYxMjAy
+MTIzMDUxWjAZMRcwFQYDVQQDDA5rdWJlLWFwaXNlcnZlcjAqMAUGAytlcAMhAMe0
+fCHju2mzURMSDX4wi3V4+PmnF0A2juuUbmBVy3C8o30wezAdBgNVHQ4EFgQUcGaz
+VY6nA0SRIZ1hHBOypKS+h2QwHwYDVR0jBBgwFoAUcGazVY6nA0SRIZ1hHBOypKS+
+h2QwDwYDVR0TAQH/BAUwAwEB/zAoBgNVHREEITAfghdhcGlzZXJ2ZXIuY2x1c3Rl
+ci5sb2NhbIcEwAACZDAFBgMrZXADQQA5c/2TdIjdKQ27s9PeWHyavIa/znfMTSFi
+uL5gUNjfOofqaAR+HLpFg3FYs6dGDEGcsIT/z31W3IauMHPwjegL
+-----END CERTIFICATE-----`;
