@@ -150,7 +150,7 @@ export async function changeCluster<Outcome>(
         const changed = new Failure('CONFIRMATION', 'the hosts have changed since the first check; checking them again');
         const isChanged = async ({ traces }: Prepared) => traces !== undefined && (await changedSince({ cluster, traces }, session));
         if (first.agreedState !== undefined) {
-          prepared = await decide(session);
+          prepared = await decide({ ...session, agreed: true });
           if (prepared.question !== first.question || prepared.agreedState !== first.agreedState) {
             throw new Failure('CONFIRMATION', 'the cluster has changed since the first check; nothing was changed', {
               remedy: 'run the same command again',

@@ -19,6 +19,8 @@ export interface Site {
   readonly signal: AbortSignal;
   readonly clock: Clock;
   readonly files: LocalFiles;
+  /** True for the second decision, under the lock, after the operator has agreed to `agreedState`. */
+  readonly agreed?: true;
 }
 
 /** The files on the operator's computer that only some decisions need. */

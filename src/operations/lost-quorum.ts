@@ -2,7 +2,7 @@
 
 import { etcdMemberState } from '../components/etcd/etcd-member-state.ts';
 import { memberAt } from '../components/etcd/etcd-members.ts';
-import { etcdDataDirectory, etcdUnit, memberAccess } from '../components/etcd/etcd-paths.ts';
+import { etcdDataDirectory, memberAccess } from '../components/etcd/etcd-paths.ts';
 import { type KnownMember, knownMembers } from '../components/etcd/known-members.ts';
 import { membersSeenBy } from '../components/etcd/members-seen-by.ts';
 import { kubernetesState } from '../components/kubeadm/kubernetes-state.ts';
@@ -36,15 +36,15 @@ export async function lostQuorum(cluster: Cluster, complete: readonly Host[], re
   const lost = hosts.filter((each) => !each.hasData && isVoter(each)).map(({ host }) => host.name);
   const voters = known.length === 0 ? intact.length + lost.length : known.filter(({ learner }) => !learner).length;
   if (voters - lost.length >= majority(voters)) return [];
-  const [directory, unit] = cluster.etcd.name === 'hosted' ? [etcdDataDirectory, etcdUnit] : ['/var/lib/etcd', 'kubelet'];
+  const directory = cluster.etcd.name === 'hosted' ? etcdDataDirectory : '/var/lib/etcd';
   const left = intact.map(({ host }) => host.name).join(', ');
-  const save = left === '' ? '' : `save the data of ${left}: systemctl start ${unit} there, then trivet backup now. `;
+  const from = left === '' ? '' : ` from the data on ${left}`;
   return [
     {
       severity: 'error',
       check: 'etcd-data',
       message: `${lost.length} of ${voters} etcd members have lost their data (${lost.join(', ')}), and the quorum is ${majority(voters)}: etcd cannot start again`,
-      remedy: `if ${directory} is a separate disk, mount it. Otherwise, ${save}${left === '' ? '' : 'Then '}trivet restore rebuilds etcd (docs/backup.md)`,
+      remedy: `if ${directory} is a separate disk, mount it. Otherwise, trivet restore rebuilds etcd${from} (docs/backup.md)`,
     },
   ];
 }

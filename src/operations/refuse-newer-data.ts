@@ -23,7 +23,7 @@ export async function refuseNewerData(cluster: Cluster, master: Host, removed: r
     `the etcd on ${master.name} has lost its data and started empty; ${newer.join(', ')} still ${newer.length === 1 ? 'has' : 'have'} those of the cluster; nothing was changed`,
     {
       host: master.name,
-      remedy: `save them: systemctl start kubelet on ${newer.join(', ')}, then trivet backup now. Then trivet restore rebuilds etcd (docs/backup.md)`,
+      remedy: `trivet restore rebuilds etcd from the data on ${newer.join(', ')} (docs/backup.md)`,
     },
   );
 }

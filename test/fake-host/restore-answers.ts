@@ -25,7 +25,7 @@ export function restoreAnswers({ id, order, hosts, restored }: RestoreAnswers): 
     if (name === 'restore') {
       if (verb === 'prepare' && !files.has(file)) return { code: 1, stderr: `no ${file}\n` };
       order.push(`${machine.host.name} ${verb}`);
-      const marker = { prepare: 'restore/prepared', stop: 'restore/stopped', switch: 'restored' }[verb] ?? '';
+      const marker = { prepare: 'restore/prepared', stop: 'restore/stopped', switch: 'restored', disarm: 'restore/disarmed' }[verb] ?? '';
       machine.put(`${directory}/${marker}`, { content: `${id}\n` });
       if (verb === 'switch') restored?.();
       return {};

@@ -72,11 +72,7 @@ step('two of three are gone for good: the third is restored, and new ones join i
   await backupWith('one');
   await outputOf(name, 'm1', `${admin} create configmap after-the-backup`);
   await off(['m2', 'm3']);
-  const restore = ['restore', '--lost', 'm2', '--lost', 'm3', '-f', file, '-y'];
-  const refused = await trivet(restore);
-  expect([refused.code, refused.stderr]).toEqual([1, expect.stringContaining('trivet backup now')]);
-  await trivetOk('backup', 'now', '-f', file);
-  await trivetOk(...restore);
+  await trivetOk('restore', '--lost', 'm2', '--lost', 'm3', '-f', file, '-y');
   await bootRemoved(name, 'm3');
   for (const machine of ['m2', 'm3']) await reinstall(lab, machine);
   await trivetOk('up', '-f', file, '-y');

@@ -57,6 +57,16 @@ test('restoreText: new hosts, and an interrupted restore', () => {
   );
 });
 
+test('restoreText: a disk as the source; nodes that joined, and a list that is incomplete', () => {
+  expect(restoreText({ ...input, decision: { ...decision, onto: 'existing', fromDisk: 'm1' } })).toContain(
+    '  source   the disk of m1, 800 objects; kept as a backup\n  lost     only writes that never reached the disk of m1\n',
+  );
+  const more = { ...noObjects, nodes: ['w3'], incomplete: 'etcd did not answer' };
+  expect(restoreText({ ...input, objects: more, decision: { ...decision, onto: 'existing' } })).toMatch(
+    /joined since then: w3; .*restart kubelet\n +the list is incomplete: etcd did not answer\n/,
+  );
+});
+
 test('restoreText: new control-plane nodes of an external etcd', () => {
   const text = restoreText({ ...input, decision: { ...decision, onto: 'new', members: [], hosts: [m1], keepsData: true } });
   expect(text).toContain('  lost     nothing: the external etcd keeps its data\n');

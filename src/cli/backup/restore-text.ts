@@ -24,15 +24,22 @@ export interface RestoreTextInput {
 
 /** Ends with a newline. */
 export function restoreText({ cluster, manifest, decision, unfinished, now, objects }: RestoreTextInput): string {
-  const { onto, members, hosts, unreachable, joining, keepsData } = decision;
+  const { onto, members, hosts, unreachable, joining, keepsData, fromDisk } = decision;
   const began = unfinished === undefined ? undefined : timeOf(unfinished.id);
   const title =
     began === undefined ? `Restore ${cluster.name}` : `Continue the restore of ${cluster.name} that began ${age(now - began)} ago`;
   const lines: readonly (readonly [what: string, text: string])[] = [
-    ['backup', `${manifest.name}, ${age(now - Date.parse(manifest.at))} old, ${manifest.keys} objects`],
+    fromDisk === undefined
+      ? ['backup', `${manifest.name}, ${age(now - Date.parse(manifest.at))} old, ${manifest.keys} objects`]
+      : ['source', `the disk of ${fromDisk}, ${manifest.keys} objects; kept as a backup`],
     ['lost', lossText(manifest, decision)],
     ['', some('created since then: ', objects.created)],
     ['', some('changed since then: ', objects.changed)],
+    [
+      '',
+      objects.nodes === undefined ? '' : `${some('joined since then: ', objects.nodes)}; afterwards, on each: systemctl restart kubelet`,
+    ],
+    ['', objects.incomplete === undefined ? '' : `the list is incomplete: ${objects.incomplete}`],
     onto === 'new'
       ? ['new', `${names(hosts)} starts with the ${keepsData ? 'keys' : 'data and keys'} of the backup; the other hosts join it`]
       : ['rebuilt', `etcd on ${names(members)}; apiservers and controllers restart, and the API is down for about 20 s`],
@@ -46,9 +53,10 @@ export function restoreText({ cluster, manifest, decision, unfinished, now, obje
 /** `654 changes made after 2026-12-18T16:50:03Z` */
 export function lossText(
   manifest: BackupManifest,
-  { newestRevision = 0, keepsData }: Pick<RestoreDecision, 'newestRevision' | 'keepsData'>,
+  { newestRevision = 0, keepsData, fromDisk }: Pick<RestoreDecision, 'newestRevision' | 'keepsData' | 'fromDisk'>,
 ): string {
   if (keepsData) return 'nothing: the external etcd keeps its data';
+  if (fromDisk !== undefined) return `only writes that never reached the disk of ${fromDisk}`;
   const changes = newestRevision <= manifest.revision ? 'all changes' : changesSince(manifest, newestRevision);
   return `${changes} made after ${manifest.at}`;
 }

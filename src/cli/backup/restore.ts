@@ -22,9 +22,10 @@ export async function restore(name: string | undefined, options: RestoreOptions)
     decide: (session) => decideRestore(session, { name, lost, discardChanges }),
     present: ({ cluster, outcome: { restoring, warning, ...outcome } }) => {
       const { manifest } = restoring.backup;
+      const { fromDisk } = outcome.decision;
       return {
         explanation: `${restoreText({ ...outcome, cluster, manifest, now: Date.now() })}${warning}`,
-        question: `Restore ${cluster.name} to its state of ${manifest.at}?`,
+        question: `Restore ${cluster.name} ${fromDisk === undefined ? `to its state of ${manifest.at}` : `from the disk of ${fromDisk}`}?`,
         shows: 'explanation',
       };
     },

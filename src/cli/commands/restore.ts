@@ -8,9 +8,9 @@ export const restore: Subcommand = {
   examples: ['trivet restore --dry-run', 'trivet restore ./backup.tar.gz'],
   define: (command, flags) =>
     flags
-      .run(flags.cluster(command.argument('[backup]', 'name or file of the backup (default: the newest one)')))
+      .run(flags.cluster(command.argument('[backup]', 'name or file of the backup (default: the newest state, in a backup or on a disk)')))
       .option('--lost <host>', 'control-plane node or etcd host that is gone for good; repeatable', flags.commaList)
-      .option('--discard-changes', 'restore although etcd works and has newer changes')
+      .option('--discard-changes', 'restore a backup although etcd, or the disk of a member, has newer changes')
       .option('--delete-old-data', 'delete the data that earlier restores have replaced; restore nothing')
       .option('--dry-run', 'show what would be done; change nothing')
       .action(async (name, options) => {

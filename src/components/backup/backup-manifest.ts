@@ -21,6 +21,16 @@ const schema = z.object({
   /** SHA-256 of the cluster's CA certificate. */
   caSha256: z.string(),
   kubernetesVersion: z.string(),
+  /** etcd's alarms in the snapshot: `NOSPACE`. Empty or absent: none. */
+  alarms: z.string().optional(),
+  /** Present if it was recovered from the disk of a member without a quorum. */
+  disk: z
+    .object({
+      host: z.string(),
+      /** The last entry of the member's log; `members` identifies its etcd. Absent: the log was damaged. */
+      log: z.object({ members: z.string(), term: z.number(), index: z.number() }).optional(),
+    })
+    .optional(),
 });
 
 export type BackupManifest = Readonly<z.infer<typeof schema>>;

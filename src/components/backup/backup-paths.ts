@@ -11,6 +11,9 @@ export const backupSuffix = '.tar.gz';
 /** Contains the id of the last restore that replaced the data on this host. */
 export const restoredMarker = `${backupDirectory}/restored`;
 
+/** A snapshot that was recovered from a member's disk, until it is packed. */
+export const recoveredSnapshot = `${backupDirectory}/recovered.db`;
+
 /** Files of an unfinished restore. */
 export const restoreDirectory = `${backupDirectory}/restore`;
 

@@ -50,15 +50,25 @@ beforeEach(() => {
   put('etc/kubernetes/manifests/kube-apiserver.yaml', manifest.replace('ROOT', root));
   put('srv/enc/config.yaml', 'the encryption keys\n');
   put('revision', '100');
+  put('alarms', '');
+  put('free', '50000000000');
   const programs = {
     etcdctl: `case "$*" in
-  *'endpoint status'*) echo '[{"Status":{"header":{"revision":1},"dbSize":20480}}]' ;;
+  *'endpoint status'*) echo '[{"Status":{"header":{"member_id":5,"revision":'$(cat ${at('revision')})'},"dbSize":20480,"leader":5,"errors":["'"$(cat ${at('alarms')})"'"]}}]' ;;
   *'snapshot save '*) for file; do :; done; echo "etcd at $(cat ${at('revision')})" > "$file" ;;
+  *'alarm list') cat ${at('alarms')} ;;
+  *'alarm disarm') touch ${at('disarmed')} ;;
+  *' get / '*) ! grep -q CORRUPT ${at('alarms')} || [ -e ${at('disarmed')} ] && printf '"Revision" : %s\\n"Count" : 12\\n' $(cat ${at('revision')}) ;;
   *) exit 64 ;;
 esac`,
-    etcdutl: `mkdir -p "${at('scratch')}"`,
+    etcdutl: 'mkdir -p "$5/member/snap" && cp "$3" "$5/member/snap/db"',
     etcd: 'echo "etcd Version: 3.6.5"',
-    unshare: `cat > /dev/null; printf '"ClusterID" : 7\\n"Revision" : %s\\n"Count" : 12\\n' $(cat ${at('revision')})`,
+    unshare: ': > client:0; exec /bin/sleep 60',
+    sleep: 'exec /bin/sleep 0.002',
+    curl: 'exit 56',
+    // A disk of 100 GB, on which each backup takes 100 MB.
+    df: `case $1 in *size) echo 100000000000 ;; *) echo $(($(cat ${at('free')}) - $(ls ${directory()}/snapshots | wc -l) * 100000000)) ;; esac`,
+    du: 'shift 3; for file; do [ ! -f "$file" ] || bytes=$((bytes + 100000000)); done; echo $((bytes))',
   };
   for (const [name, text] of Object.entries(programs)) put(`bin/${name}`, `#!/bin/sh\n${text}\n`, 0o755);
 });
@@ -68,8 +78,10 @@ function run(args: readonly string[], options: Partial<BackupOptions> = {}) {
   const cluster = { ...smallCluster(), backup: { everyHours: 6, keep: 3, keepDays: 30, copies: undefined, ...options } };
   const [host] = cluster.hosts;
   if (host === undefined) throw new Error('no host');
-  const program = backupProgram(cluster, host).replaceAll(/(?<![\w.}])\/(etc\/kubernetes|var\/lib)/g, `${root}/$1`);
-  const env = { PATH: `${at('bin')}:/usr/sbin:/usr/bin:/bin` };
+  const program = backupProgram(cluster, host)
+    .replaceAll(/(?<![\w.}])\/(etc\/kubernetes|var\/lib)/g, `${root}/$1`)
+    .replace('none:/ ', `none:${root} `);
+  const env = { PATH: `${at('bin')}:/usr/sbin:/usr/bin:/bin`, proc: at('proc'), pods: at('pods') };
   return runSync('sh', ['-c', program, 'backup', ...args], { env });
 }
 
@@ -161,6 +173,69 @@ describe('backup take', () => {
     run(['take', stamp(1), 'timer']);
     expect(readdirSync(directory()).toSorted()).toEqual(['lock', 'snapshots']);
   });
+});
+
+describe('alarms', () => {
+  test.each(['NOSPACE', 'CORRUPT'])('%s does not stop a backup, which records it', async (alarm) => {
+    put('alarms', `memberID:6 alarm:${alarm}`);
+    expect(run(['take', stamp(1), 'timer'])).toMatchObject({ status: 0, stderr: '' });
+    expect(await describeBackup(fileOf(stamp(1)))).toMatchObject({ alarms: alarm, keys: 12 });
+  });
+
+  test('no backup is made from the member that is corrupt', () => {
+    put('alarms', 'memberID:5 alarm:CORRUPT');
+    expect(run(['take', stamp(1), 'timer'])).toMatchObject({ status: 1, stderr: expect.stringContaining('are corrupt') });
+  });
+});
+
+describe('space', () => {
+  /** Three backups, and `megabytes` free beside them. */
+  function fill(megabytes: number, expired: readonly number[]) {
+    for (const day of [1, 2, 3]) put(`var/lib/trivet-backup/snapshots/${stamp(day)}.tar.gz`, 'a backup');
+    for (const day of expired) utimesSync(fileOf(stamp(day)), 0, 0);
+    put('free', String((megabytes + 300) * 1e6));
+  }
+
+  test('expired backups are deleted first', () => {
+    fill(505, [1, 2, 3]);
+    expect(run(['check'], { keep: 9 })).toMatchObject({ status: 0, stdout: 'member 100 20480 5\n' });
+    expect(names()).toEqual([1, 2, 3].map(stamp));
+    expect(run(['take', stamp(4), 'timer'], { keep: 9 })).toMatchObject({ status: 0, stderr: '' });
+    expect(names()).toContain(stamp(4));
+  });
+
+  test.each([
+    ['the newest', [1, 2, 3], [3]],
+    ['those that have not expired', [1], [2, 3]],
+  ])('never %s', (_, expired, left) => {
+    fill(100, expired);
+    for (const args of [['check'], ['take', stamp(4), 'timer']]) {
+      expect(run(args, { keep: 9 })).toMatchObject({ status: 1, stderr: expect.stringContaining('no space left on device') });
+    }
+    expect(names()).toEqual(left.map(stamp));
+  });
+
+  test.each([
+    ['', 15_500, 15_800],
+    ['evictionHard:\n  imagefs.available: 5%\n  nodefs.available: "2Gi"\nevictionMinimumReclaim:\n  nodefs.available: 50Gi\n', 5500, 5800],
+    ['evictionSoft:\n  nodefs.available: 20Gi\nevictionSoftGracePeriod:\n  nodefs.available: 90s\n', 22_000, 22_300],
+  ])('the thresholds of the kubelet stay free: %j', (config, few, enough) => {
+    put('var/lib/kubelet/config.yaml', config);
+    mkdirSync(at('var/lib/containerd'));
+    fill(few, []);
+    expect(run(['check'], { keep: 9 }).stderr).toContain('must stay free for etcd and the kubelet');
+    fill(enough, []);
+    expect(run(['check'], { keep: 9 }).status).toBe(0);
+  });
+});
+
+test('backup take: never runs another program whose process is named etcd', () => {
+  rmSync(at('bin/etcd'));
+  put('proc/77/comm', 'etcd\n');
+  put('proc/77/exe', `#!/bin/sh\ntouch ${at('ran')}; echo 'etcd Version: 3.6.5'\n`, 0o755);
+  put('bin/pgrep', `#!/bin/sh\necho ..${at('proc/77')}\n`, 0o755);
+  expect(run(['take', stamp(1), 'timer'])).toMatchObject({ status: 1, stderr: expect.stringContaining('there is no program etcd') });
+  expect(existsSync(at('ran'))).toBe(false);
 });
 
 describe('copies', () => {

@@ -24,7 +24,17 @@ export function backupProgram(cluster: Cluster, host: Host): string {
   });
 }
 
-/** Runs the program without installing it: `take NAME REASON` or `rehearse FILE`. */
+/** The time limit for work on `bytes` of etcd's data: `seconds`, and one more for each megabyte. */
+export function limitSeconds(seconds: number, bytes: number): number {
+  return seconds + Math.floor(bytes / 1e6);
+}
+
+/** The time limit of a backup, including the wait for one that is running. The program has shorter ones for its parts. */
+export function backupSeconds(bytes: number): number {
+  return limitSeconds(1800, bytes * 2);
+}
+
+/** Runs the program without installing it: `take NAME REASON`, or another verb of backup.sh. */
 export function backupArgv(cluster: Cluster, host: Host, ...args: readonly string[]): readonly string[] {
   return ['sh', '-c', backupProgram(cluster, host), 'backup', ...args];
 }

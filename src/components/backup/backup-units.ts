@@ -5,7 +5,7 @@ import { withoutProxies } from '../without-proxies.ts';
 export const backupTimerName = 'trivet-backup.timer';
 export const backupServiceName = 'trivet-backup.service';
 
-/** Repeats a failed backup every ten minutes. */
+/** Repeats a failed backup every ten minutes. The program's own limits follow the size of the data; this one suffices for 8 GB. */
 export function backupService(program: string): string {
   return `# Written by trivet.
 [Unit]
@@ -18,7 +18,7 @@ ${withoutProxies}
 ExecStart=${program} timer
 Restart=on-failure
 RestartSec=10min
-TimeoutStartSec=30min
+TimeoutStartSec=5h
 Nice=19
 IOSchedulingClass=idle
 `;

@@ -1,6 +1,8 @@
 #!/bin/sh
 # Backs up etcd and the keys that a restore needs. Rehearses each backup: restores it into a scratch etcd and counts its keys.
-# Usage: backup take NAME REASON | backup timer | backup rehearse FILE
+# Usage: backup take NAME REASON | timer | check | rehearse FILE
+#        backup inspect DATA [COMMAND…] | recover DATA | pack NAME REASON DISK, for a member without a quorum
+# uses: deadline.sh processes.sh backup/scratch-etcd.sh backup/recover-disk.sh backup/backup-space.sh
 set -eu
 : "${cluster:?}" "${host:?}" "${directory:?of the backups}" "${keep:?number of backups}" "${keep_days:?}"
 : "${endpoints:?client URLs of etcd}" "${ca:?}" "${cert:?}" "${key:?}"
@@ -15,17 +17,28 @@ fail() {
   exit 1
 }
 
-# Creates $work, and removes what killed runs left.
+# begin [image]: creates $work, and removes what killed runs left. With "image", prefers the programs of the member's image to the host's.
 begin() {
-  for program in etcdctl etcdutl; do command -v "$program" > /dev/null || fail "$program is not installed on $host"; done
-  mkdir -p "$directory/snapshots"
-  exec 9> "$directory/lock"
+  mkdir -p "$directory"
+  exec 9>> "$directory/lock"
   flock -w 900 9 || fail "another backup is still running on $host"
   rm -rf -- "$directory"/work.*
   work=$(mktemp -d "$directory/work.XXXXXX")
-  trap 'rm -rf -- "$work"' EXIT
-  trap 'exit 143' HUP INT TERM
-  mkdir "$work/content" "$work/scratch"
+  trap end EXIT
+  trap 'exit 143' HUP INT TERM PIPE
+  mkdir "$work/content"
+  image=$(sed -n 's/^ *\(- \)\{0,1\}image: *//p' "$manifests/etcd.yaml" 2> /dev/null | tr -d "\"'" | head -n 1)
+  if [ -n "$image" ] && { [ $# -gt 0 ] || ! command -v etcdutl > /dev/null; }; then mount_image "$image" "$directory/image" || true; fi
+  find_etcdctl
+  for program in etcdctl etcdutl; do command -v "$program" > /dev/null || fail "$program is not installed on $host"; done
+  scratch_in "$work/scratch" "${proc:-/proc}/$(processes etcd | head -n 1)/exe"
+}
+
+end() {
+  scratch_stop
+  unmount_image
+  rm -rf -- "$work"
+  [ -d "$directory/snapshots" ] || { rm -f -- "$directory/lock" && rmdir -- "$directory" 2> /dev/null; } || true
 }
 
 # Runs etcdctl with this host's certificates. The first argument is the member's URL.
@@ -35,25 +48,29 @@ ctl() {
   etcdctl --dial-timeout=3s --cacert="$ca" --cert="$cert" --key="$key" --endpoints="$member" "$@" 9>&-
 }
 
-# Saves a snapshot from the first member that answers, which needs no quorum.
-snapshot() {
-  for endpoint in $endpoints; do
-    bytes=$(ctl "$endpoint" --command-timeout=5s endpoint status -w json 2> "$work/log" | sed -n 's/.*"dbSize":\([0-9]*\).*/\1/p')
-    [ -n "$bytes" ] || continue
-    # For the snapshot, the scratch etcd and the compressed backup; half a gigabyte stays free.
-    need_space "$directory" $((bytes * 3 + 536870912))
-    if ctl "$endpoint" snapshot save "$work/content/etcd.db" > "$work/log" 2>&1; then return; fi
+# Sets $endpoint to the first member with a leader, or else to the newest one that answers; $bytes, $revision and $leader to what it reports.
+find_member() {
+  problem="etcd does not answer on $host"
+  revision=-1
+  for url in $endpoints; do
+    # etcdctl retries for its entire timeout where nothing listens.
+    curl -sk --noproxy '*' --max-time 2 -o /dev/null "$url" || [ $? -ne 7 ] || continue
+    status=$(ctl "$url" --command-timeout=5s endpoint status -w json 2> /dev/null) || continue
+    if echo "$status" | grep -q "memberID:$(number member_id)  *alarm:CORRUPT"; then
+      problem="the data of the etcd member at $url on $host are corrupt (alarm CORRUPT)"
+    elif [ "$(number revision)" -gt "$revision" ]; then
+      endpoint=$url bytes=$(number dbSize) revision=$(number revision) leader=$(number leader)
+      [ -z "$leader" ] || return 0
+    fi
   done
-  fail "etcd does not answer on $host: $(tail -n 1 "$work/log")"
+  [ "$revision" -ge 0 ] || fail "$problem"
 }
 
-need_space() {
-  free=$(df --output=avail -B1 -- "$1" | tail -n 1)
-  [ "$free" -ge "$2" ] || fail "no space left on device: $1 has $((free / 1048576)) MB free, and $(($2 / 1048576)) MB are needed"
-}
+number() { echo "$status" | sed -n "s/.*\"$1\":\([0-9]*\).*/\1/p"; }
 
 # Packs the keys of the CAs, and the files that the apiserver mounts, such as its encryption configuration.
 collect() {
+  at=$(date -u +%FT%TZ)
   {
     for name in ca.crt ca.key sa.pub sa.key front-proxy-ca.crt front-proxy-ca.key etcd/ca.crt etcd/ca.key; do echo "$pki/$name"; done
     sed -n '/^  volumes:/,$ s/^      path: //p' "$manifests/kube-apiserver.yaml" |
@@ -61,6 +78,7 @@ collect() {
       while read -r path; do find -L "$path" -type f -size -1024k; done
   } | while read -r path; do [ ! -f "$path" ] || echo "${path#/}"; done > "$work/list"
   grep -q "^${pki#/}/ca.crt$" "$work/list" || fail "$host has no $pki/ca.crt: it is not a complete control-plane node"
+  ca_sha256=$(sha256sum < "$pki/ca.crt" | cut -c 1-64)
   encryption=$(sed -n 's/^ *- --encryption-provider-config=//p' "$manifests/kube-apiserver.yaml")
   if [ -n "$encryption" ]; then
     grep -m 1 "/${encryption##*/}$" "$work/list" | sed 's/^/\//' > "$work/content/encryption"
@@ -70,43 +88,28 @@ collect() {
   tar -chf "$work/content/files.tar" -C / -T "$work/list"
 }
 
-# Links a program that is etcd in $work/scratch: in trivet's bundle, etcdctl also is etcd if it has that name.
-scratch_etcd() {
-  for program in "$(command -v etcd)" "$(command -v etcdctl)" "/proc/$(pgrep -xo etcd)/exe"; do
-    [ -e "$program" ] || continue
-    ln -sf "$program" "$work/scratch/etcd"
-    if "$work/scratch/etcd" --version 2> /dev/null | grep -q '^etcd Version'; then return; fi
-  done
-  fail "there is no program etcd on $host to rehearse the backup with"
+rehearse() {
+  etcdutl snapshot restore "$work/content/etcd.db" --data-dir "$work/scratch/data" > "$work/log" 2>&1 9>&- ||
+    fail "the snapshot cannot be restored: $(tail -n 1 "$work/log")"
+  scratch_start "$work/scratch/data"
+  scratch_until scratch_serves || fail "a scratch etcd does not start with the snapshot: $(scratch_error)"
+  count_keys
+  [ "$keys" -gt 0 ] || fail "the snapshot has no keys"
+  scratch_stop
+  rm -rf -- "$work/scratch/data"
 }
 
-# Sets $revision and $keys. The scratch etcd has network and process namespaces of its own: nothing else can reach it, and nothing
-# of it outlives this program.
-rehearse() {
-  scratch=$work/scratch
-  scratch_etcd
-  etcdutl snapshot restore "$work/content/etcd.db" --data-dir "$scratch/data" > "$work/log" 2>&1 9>&- ||
-    fail "the snapshot cannot be restored: $(tail -n 1 "$work/log")"
-  timeout -s KILL 300 unshare --net --pid --fork --kill-child sh -s "$scratch" > "$work/answer" 2> "$work/log" 9>&- << 'END' || true
-ip link set lo up
-url=http://127.0.0.1:2379
-"$1/etcd" --data-dir "$1/data" --listen-client-urls "$url" --advertise-client-urls "$url" --listen-peer-urls http://127.0.0.1:2380 \
-  --heartbeat-interval 10 --election-timeout 100 --unsafe-no-fsync --log-level error < /dev/null >&2 &
-until etcdctl --endpoints "$url" endpoint health > /dev/null 2>&1; do
-  kill -0 $! || exit 1
-  sleep 0.1
-done
-etcdctl --endpoints "$url" --command-timeout=60s get / --prefix --count-only -w fields
-END
+# Sets $alarms, $revision and $keys from the scratch etcd. With the alarm CORRUPT it would refuse to read.
+count_keys() {
+  alarms=$(sed -n 's/.*alarm:\([A-Z]*\).*/\1/p' "$work/scratch/alarms" | sort -u | xargs)
+  case $alarms in *CORRUPT*) scratch_ctl alarm disarm > /dev/null ;; esac
+  scratch_ctl --command-timeout=120s get / --prefix --count-only -w fields > "$work/answer"
   revision=$(sed -n 's/^"Revision" : //p' "$work/answer")
   keys=$(sed -n 's/^"Count" : //p' "$work/answer")
-  [ -n "$revision" ] || fail "a scratch etcd does not start with the snapshot: $(tail -n 1 "$work/log")"
-  [ "${keys:-0}" -gt 0 ] || fail "the snapshot has no keys"
 }
 
 # Revisions never decrease, not even by a restore. If they do, etcd has lost its data, and its backups would replace the good ones.
 refuse_lost_data() {
-  ca_sha256=$(sha256sum < "$pki/ca.crt" | cut -c 1-64)
   for last in "$directory"/snapshots/*Z-"$host".tar.gz; do :; done
   [ -f "$last" ] || return 0
   before=$(tar -xzOf "$last" --occurrence=1 manifest.json 2> /dev/null | sed -n "s/.*\"revision\":\([0-9]*\).*\"caSha256\":\"$ca_sha256\".*/\1/p")
@@ -117,25 +120,9 @@ refuse_lost_data() {
 # The first file of a backup, so that it can be listed without reading the rest.
 manifest() {
   kubernetes=$(sed -n 's/.*kube-apiserver:\(v[0-9][^ @"]*\).*/\1/p' "$manifests/kube-apiserver.yaml" | head -n 1)
-  printf '{"formatVersion":1,"name":"%s","cluster":"%s","host":"%s","at":"%s","reason":"%s","revision":%s,"keys":%s,"bytes":%s,"caSha256":"%s","kubernetesVersion":"%s"}\n' \
-    "$1" "$cluster" "$host" "$2" "$3" "$revision" "$keys" "$(stat -c %s "$work/content/etcd.db")" \
-    "$ca_sha256" "$kubernetes"
-}
-
-# prune DIRECTORY NAME: deletes this host's oldest backups, by number and age, but never the new one. Their names sort by time. At most two go
-# for their age: a clock that is wrong for an hour must not cost all of them.
-prune() {
-  count=0 aged=0
-  for file in "$1"/*Z-"$host".tar.gz*; do count=$((count + 1)); done
-  for file in "$1"/*Z-"$host".tar.gz*; do
-    case $file in "$1/$2".*) continue ;; esac
-    if [ "$count" -le "$keep" ]; then
-      if [ $aged -ge 2 ] || [ -z "$(find "$file" -mtime "+$keep_days")" ]; then break; fi
-      aged=$((aged + 1))
-    fi
-    rm -f -- "$file"
-    count=$((count - 1))
-  done
+  printf '{"formatVersion":1,"name":"%s","cluster":"%s","host":"%s","at":"%s","reason":"%s","revision":%s,"keys":%s,"bytes":%s,"caSha256":"%s","kubernetesVersion":"%s","alarms":"%s"%s}\n' \
+    "$1" "$cluster" "$host" "$at" "$2" "$revision" "$keys" "$(stat -c %s "$work/content/etcd.db")" \
+    "$ca_sha256" "$kubernetes" "$alarms" "${3:+,\"disk\":$3}"
 }
 
 # Only the owner of the recipient's private key can read the copy.
@@ -155,13 +142,21 @@ copy() {
 }
 
 take() {
+  mkdir -p "$directory/snapshots"
   begin
-  at=$(date -u +%FT%TZ)
-  snapshot
+  find_member
   collect
-  rehearse
   refuse_lost_data
-  manifest "$1" "$at" "$2" > "$work/content/manifest.json"
+  make_room "$(backup_bytes "$bytes")" "$(reserve "$directory")"
+  ctl "$endpoint" --command-timeout=$((300 + bytes / 1000000))s snapshot save "$work/content/etcd.db" > "$work/log" 2>&1 ||
+    fail "etcd did not send a snapshot on $host: $(tail -n 1 "$work/log")"
+  store "$1" "$2"
+}
+
+# store NAME REASON [DISK]
+store() {
+  rehearse
+  manifest "$@" > "$work/content/manifest.json"
   tar -I 'gzip -1' -cf "$work/backup" -C "$work/content" manifest.json encryption files.tar etcd.db
   sync "$work/backup"
   mv -f -- "$work/backup" "$directory/snapshots/$1.tar.gz"
@@ -171,15 +166,50 @@ take() {
   copy "$1"
 }
 
+# read_disk DATA COPIES: the last state of a cluster matters more than the kubelet's thresholds.
+read_disk() {
+  begin image
+  bytes=$(stat -c %s -- "$1/member/snap/db")
+  need_space $(($(du -sLB1 -- "$1/member" | cut -f 1) + bytes * $2 + 134217728)) 67108864
+  recover "$1"
+  count_keys
+}
+
 case ${1:-} in
   take) take "$2" "$3" ;;
   timer) take "$(date -u +%Y%m%dT%H%M%SZ)-$host" timer ;;
+  check)
+    find_etcdctl
+    find_member
+    echo "member $revision $bytes $leader"
+    check_room "$(backup_bytes "$bytes")"
+    ;;
   rehearse)
     begin
-    need_space "$directory" $(($(stat -c %s -- "$2") * 2 + 536870912))
+    bytes=$(tar -xzOf "$2" --occurrence=1 manifest.json 2> /dev/null | sed -n 's/.*"bytes":\([0-9]*\).*/\1/p')
+    need_space "$(backup_bytes "${bytes:-0}")" "$(reserve "$directory")"
     tar -xzf "$2" -C "$work/content" || fail "$2 is damaged"
     rehearse
     echo "keys $keys"
     ;;
-  *) fail "usage: backup take NAME REASON | timer | rehearse FILE" ;;
+  inspect)
+    read_disk "$2" 0
+    shift 2
+    if [ $# -eq 0 ]; then echo "state $revision $keys $bytes ${position:-}"; else (cd "$work/scratch" && exec "$@" 9>&-); fi
+    ;;
+  recover)
+    read_disk "$2" 1
+    scratch_ctl snapshot save "$work/content/etcd.db" > "$work/log" 2>&1 || fail "no snapshot: $(tail -n 1 "$work/log")"
+    mv -f -- "$work/content/etcd.db" "$directory/recovered.db"
+    echo "state $revision $keys $bytes ${position:-}"
+    ;;
+  pack)
+    mkdir -p "$directory/snapshots"
+    begin image
+    mv -- "$directory/recovered.db" "$work/content/etcd.db"
+    collect
+    make_room $(($(stat -c %s "$work/content/etcd.db") + 134217728)) 67108864
+    store "$2" "$3" "$4"
+    ;;
+  *) fail "usage: backup take NAME REASON | timer | check | rehearse FILE | inspect DATA | recover DATA | pack NAME REASON DISK" ;;
 esac

@@ -2,10 +2,8 @@
 
 import * as z from 'zod';
 import { type Cluster, masters, reachableHosts } from '../../model/cluster.ts';
-import type { EtcdAccess } from '../../model/etcd-topology.ts';
 import type { Fact, ReadFact } from '../../model/fact.ts';
 import type { Host } from '../../model/host.ts';
-import { etcdctl } from '../etcd/etcd-members.ts';
 import { machineId, recordsOf, removalRecord } from '../host/removal-record.ts';
 import { shellProgram } from '../shell-program.ts';
 
@@ -20,11 +18,11 @@ export interface Removals {
  * Asks one member of etcd, which needs neither a quorum nor an apiserver. `reinstalled`: names of hosts whose former machines, which may boot again,
  * count as removed. undefined: it does not answer.
  */
-export function knownRemovals(access: EtcdAccess, reinstalled: readonly string[]): Fact<Removals | undefined> {
-  const get = `${etcdctl(access)} --command-timeout=5s --dial-timeout=2s get --consistency=s -w json`;
+export function knownRemovals(etcdctl: string, reinstalled: readonly string[]): Fact<Removals | undefined> {
+  const get = `${etcdctl} --command-timeout=5s --dial-timeout=2s get --consistency=s -w json`;
   const keys = [`${recordKey} --prefix --keys-only`, infoKey, ...reinstalled.map((name) => `${nodeKey}${name}`)];
   return {
-    name: `known-removals ${access.endpoints.join(' ')} ${reinstalled.join(' ')}`,
+    name: `known-removals ${reinstalled.join(' ')}`,
     argv: ['sh', '-c', keys.map((key) => `${get} ${key}`).join(' && ')],
     timeoutSeconds: 60,
     parse: ({ code, stdout }) => (code === 0 ? parseRemovals(stdout) : undefined),

@@ -1,49 +1,63 @@
 /** The objects that were created or changed after a backup: a restore loses that. */
 
-import * as z from 'zod';
-import type { EtcdAccess } from '../../model/etcd-topology.ts';
+import type { RunResult } from '../../model/connection.ts';
 import type { Fact } from '../../model/fact.ts';
-import { etcdctl } from '../etcd/etcd-members.ts';
+import { shellProgram } from '../shell-program.ts';
 
 /** `deployments shop/web`. The newest first. Objects that were deleted since are not listed: the restore brings them back. */
 export interface LostObjects {
   readonly created: readonly string[];
   readonly changed: readonly string[];
+  /** Names of the nodes that joined since. Absent: none. */
+  readonly nodes?: readonly string[];
+  /** Why objects are missing in these lists. Absent: none is. */
+  readonly incomplete?: string;
 }
 
 export const noObjects: LostObjects = { created: [], changed: [] };
 
-/** Of the newest changes. An Event is an object too. */
+/** A restore records the lists on every host. */
 const most = 5000;
 
-/** `revision`: of the backup. Asks one member, which needs no quorum. Empty if it does not answer. */
-export function lostObjects(access: EtcdAccess, revision: number): Fact<LostObjects> {
-  const get = `get /registry/ --prefix --keys-only --consistency=s --sort-by=MODIFY --order=DESCEND --limit=${most} -w json`;
+const seconds = 120;
+
+/** Controllers and kubelets write these all the time, and again after a restore. */
+const madeByControllers = [
+  ...['events', 'leases', 'masterleases', 'peerserverleases', 'ranges', 'csinodes', 'pods', 'replicasets', 'controllerrevisions'],
+  ...['endpointslices', 'services/endpoints'],
+];
+
+/** `etcdctl`: the command for one member, which needs no quorum. `revision`: of the backup. `page`: keys in each request. */
+export function lostObjects(etcdctl: string, revision: number, page = 500): Fact<LostObjects> {
+  // The ranges between those prefixes; 0 is the character after the slash.
+  const skipped = madeByControllers.flatMap((kind) => [`/registry/${kind}/`, `/registry/${kind}0`]).toSorted();
+  const program = shellProgram('components/backup/lost-objects.sh', { etcdctl, revision, seconds, page });
   return {
     name: `lost-objects ${revision}`,
-    argv: ['sh', '-c', `${etcdctl(access)} --command-timeout=20s --dial-timeout=2s ${get}`],
-    timeoutSeconds: 60,
-    parse: ({ code, stdout }) => (code === 0 ? parseObjects(stdout, revision) : noObjects),
+    argv: ['sh', '-c', program, 'lost-objects', '/registry/', ...skipped, '/registry0'],
+    timeoutSeconds: seconds + 60,
+    slow: true,
+    parse: (result) => parseObjects(result, revision),
   };
 }
 
-const answer = z.object({
-  kvs: z.array(z.object({ key: z.string(), create_revision: z.number(), mod_revision: z.number() })).default([]),
-});
-
-function parseObjects(stdout: string, revision: number): LostObjects {
-  const objects = answer
-    .parse(JSON.parse(stdout))
-    .kvs.filter((entry) => entry.mod_revision > revision)
-    .map((entry) => ({ name: nameOf(Buffer.from(entry.key, 'base64').toString()), isNew: entry.create_revision > revision }))
-    .filter(({ name }) => !madeByControllers.test(name));
-  const names = (isNew: boolean) => objects.filter((object) => object.isNew === isNew).map(({ name }) => name);
-  return { created: names(true), changed: names(false) };
+function parseObjects({ stdout, stderr }: RunResult, revision: number): LostObjects {
+  const entries = [...stdout.matchAll(/^(\d+) (\d+) "(.*)"$/gm)].map(([, created, changed, key = '']) => ({
+    name: nameOf(key),
+    isNew: Number(created) > revision,
+    changed: Number(changed),
+  }));
+  // Pages overlap.
+  const all = [...new Map(entries.map((entry) => [entry.name, entry])).values()].toSorted((one, other) => other.changed - one.changed);
+  const objects = all.filter(({ name }) => !name.startsWith(node));
+  const nodes = all.flatMap(({ name, isNew }) => (isNew && name.startsWith(node) ? [name.slice(node.length)] : []));
+  const names = (isNew: boolean) => objects.slice(0, most).flatMap((object) => (object.isNew === isNew ? [object.name] : []));
+  const cut = objects.length > most ? `these are the newest ${most} of ${objects.length} objects` : undefined;
+  const incomplete = /^complete$/m.test(stdout) ? cut : stderr.trim().split('\n').at(-1) || 'etcd did not answer';
+  return { created: names(true), changed: names(false), ...(nodes.length > 0 && { nodes }), ...(incomplete && { incomplete }) };
 }
 
-/** Controllers and kubelets write these all the time, and again after a restore. */
-const madeByControllers =
-  /^(events|leases|masterleases|peerserverleases|ranges|minions|csinodes|pods|replicasets|controllerrevisions|endpointslices|services\/endpoints) /;
+const node = 'minions ';
 
 /** `/registry/services/specs/shop/web` → `services shop/web`; `/registry/cert-manager.io/certificates/shop/tls` → `certificates.cert-manager.io shop/tls` */
 function nameOf(key: string): string {

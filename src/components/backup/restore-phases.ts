@@ -7,6 +7,7 @@ import type { Step } from '../../model/step.ts';
 import { ownApiCurl, ownApiserver } from '../kubeadm/api-curl.ts';
 import { kubectlAt } from '../kubeadm/kubectl.ts';
 import { restoreDirectory, restoredMarker } from './backup-paths.ts';
+import { limitSeconds } from './backup-program.ts';
 import { dataDirectory, readEtcdManifest } from './restore-program.ts';
 import {
   bringBackup,
@@ -64,6 +65,16 @@ export function restorePhases(restore: Restore): { readonly [Name in 'prepare' |
           title: 'keep the present data and start with the restored data',
           marker: restoredMarker,
         }),
+        ...(restore.backup.manifest.alarms && restore.members.includes(host)
+          ? [
+              restoreStep(cluster, host, restore, {
+                phase: 'start-control-plane',
+                verb: 'disarm',
+                title: `disarm the alarm ${restore.backup.manifest.alarms} of the backup`,
+                marker: `${restoreDirectory}/disarmed`,
+              }),
+            ]
+          : []),
       ],
     },
     finish: {
@@ -108,7 +119,7 @@ async function finishSteps(input: PlanInput, restore: Restore): Promise<readonly
     kind: 'wait',
     argv: readyArgv(cluster, host),
     everySeconds: 0.3,
-    deadlineSeconds: 600,
+    deadlineSeconds: limitSeconds(600, restore.backup.manifest.bytes),
     hint: 'inspect the host: journalctl -u kubelet -n 50; tail /var/log/pods/kube-system_*/*/*.log',
   });
   const leases = ['kube-controller-manager', 'kube-scheduler'];

@@ -166,7 +166,7 @@ test('an adopted member is restored as its manifest says, with the etcdutl of it
   expect(read('log')).toContain(
     '--name one --initial-advertise-peer-urls https://10.0.0.1:2390 --initial-cluster one=https://10.0.0.1:2390 ',
   );
-  expect(readdirSync(at('var/lib/trivet-backup/restore/image'))).toEqual([]);
+  expect(existsSync(at('var/lib/trivet-backup/restore/image'))).toBe(false);
   put('tasks', 'aaa 7 RUNNING\n');
   expect(runWith(adopted, 'switch').status).toBe(0);
   expect(read('log')).toContain('killed');

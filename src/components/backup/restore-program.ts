@@ -8,6 +8,7 @@ import { etcdDataDirectory, etcdPki, etcdUnit, etcdUser } from '../etcd/etcd-pat
 import { stackedDataDirectory } from '../etcd/stacked/data-directory.ts';
 import { shellProgram } from '../shell-program.ts';
 import { backupDirectory, timeOf } from './backup-paths.ts';
+import { limitSeconds } from './backup-program.ts';
 import { type EtcdManifest, etcdManifest, type StaticMember } from './etcd-manifest.ts';
 import type { LocalBackup } from './read-backup.ts';
 
@@ -65,6 +66,8 @@ export function restoreArgv(
     bump: (timeOf(id) ?? 0) - backup.manifest.revision,
     control_plane: masters(cluster).includes(host) ? 'yes' : '',
     unit: hosted ? etcdUnit : '',
+    alarms: backup.manifest.alarms ?? '',
+    seconds: limitSeconds(250, backup.manifest.bytes / 2),
   });
   return ['sh', '-c', program, 'restore', ...args];
 }

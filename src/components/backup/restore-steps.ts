@@ -10,6 +10,7 @@ import { machineId, recordsOf, removalRecord } from '../host/removal-record.ts';
 import { kubectlAt } from '../kubeadm/kubectl.ts';
 import { shellProgram } from '../shell-program.ts';
 import { backupSuffix, restoreDirectory, restoredMarker, snapshotDirectory, timeOf } from './backup-paths.ts';
+import { limitSeconds } from './backup-program.ts';
 import { keepFenced, type Removals } from './keep-fenced.ts';
 import type { LostObjects } from './lost-objects.ts';
 import type { LocalBackup } from './read-backup.ts';
@@ -47,23 +48,23 @@ export function restoreStep(cluster: Cluster, host: Host, restore: Restore, what
   return stepOf(host, phase)(verb, title, {
     kind: 'command',
     argv: restoreArgv(cluster, host, restore, verb, fileOn(restore, host)),
-    check: doneIf(restore.id, marker),
-    timeoutSeconds: 600,
+    check: doneIf(restore.id, marker, verb === 'prepare' || verb === 'stop'),
+    timeoutSeconds: limitSeconds(600, restore.backup.manifest.bytes),
     hint: 'fix the cause above, then run the same command again: it continues from here',
   });
 }
 
 export interface RestoreVerb {
   readonly phase: string;
-  readonly verb: 'prepare' | 'stop' | 'switch' | 'found';
+  readonly verb: 'prepare' | 'stop' | 'switch' | 'disarm' | 'found';
   readonly title: string;
   readonly marker: string;
 }
 
-/** The marker contains the restore's id, or the data were replaced already. */
-function doneIf(id: string, marker: string): readonly string[] {
+/** The marker contains the restore's id, or the verb precedes a switch that is done. */
+function doneIf(id: string, marker: string, precedesSwitch: boolean): readonly string[] {
   const has = (path: string) => `test "$(cat ${path})" = ${id}`;
-  return ['sh', '-c', marker === restoredMarker ? has(marker) : `${has(restoredMarker)} || ${has(marker)}`];
+  return ['sh', '-c', precedesSwitch ? `${has(restoredMarker)} || ${has(marker)}` : has(marker)];
 }
 
 function fileOn({ backup, stored }: Restore, host: Host): string {

@@ -1,11 +1,12 @@
 #!/bin/sh
 # Rebuilds the control plane's data on this host from a backup. All hosts run each verb before any host runs the next one.
-# Usage: restore prepare FILE | restore stop | restore switch | restore found FILE
+# Usage: restore prepare FILE | restore stop | restore switch | restore disarm | restore found FILE
+# uses: deadline.sh backup/scratch-etcd.sh
 set -eu
 : "${id:?of this restore}" "${directory:?of the backups}" "${name:?of this host}"
 : "${data?directory of etcd, or empty}" "${owner?}" "${peer_url?}" "${pki?of etcd}" "${members?name=URL,…}" "${bump:?added to the revision}"
 : "${control_plane?yes, or empty}" "${unit?of an external etcd, or empty}"
-: "${member:?name in etcd}" "${image?of etcd, to take etcdutl from; or empty}"
+: "${member:?name in etcd}" "${image?of etcd, to take its programs from; or empty}" "${alarms?in the backup}" "${seconds:?limit}"
 export LC_ALL=C
 umask 077
 state=$directory/restore
@@ -17,21 +18,13 @@ fail() {
   exit 1
 }
 
-# Sets $etcdutl. Few adopted hosts have that program, and etcd's container may not run. The one in its image has the member's version.
-find_etcdutl() {
-  if [ -n "$image" ]; then
-    # A run that was killed has left it mounted.
-    unmount_image
-    trap unmount_image EXIT
-    mkdir -p "$state/image"
-    etcdutl=$state/image/usr/local/bin/etcdutl
-    if ctr -n k8s.io images mount "$image" "$state/image" > /dev/null && [ -x "$etcdutl" ]; then return; fi
-  fi
-  etcdutl=$(command -v etcdutl) ||
+# Few adopted hosts have etcd's programs, and etcd's container may not run.
+find_programs() {
+  trap 'scratch_stop; unmount_image' EXIT
+  [ -z "$image" ] || mount_image "$image" "$state/image" || true
+  command -v etcdutl > /dev/null ||
     fail "etcdutl was not found on $name${image:+, nor in the image $image}: install it in /usr/local/bin, from the release of your etcd"
 }
-
-unmount_image() { ctr -n k8s.io images unmount --rm "$state/image" > /dev/null 2>&1 || true; }
 
 # Restores the snapshot beside the present data, while the old member may still run. Bumping the revision and marking it compacted makes
 # every client notice that its cache is outdated.
@@ -40,13 +33,13 @@ prepare() {
   mkdir -p "$state/content"
   tar -xzf "$1" -C "$state/content" || fail "$1 is damaged, or $state has no space left: df -h $state"
   if [ -n "$data" ]; then
-    find_etcdutl
+    find_programs
     rm -rf -- "$new"
     mkdir -p "$new"
     free=$(df --output=avail -B1 -- "$data" | tail -n 1)
     need=$(($(stat -c %s "$state/content/etcd.db") + 268435456))
     [ "$free" -ge "$need" ] || fail "no space left on device: $data has $((free / 1048576)) MB free, and $((need / 1048576)) MB are needed"
-    "$etcdutl" snapshot restore "$state/content/etcd.db" --data-dir "$new" --name "$member" --initial-advertise-peer-urls "$peer_url" \
+    etcdutl snapshot restore "$state/content/etcd.db" --data-dir "$new" --name "$member" --initial-advertise-peer-urls "$peer_url" \
       --initial-cluster "$members" --initial-cluster-token "$id" --bump-revision "$bump" --mark-compacted
     chown -R -- "$owner" "$new"
   fi
@@ -154,6 +147,24 @@ await_member() {
   done
 }
 
+member_ctl() {
+  etcdctl --endpoints=https://127.0.0.1:2379 --cacert="$pki/ca.crt" --cert="$pki/healthcheck-client.crt" --key="$pki/healthcheck-client.key" "$@"
+}
+
+# disarm ETCDCTL: a snapshot contains the alarms of its cluster. The history that the restore has marked as compacted still fills the quota,
+# and would raise NOSPACE again.
+disarm() {
+  retry "$seconds" 0.2 "$1" alarm disarm || fail "etcd has no quorum after the restore: trivet status"
+  case $alarms in *NOSPACE*) ;; *) return 0 ;; esac
+  # Refused as compacted already, but only once that compaction has ended.
+  "$1" --command-timeout="${seconds}s" compaction --physical 1 > /dev/null 2>&1 || true
+  "$1" --command-timeout="${seconds}s" defrag
+  # Other members may be busy with the same.
+  retry "$seconds" 0.2 "$1" alarm disarm || fail "etcd has no quorum after the restore: trivet status"
+  "$1" endpoint status -w fields | awk '$1 == "\"DBSize\"" { size = $3 } $1 == "\"DBSizeQuota\"" { quota = $3 } END { exit quota > 0 && size >= quota }' ||
+    fail "even without their history, the restored data exceed the quota of etcd on $name: raise it, or restore an earlier backup"
+}
+
 case ${1:-} in
   prepare)
     # Before any host stops.
@@ -175,9 +186,21 @@ case ${1:-} in
     [ -z "$control_plane" ] || systemctl start kubelet.service
     [ -z "$data" ] || await_member
     ;;
+  disarm)
+    find_programs
+    disarm member_ctl
+    echo "$id" > "$state/disarmed"
+    ;;
   found)
     # A new host: kubeadm init continues from these keys and this data.
     prepare "$2"
+    if [ -n "$data" ] && [ -n "$alarms" ]; then
+      scratch_in "$state/scratch"
+      scratch_start "$new" --name "$member"
+      scratch_until scratch_serves || fail "etcd does not start with the restored data: $(scratch_error)"
+      disarm scratch_ctl
+      scratch_stop
+    fi
     [ -z "$data" ] || replace_data
     # Replaces files that an interrupted run has left, maybe by half. The client certificate for an external etcd is a new one.
     (umask 022 && tar -xf "$state/content/files.tar" --exclude='etc/trivet/etcd-client/*' -C /)
@@ -185,5 +208,5 @@ case ${1:-} in
     sync
     echo "$id" > "$directory/restored"
     ;;
-  *) fail "usage: restore prepare FILE | stop | switch | found FILE" ;;
+  *) fail "usage: restore prepare FILE | stop | switch | disarm | found FILE" ;;
 esac

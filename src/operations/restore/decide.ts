@@ -1,16 +1,13 @@
 /** Decides what `trivet restore` does: which backup, onto which hosts, and what is lost. */
 
 import { existsSync } from 'node:fs';
-import { join } from 'node:path';
-import { backupSuffix, snapshotDirectory } from '../../components/backup/backup-paths.ts';
 import { type LostObjects, noObjects } from '../../components/backup/lost-objects.ts';
-import { type LocalBackup, readBackup } from '../../components/backup/read-backup.ts';
+import { readBackup } from '../../components/backup/read-backup.ts';
 import { dataDirectory } from '../../components/backup/restore-program.ts';
 import type { RestoreRecord } from '../../components/backup/restore-record.ts';
 import type { Restore } from '../../components/backup/restore-steps.ts';
 import { factReader } from '../../engine/fact-reader.ts';
 import { type Cluster, masters } from '../../model/cluster.ts';
-import type { Host } from '../../model/host.ts';
 import { refuseUserEtcd } from '../backup.ts';
 import type { Site } from '../decision.ts';
 import { type Exemptions, everyCheck, type Guarded, guarded } from '../guard.ts';
@@ -18,14 +15,15 @@ import { runPreflight } from '../preflight/run-preflight.ts';
 import { refuseUnreachableCluster } from '../refuse-unreachable-cluster.ts';
 import { deleteOldData, restoreMembers, restoreOntoNewHosts } from '../restore.ts';
 import { stateOf } from '../skipped-hosts.ts';
+import { chooseSource, type Source } from './choose-source.ts';
 import { judgeRestore, type RestoreDecision, restoreId, stateOfSurvey, unfinishedRestore } from './judge-restore.ts';
-import { chooseBackup, knownBackups, localBackupDirectory } from './known-backups.ts';
 import { lossSince } from './loss-since.ts';
-import { type RestoreSurvey, surveyRestore } from './survey-restore.ts';
+import { surveyRestore } from './survey-restore.ts';
+import { survivingDisks } from './surviving-disks.ts';
 import { unreadableSecrets } from './unreadable-secrets.ts';
 
 export interface RestoreWish {
-  /** Of a backup, or the path of its file; undefined: the newest one. */
+  /** Of a backup, or the path of its file; undefined: the newest state, in a backup or on a disk. */
   readonly name: string | undefined;
   /** Names of the hosts that are gone for good. */
   readonly lost: readonly string[];
@@ -47,7 +45,9 @@ export const decideRestore = guarded(async (site, wish: RestoreWish): Promise<Gu
   const { restoring, decision, unfinished } = choice;
   // On existing hosts a restore needs none of these files, and must work without them.
   const controlPlaneFiles = await site.files.controlPlaneFiles(site.cluster).catch(() => []);
-  const outcome = { ...choice, warning: unreadableSecrets({ ...site.cluster, controlPlaneFiles }, restoring.backup, decision) };
+  // A disk is restored with the present encryption configuration.
+  const warning = restoring.backup.path === '' ? '' : unreadableSecrets({ ...site.cluster, controlPlaneFiles }, restoring.backup, decision);
+  const outcome = { ...choice, warning };
   if (decision.onto === 'existing') {
     const { unreachable } = decision;
     const cluster: Cluster = unreachable.length === 0 ? site.cluster : { ...site.cluster, skipped: unreachable };
@@ -91,18 +91,24 @@ async function choose(
   const survey = await surveyRestore(site.cluster, read);
   if ([...survey.hosts.values()].every((facts) => facts === undefined)) await refuseUnreachableCluster(site.cluster, read);
   const unfinished = unfinishedRestore(survey, wanted);
-  const { backup, stored } =
-    file === undefined ? await findBackup(site, survey, wanted ?? unfinished?.backup) : { backup: file, stored: [] };
+  const skipped = site.cluster.hosts.filter((host) => survey.hosts.get(host) === undefined);
+  const survivors = unfinished === undefined ? await survivingDisks({ ...site.cluster, skipped }, read, emit) : undefined;
+  const disks = survivors?.disks ?? [];
+  const source: Source =
+    file === undefined
+      ? await chooseSource(site, survey, wanted ?? unfinished?.backup, discardChanges ? undefined : survivors)
+      : { backup: file, stored: [] };
   const decision = judgeRestore({
     survey,
-    backup: backup.manifest,
-    content: backup,
-    named: name !== undefined,
+    backup: source.backup.manifest,
+    content: source.backup,
+    disks,
     lost,
     discardChanges,
     unfinished,
   });
-  const found = await lossSince(backup.manifest, unfinished, survey, read);
+  const found = await lossSince(source.backup.manifest, unfinished, survey, disks, read);
+  const { backup, stored } = site.agreed && source.save ? await source.save() : source;
   const loss = decision.keepsData ? { ...found, objects: noObjects } : found;
   return {
     restoring: { ...decision, id: unfinished?.id ?? restoreId(survey, backup.manifest, Date.now()), backup, stored, ...loss },
@@ -111,23 +117,4 @@ async function choose(
     agreedState: stateOfSurvey(survey, unfinished),
     objects: loss.objects,
   };
-}
-
-/** Returns the backup on this computer, after downloading it if necessary, and the hosts that have it too. */
-async function findBackup(
-  { cluster, connect, signal, emit }: Site,
-  { hosts }: RestoreSurvey,
-  name: string | undefined,
-): Promise<{ readonly backup: LocalBackup; readonly stored: readonly Host[] }> {
-  const directory = localBackupDirectory(cluster.name);
-  const onHosts = new Map([...hosts].flatMap(([host, facts]) => (facts === undefined ? [] : [[host, facts.backups] as const])));
-  const authorities = new Set([...hosts.values()].flatMap((facts) => facts?.traces.caSha256 ?? []));
-  const chosen = chooseBackup(await knownBackups(onHosts, directory), name, authorities);
-  const [from] = chosen.hosts;
-  const path = chosen.path ?? join(directory, `${chosen.name}${backupSuffix}`);
-  if (chosen.path === undefined && from !== undefined) {
-    emit({ kind: 'progress', task: 'download', message: `downloading ${chosen.name} from ${from.name}`, usualSeconds: 2 });
-    await (await connect(from, signal)).download(`${snapshotDirectory}/${chosen.name}${backupSuffix}`, path, { signal });
-  }
-  return { backup: await readBackup(path), stored: chosen.hosts };
 }

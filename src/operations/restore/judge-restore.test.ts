@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { fakeHost } from '../../../test/fake-host/fake-machine.ts';
 import { bind, clusterFile, specOf } from '../../../test/fake-host/rehearsal.ts';
 import type { BackupManifest } from '../../components/backup/backup-manifest.ts';
 import type { RestoreRecord } from '../../components/backup/restore-record.ts';
@@ -73,7 +74,7 @@ function judge(facts: Facts, more: Partial<RestoreRequest> & { readonly hasQuoru
     survey: survey(facts, hasQuorum),
     backup,
     content: { bytes: 5_000_000, files: allKeys },
-    named: false,
+    disks: [],
     lost: [],
     discardChanges: false,
     unfinished: undefined,
@@ -94,6 +95,11 @@ const refuses = (work: () => unknown, message: string, remedy: string) => {
   }
   expect(thrown).toEqual(refusal(message, remedy));
 };
+
+const disk = ({ revision }: { readonly revision: number }) => ({
+  ...{ host: fakeHost('m1'), data: '/var/lib/etcd', bytes: 20_480, problem: undefined, damaged: false },
+  state: { revision, keys: 800, bytes: 20_480, disk: { host: 'm1' } },
+});
 
 const dead = { m1: installed(undefined), m2: installed(undefined), m3: installed(undefined) };
 
@@ -122,7 +128,6 @@ describe('judgeRestore', () => {
       'would lose 654 changes since 2026-12-18T16:50:03Z',
       'the same command with --discard-changes',
     );
-    refuses(() => judge(alive, { hasQuorum: true, named: true }), 'would lose 654 changes', '--discard-changes');
     refuses(() => judge({ ...alive, m3: bare }, { hasQuorum: true }), 'would lose 654 changes', 'trivet up joins the hosts');
     expect(judge(alive, { hasQuorum: true, discardChanges: true })).toMatchObject({ members: 'm1,m2,m3', newestRevision: 1654 });
   });
@@ -131,10 +136,19 @@ describe('judgeRestore', () => {
     expect(judge({ ...dead, m1: installed(12, true) }, { hasQuorum: true })).toMatchObject({ members: 'm1,m2,m3' });
   });
 
-  test('asks to save what a survivor without quorum still has, unless the backup was named', () => {
-    const facts = { ...dead, m2: installed(1001, true) };
-    refuses(() => judge(facts), 'lacks 1 change since', 'trivet backup now');
-    expect(judge(facts, { named: true })).toMatchObject({ members: 'm1,m2,m3' });
+  test('refuses a backup that is older than what a disk holds, unless told to discard that', () => {
+    const facts = { m1: installed(undefined), m2: undefined, m3: undefined };
+    const request = { lost: ['m2', 'm3'], disks: [disk({ revision: 1001 })] };
+    refuses(() => judge(facts, request), 'lacks 1 change since', 'to keep them: trivet restore --lost m2 --lost m3. To lose them');
+    expect(judge(facts, { ...request, discardChanges: true })).toMatchObject({ members: 'm1', newestRevision: 1001, fromDisk: undefined });
+    expect(judge(facts, { ...request, backup: { ...backup, ...request.disks[0]?.state } })).toMatchObject({ fromDisk: 'm1' });
+    refuses(() => judge({ ...dead, m2: installed(1001, true) }), 'would lose 1 change since', '--discard-changes');
+  });
+
+  test('refuses while a disk cannot be read, unless its data are damaged', () => {
+    const unread = { ...disk({ revision: 0 }), state: undefined, problem: 'no space left on device' };
+    refuses(() => judge(dead, { disks: [unread] }), 'may have the newest state, and cannot be read: no space left', '--discard-changes');
+    expect(judge(dead, { disks: [{ ...unread, damaged: true }] })).toMatchObject({ members: 'm1,m2,m3' });
   });
 
   test('refuses a backup of another cluster', () => {

@@ -21,6 +21,7 @@ import {
 } from './refuse-hosts.ts';
 import type { RestoreRequest } from './restore-request.ts';
 import type { HostFacts, RestoreSurvey } from './survey-restore.ts';
+import { newestDisk, sameDisk } from './surviving-disks.ts';
 
 export interface RestoreDecision {
   /** existing: onto installed control-plane nodes. new: no control-plane node is installed. */
@@ -37,6 +38,8 @@ export interface RestoreDecision {
   readonly joining: readonly string[];
   /** The newest revision that a host knows. */
   readonly newestRevision: number | undefined;
+  /** The host whose disk holds exactly the state that is restored, while no other one holds a newer state. */
+  readonly fromDisk?: string | undefined;
 }
 
 const longestRestoreMs = 24 * 3_600_000;
@@ -61,7 +64,10 @@ export function judgeRestore(request: RestoreRequest): RestoreDecision {
     refuseWithoutMember(request);
     refuseNewerVersion(request);
   }
-  const newestRevision = newest([...hosts.values()].map((facts) => facts?.etcd.revision));
+  const newestRevision = newest([
+    ...[...hosts.values()].map((facts) => facts?.etcd.revision),
+    newestDisk(request.disks, request.backup)?.state.revision,
+  ]);
   const keepsData = onto === 'new' && cluster.etcd.name === 'hosted';
   if (keepsData) refuseLostEtcd(request, newestRevision);
   else if (unfinished === undefined) refuseLoss(request, newestRevision);
@@ -84,6 +90,7 @@ export function judgeRestore(request: RestoreRequest): RestoreDecision {
     forgotten: names((facts, host) => isNode(host) && (lost.includes(host.name) || facts?.kubernetes.begun === false)),
     joining: names((facts, host) => (isNode(host) && facts?.kubernetes.completed === false) || lacksMember(cluster, host, facts)),
     newestRevision,
+    fromDisk: (newestRevision ?? 0) <= request.backup.revision ? sameDisk(request.disks, request.backup) : undefined,
   };
 }
 

@@ -53,6 +53,11 @@ export async function knownBackups(
   return [...found.values()].toSorted((one, other) => revision(one) - revision(other) || (one.name < other.name ? -1 : 1));
 }
 
+/** Of the cluster with one of these CAs. */
+export function newestBackup(backups: readonly KnownBackup[], authorities: ReadonlySet<string>): KnownBackup | undefined {
+  return backups.findLast(({ manifest }) => manifest !== undefined && authorities.has(manifest.caSha256));
+}
+
 /**
  * `name`: undefined for the newest one. `authorities`: the SHA-256 of the CAs on the hosts; an earlier cluster of the same name had another.
  * Throws BACKUP if there is none.
@@ -63,8 +68,8 @@ export function chooseBackup(
   authorities: ReadonlySet<string> = new Set(),
 ): KnownBackup & { readonly manifest: BackupManifest } {
   const intact = backups.flatMap((backup) => (backup.manifest === undefined ? [] : [{ ...backup, manifest: backup.manifest }]));
-  const own = intact.filter(({ manifest }) => authorities.has(manifest.caSha256));
-  const chosen = name === undefined ? (own.at(-1) ?? intact.at(-1)) : intact.find((backup) => backup.name === name);
+  const wanted = name ?? (newestBackup(backups, authorities) ?? intact.at(-1))?.name;
+  const chosen = intact.find((backup) => backup.name === wanted);
   if (chosen !== undefined) return chosen;
   if (name !== undefined && /\/|\.(tar|gz|cms)$/.test(name))
     throw new Failure('BACKUP', `there is no file ${name}`, { remedy: 'correct the path, or name a backup of trivet backup list' });

@@ -24,7 +24,7 @@ const read: ReadFact = async <T>(_: Host, fact: Fact<T>) => {
   const node = `k8s\0\n\x0a\n\x02v1\x12\x04Node\n ${'3'.repeat(32)}\x12$4c4c4544-0000-0000-0000-000000000000`;
   const stdout = fact.name.startsWith('known-removals')
     ? `${entry('/registry/minions/m3', node)}\n${entry('/registry/configmaps/kube-system/trivet-removed-m4-unknown')}\n${entry('/registry/configmaps/kube-public/cluster-info', info)}\n`
-    : entry('/registry/secrets/kube-system/x');
+    : '2000 2000 "/registry/secrets/kube-system/x"\ncomplete\n';
   return fact.parse({ code: 0, stdout, stderr: '' });
 };
 
@@ -51,12 +51,25 @@ function survey(answers: boolean, found: RestoreRecord | undefined): RestoreSurv
 
 test('lossSince: asks etcd, except when a restore continues: its members may have the restored data already', async () => {
   const objects = { created: ['secrets kube-system/x'], changed: [] };
-  expect(await lossSince(backup, undefined, survey(true, undefined), read)).toEqual({ objects, removals });
-  expect(await lossSince(backup, record, survey(true, record), read)).toEqual({ objects: lost, removals });
+  expect(await lossSince(backup, undefined, survey(true, undefined), [], read)).toEqual({ objects, removals });
+  expect(await lossSince(backup, record, survey(true, record), [], read)).toEqual({ objects: lost, removals });
   // Killed after the members had stopped, before any data were replaced.
-  expect(await lossSince(backup, undefined, survey(false, record), read)).toEqual({ objects: lost, removals });
+  expect(await lossSince(backup, undefined, survey(false, record), [], read)).toEqual({ objects: lost, removals });
   const nothing = { objects: { created: [], changed: [] }, removals: undefined };
-  expect(await lossSince(backup, undefined, survey(false, { ...record, backup: 'another' }), read)).toEqual(nothing);
+  expect(await lossSince(backup, undefined, survey(false, { ...record, backup: 'another' }), [], read)).toEqual(nothing);
   // A member that has lost its data knows no removal.
-  expect(await lossSince({ ...backup, revision: 2000 }, undefined, survey(true, undefined), read)).toEqual(nothing);
+  expect(await lossSince({ ...backup, revision: 2000 }, undefined, survey(true, undefined), [], read)).toEqual(nothing);
+});
+
+test('lossSince: reads a disk that is newer than the backup and than every member that answers', async () => {
+  const state = { revision: 2001, keys: 800, bytes: 20_480 };
+  const disks = cluster.hosts.slice(0, 1).map((host) => ({ host, data: '/srv/etcd', bytes: 1, state, problem: undefined, damaged: false }));
+  const fromDisk: ReadFact = (host, fact) => {
+    expect(fact.argv.slice(3, 6)).toEqual(['backup', 'inspect', '/srv/etcd']);
+    return read(host, fact);
+  };
+  for (const answers of [false, true]) {
+    const loss = await lossSince(backup, undefined, survey(answers, undefined), disks, fromDisk);
+    expect(loss).toEqual({ objects: { created: ['secrets kube-system/x'], changed: [] }, removals });
+  }
 });

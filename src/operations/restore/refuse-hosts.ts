@@ -9,6 +9,7 @@ import { majority } from '../../model/quorum.ts';
 import { isUnpackedByHalf } from './refuse-backup.ts';
 import { list, type RestoreRequest, refused } from './restore-request.ts';
 import type { HostFacts } from './survey-restore.ts';
+import { newestDisk } from './surviving-disks.ts';
 
 export function refuseUnknownLosses({ survey: { cluster, hosts }, lost }: RestoreRequest): void {
   for (const name of lost) {
@@ -104,28 +105,37 @@ export function refuseLostEtcd(
   );
 }
 
-export function refuseLoss({ survey, backup, named, lost, discardChanges }: RestoreRequest, newestRevision: number | undefined): void {
-  if (newestRevision === undefined || newestRevision <= backup.revision || discardChanges) return;
-  const loss = `${changesSince(backup, newestRevision)} since ${backup.at}`;
-  if (survey.hasQuorum) {
-    // An earlier restore onto new hosts may have been interrupted after the first one was complete.
-    const incomplete = nodes(survey.cluster).some((host) => survey.hosts.get(host)?.kubernetes.completed === false);
-    const complete = incomplete ? 'trivet up joins the hosts that are not nodes yet; ' : '';
+export function refuseLoss({ survey, backup, disks, lost, discardChanges }: RestoreRequest, newestRevision: number | undefined): void {
+  if (discardChanges) return;
+  const discard = 'run the same command with --discard-changes';
+  const unread = disks.find(({ state, damaged }) => state === undefined && !damaged);
+  if (unread !== undefined) {
     throw refused(
-      `etcd works, and a restore of ${backup.name} would lose ${loss}`,
-      `${complete}to lose the changes, run the same command with --discard-changes`,
+      `the disk of ${unread.host.name} may have the newest state, and cannot be read: ${unread.problem}`,
+      `fix that, and run the same command again. To do without it: trivet backup now, which saves what other disks have; then ${discard}`,
     );
   }
-  const survivor = [...survey.hosts].find(([, facts]) => facts?.etcd.answers === true && facts.etcd.revision === newestRevision)?.[0];
-  if (named || survivor === undefined) return;
-  throw refused(
-    `the newest backup, ${backup.name}, lacks ${loss}, which ${survivor.name} still has`,
-    `save them first: trivet backup now; then run the same command again. To lose them: trivet restore ${[backup.name, ...lostFlags(lost)].join(' ')}`,
-  );
+  const newer = newestDisk(disks, backup);
+  if (newer !== undefined && newer.state.revision === newestRevision) {
+    throw refused(
+      `${backup.name} lacks ${changesSince(backup, newer.state.revision)} since ${backup.at}, which the disk of ${newer.host.name} still has`,
+      `to keep them: ${['trivet restore', ...lostFlags(lost)].join(' ')}. To lose them, ${discard}`,
+    );
+  }
+  if (newestRevision === undefined || newestRevision <= backup.revision) return;
+  const loss = `a restore of ${backup.name} would lose ${changesSince(backup, newestRevision)} since ${backup.at}`;
+  if (!survey.hasQuorum) {
+    const holders = [...survey.hosts].flatMap(([host, facts]) => (facts?.etcd.revision === newestRevision ? [host] : []));
+    throw refused(`${loss}, which ${list(holders)} reports`, `try to save them: trivet backup now. To lose them, ${discard}`);
+  }
+  // An earlier restore onto new hosts may have been interrupted after the first one was complete.
+  const incomplete = nodes(survey.cluster).some((host) => survey.hosts.get(host)?.kubernetes.completed === false);
+  const complete = incomplete ? 'trivet up joins the hosts that are not nodes yet; ' : '';
+  throw refused(`etcd works, and ${loss}`, `${complete}to lose the changes, ${discard}`);
 }
 
 /** `654 changes`. After an earlier restore, revisions begin at a much larger number. */
 export function changesSince({ revision }: BackupManifest, newestRevision: number): string {
   const count = newestRevision - revision;
-  return count > 1e9 ? 'all changes' : `${count} ${count === 1 ? 'change' : 'changes'}`;
+  return count > 1e9 || count < 1 ? 'all changes' : `${count} ${count === 1 ? 'change' : 'changes'}`;
 }

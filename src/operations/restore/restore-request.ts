@@ -1,6 +1,7 @@
 /** What a restore is judged by, and how it is refused. */
 
 import type { BackupManifest } from '../../components/backup/backup-manifest.ts';
+import type { MemberDisk } from '../../components/backup/disk-state.ts';
 import type { LocalBackup } from '../../components/backup/read-backup.ts';
 import type { RestoreRecord } from '../../components/backup/restore-record.ts';
 import { Failure } from '../../model/failure.ts';
@@ -12,11 +13,11 @@ export interface RestoreRequest {
   readonly backup: BackupManifest;
   /** The size of its file, and the names of the packed keys. */
   readonly content: Pick<LocalBackup, 'bytes' | 'files'>;
-  /** Whether the user named the backup, instead of taking the newest one. */
-  readonly named: boolean;
+  /** The disks of members that are not part of a quorum. */
+  readonly disks: readonly MemberDisk[];
   /** Names of hosts that will never start again with their present disks. */
   readonly lost: readonly string[];
-  /** The user accepts the loss of newer changes in a working cluster. */
+  /** The user accepts the loss of newer changes, in a working cluster or on a disk. */
   readonly discardChanges: boolean;
   /** The unfinished restore that continues. */
   readonly unfinished: RestoreRecord | undefined;

@@ -56,8 +56,6 @@ export function backupSuite({ step, cluster }: BackupSuite): void {
   step('restore: after two of three members lost their data, nothing is lost', async () => {
     await destroy(['m2', 'm3']);
     await until('m1 has no quorum', 60, async () => (await onHost(cluster().lab.name, 'm1', `${admin} get --raw /readyz`)).code !== 0);
-    expect((await run('restore', '-y')).stderr).toMatch(/RESTORE_REFUSED[\s\S]*m1 still has[\s\S]*trivet backup now/);
-    await ok('backup', 'now');
     await ok('restore', '-y');
     expect(await written()).toEqual(['before', 'between']);
     await healthy();

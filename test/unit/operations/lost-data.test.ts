@@ -36,7 +36,7 @@ describe('up on a cluster whose hosts can all be reached', () => {
     expect((await returningHosts(two.cluster, two.read())).hosts).toEqual([]);
     expect(await problemsOf(two)).toEqual([
       expect.stringMatching(
-        /^etcd-data: 2 of 3 etcd members have lost their data \(m1, m2\), and the quorum is 2.*the data of m3.*trivet restore/,
+        /^etcd-data: 2 of 3 etcd members have lost their data \(m1, m2\), and the quorum is 2.*trivet restore .*the data on m3/,
       ),
     ]);
     const single = await living(1);

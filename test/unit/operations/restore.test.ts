@@ -82,6 +82,24 @@ describe('restoreMembers', () => {
     expect(machines[1]?.changes).toContain(`upload ${directory}/restore/backup.tar.gz`);
   });
 
+  test('each member disarms the alarms of the backup, before anything is written', async () => {
+    const order: string[] = [];
+    const plain = await restoring(hosts);
+    const backup = { ...plain.backup, manifest: { ...plain.backup.manifest, alarms: 'NOSPACE' } };
+    expect((await rehearse(restoreMembers({ ...plain, backup }), cluster, machinesOf(order))).error).toBeUndefined();
+    expect(order.filter((line) => line.endsWith(' disarm')).toSorted()).toEqual(['m1 disarm', 'm2 disarm', 'm3 disarm']);
+    expect(order.slice(-2)).toEqual(['m1 leases', 'm1 removed-hosts']);
+  });
+
+  test('the time limits grow with the data', async () => {
+    const plain = await restoring(hosts);
+    const backup = { ...plain.backup, manifest: { ...plain.backup.manifest, bytes: 2e9 } };
+    const [host] = hosts;
+    const read = () => Promise.reject(new Error('no facts'));
+    const steps = host && (await restoreMembers({ ...plain, backup }).stages[0]?.phases[0]?.plan({ cluster, host, read }));
+    expect(steps?.at(-1)?.action).toMatchObject({ timeoutSeconds: 2600 });
+  });
+
   test('restores adopted and joined control-plane nodes together, and installs nothing on the adopted one', async () => {
     const order: string[] = [];
     const machines = machinesOf(order);
