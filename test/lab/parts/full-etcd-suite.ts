@@ -1,0 +1,87 @@
+/** Backs up and restores a cluster whose disks are full, whose etcd has an alarm, or whose etcd is large. */
+
+import { rm } from 'node:fs/promises';
+import { expect } from 'vitest';
+import { etcdctl } from '../../../bench/parts/cluster-state.ts';
+import { raiseAlarm } from '../../../bench/parts/raise-alarm.ts';
+import { healthyStatus, onHost, outputOf, trivet, trivetOk } from '../on-lab.ts';
+import type { BackupSuite } from './backup-suite.ts';
+
+const masters = ['m1', 'm2', 'm3'];
+const admin = 'kubectl --kubeconfig /etc/kubernetes/admin.conf';
+const directory = '/var/lib/trivet-backup';
+
+/** The cluster of m1, m2, m3 and workers is healthy before the first test and after the last. */
+export function fullEtcdSuite({ step, cluster }: BackupSuite): void {
+  const { on, ok, backUp } = commands(cluster);
+
+  step('backup: on a full disk, deletes expired backups first; then uses another host; an operation relies on a recent one', async () => {
+    const fillUp = (host: string) =>
+      on(host, `fallocate -l $(($(df --output=avail -B1 ${directory} | tail -n 1) - 9000000)) ${directory}/foreign`);
+    try {
+      for (const host of masters) await on(host, `mkdir -p ${directory}; mount -t tmpfs -o size=500m,mode=700 full ${directory}`);
+      const expired = `for day in 1 2 3; do file=2001010\${day}T000000Z-m2.tar.gz; fallocate -l 150M $file; touch -d 2001-01-0$day $file; done`;
+      await on('m2', `mkdir ${directory}/snapshots; cd ${directory}/snapshots; ${expired}`);
+      await fillUp('m1');
+      const made = await backUp();
+      await rm(made.path);
+      expect(made.host).toBe('m2');
+      for (const host of ['m2', 'm3']) await fillUp(host);
+      const { code, stderr } = await trivet(['backup', 'now', '-f', cluster().file]);
+      expect([code, stderr]).toEqual([1, expect.stringMatching(/no backup can be made on m1, m2, m3[\s\S]*no space left/)]);
+      expect(await ok('remove', 'm3', '--dry-run', '-o', 'json')).toContain(`rely on ${made.name}`);
+    } finally {
+      for (const host of masters) await on(host, `! mountpoint -q ${directory} || umount ${directory}`);
+    }
+  });
+
+  step('with the alarm NOSPACE, a backup works, and its restore disarms', async () => {
+    await on('m1', `${admin} create configmap before-the-alarm`);
+    await on('m1', raiseAlarm);
+    expect((await onHost(cluster().lab.name, 'm1', `${admin} create configmap refused`)).stderr).toContain('space exceeded');
+    await ok('restore', (await backUp()).name, '--discard-changes', '-y');
+    expect(await on('m1', `${etcdctl} alarm list`)).toBe('');
+    await healthyStatus(cluster().file);
+    await on('m1', `${admin} create configmap after-the-alarm`);
+    await on('m1', `${admin} delete configmap before-the-alarm after-the-alarm`);
+    await ok('restore', '--delete-old-data', '-y');
+  });
+}
+
+/** Needs about 25 GB of disk. 1900 values of 1 MB are just below etcd's default quota of 2 GiB. */
+export function largeEtcdSuite({ step, cluster }: BackupSuite, megabytes = 1900): void {
+  const { on, ok, backUp } = commands(cluster);
+
+  step(`an etcd of ${megabytes} MB is backed up and restored with the default limits`, async () => {
+    const parts = Array.from({ length: Math.ceil(megabytes / 100) }, (_, part) => `/large/${part}/`);
+    const each = async (command: (prefix: string) => string, host = 'm1') => {
+      const printed: string[] = [];
+      for (const prefix of parts) printed.push(await on(host, command(prefix)));
+      return printed;
+    };
+    const patient = `${etcdctl} --command-timeout=200s`;
+    const digest = (prefix: string) => `${patient} get --prefix ${prefix} | sha256sum`;
+    await each((prefix) => `for n in $(seq 100); do head -c 750000 /dev/urandom | base64 -w 0 | ${patient} put ${prefix}$n || exit; done`);
+    const before = await each(digest);
+    const { name, host, path } = await backUp();
+    await on('m1', `${patient} del --prefix /large/0/`);
+    await ok('restore', name, '--discard-changes', '-y');
+    expect(await each(digest, 'm3')).toEqual(before);
+    expect(new Set(before).size).toBe(parts.length);
+
+    await ok('restore', '--delete-old-data', '-y');
+    await Promise.all([rm(path), on(host, `rm ${directory}/snapshots/${name}.tar.gz`)]);
+    const revision = /"revision":(\d+)/.exec(await on('m1', `${patient} del --prefix /large/ -w json`))?.[1];
+    await on('m1', `${patient} compaction --physical ${revision}; ${patient} defrag --cluster`);
+    await healthyStatus(cluster().file);
+  });
+}
+
+function commands(cluster: BackupSuite['cluster']) {
+  const ok = (...args: readonly string[]) => trivetOk(...args, '-f', cluster().file);
+  return {
+    ok,
+    on: (host: string, command: string) => outputOf(cluster().lab.name, host, command),
+    backUp: async (): Promise<Readonly<Record<'name' | 'host' | 'path', string>>> => JSON.parse(await ok('backup', 'now', '-o', 'json')),
+  };
+}
