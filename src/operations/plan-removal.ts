@@ -226,6 +226,6 @@ function refuseEndpointLoss({ endpoint }: Cluster, leaving: readonly Host[]): vo
 /** Others that the file does not list would be dropped as peers, and hold the virtual IP too. */
 async function refuseStrangers(cluster: Cluster, staying: readonly Host[], read: ReadFact): Promise<void> {
   const hosts = staying.filter((host) => cluster.skipped?.includes(host) !== true);
-  const [first] = await clusterMembers.run({ cluster, hosts, read });
+  const first = (await clusterMembers.run({ cluster, hosts, read })).find(({ severity }) => severity === 'error');
   if (first !== undefined) throw new Failure('PREFLIGHT', first.message, { remedy: first.remedy });
 }

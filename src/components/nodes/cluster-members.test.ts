@@ -68,7 +68,10 @@ describe('clusterMembers', () => {
       'error: m3 (192.0.2.13) is a control-plane node of this cluster, but is not in the cluster file. to keep it, restore its line: { name: m3, address: 192.0.2.13, roles: [master] } (up skips a host that is off); to remove it: trivet remove m3',
     );
     expect(others).toEqual([]);
-    expect(await without('w1')).toEqual([expect.stringContaining('w1 (192.0.2.21) is a worker of this cluster')]);
+  });
+
+  test('only warns of a missing worker: autoscalers add their own', async () => {
+    expect(await without('w1')).toEqual([expect.stringMatching(/^warning: w1 is a node of this cluster, but not in the cluster file/)]);
   });
 
   test('without an apiserver, uses the entries of /etc/hosts', async () => {

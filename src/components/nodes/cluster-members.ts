@@ -1,4 +1,4 @@
-/** Check: the cluster file lists every member of the running cluster with the same name, address and role. */
+/** Check: the cluster file lists the members of the running cluster with the same name, address and role. Only workers may be missing. */
 
 import type { Check, Problem } from '../../model/check.ts';
 import { type Cluster, masters, nodes } from '../../model/cluster.ts';
@@ -17,6 +17,7 @@ interface Member {
   readonly name: string;
   readonly address: string | undefined;
   readonly role: 'control-plane node' | 'worker' | 'etcd member' | undefined;
+  readonly ready?: boolean;
 }
 
 /**
@@ -33,8 +34,14 @@ export const clusterMembers: Check = {
     const leaving = new Set(cluster.leaving?.map(({ host }) => host.name));
     const changed = states.filter(({ host, state }) => state.completed && !state.hasApiserverManifest && !leaving.has(host.name));
     const members = await membersOf(cluster, complete, read);
+    const listed = new Set([...cluster.hosts.flatMap(({ name, internalAddress }) => [name, internalAddress]), ...leaving]);
+    // A move would take the endpoint away from one that runs.
+    const isTolerated = ({ name, address = '', role, ready }: Member) =>
+      role === 'worker' && !listed.has(name) && !listed.has(address) && !(ready && cluster.movesEndpoint);
+    const { unlisted = [], others = [] } = Object.groupBy(members, (member) => (isTolerated(member) ? 'unlisted' : 'others'));
     return [
-      ...members.filter((member) => !leaves(cluster, member)).flatMap((member) => differences(cluster, member)),
+      ...unlistedWorkers(unlisted),
+      ...others.filter((member) => !leaves(cluster, member)).flatMap((member) => differences(cluster, member)),
       ...changed.map(({ host }) => changedRole(host.name, 'worker')),
     ];
   },
@@ -45,8 +52,9 @@ async function membersOf(cluster: Cluster, complete: readonly Host[], read: Read
   for await (const [host, known] of nodeLists(complete, read)) {
     const etcd = cluster.etcd.name === 'foreign' ? [] : await read(host, etcdMembers(membershipAccess(cluster, host)));
     const others = etcd.filter(({ name }) => name !== '' && (!known.some((node) => node.name === name) || lacksEtcd(cluster, name)));
-    const listed = known.map(({ name, internalAddress, labels }) => ({
+    const listed = known.map(({ name, internalAddress, labels, ready }) => ({
       name,
+      ready,
       address: internalAddress,
       role: controlPlaneLabel in labels ? ('control-plane node' as const) : ('worker' as const),
     }));
@@ -56,6 +64,16 @@ async function membersOf(cluster: Cluster, complete: readonly Host[], read: Read
   if (first === undefined) return [];
   const entries = (await read(first, hostsFile)).filter((entry) => entry.ours && !entry.names.includes(cluster.endpoint.domain));
   return entries.flatMap(({ address, names }) => names.map((name) => ({ name, address, role: undefined })));
+}
+
+/** Autoscalers and virtual kubelets add nodes of their own. */
+function unlistedWorkers(workers: readonly Member[]): readonly Problem[] {
+  if (workers.length === 0) return [];
+  const names = workers.slice(0, 5).map(({ name }) => name);
+  const more = workers.length > names.length ? ` and ${workers.length - names.length} more` : '';
+  const [are, them] = workers.length === 1 ? ['is a node', 'it'] : ['are nodes', 'them'];
+  const message = `${names.join(', ')}${more} ${are} of this cluster, but not in the cluster file: trivet does not configure, upgrade or remove ${them}`;
+  return [{ ...problem(message, 'if a line is missing, restore it; to remove a node: trivet remove NAME'), severity: 'warning' }];
 }
 
 /** A node that has a member of a hosted etcd, but is listed without the role etcd. */

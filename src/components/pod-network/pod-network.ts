@@ -14,6 +14,7 @@ import { joinedNodes } from '../nodes/cluster-nodes.ts';
 import { registersLater } from '../nodes/registered-nodes.ts';
 import { cniConfig, podRoutes, podRoutesProgram, podRoutesUnit, undoPodNetwork } from './pod-routes.ts';
 import { serviceRulesSteps } from './service-rules.ts';
+import { unlistedRoutes } from './unlisted-routes.ts';
 
 const routesFile = '/etc/trivet/pod-routes';
 const program = '/usr/local/lib/trivet/pod-routes';
@@ -57,10 +58,11 @@ async function builtin({ cluster, host, read }: PlanInput): Promise<readonly Ste
   const [ranges, hasNetworkManager] = await Promise.all([podRanges({ cluster, host, read }), read(host, networkManager)]);
   const own = ranges.get(host.name) ?? 'known once the node has joined';
   if (ranges.size > 0 && !ranges.has(host.name)) await refuseWithoutRange({ cluster, host, read });
-  const others = nodes(cluster).flatMap((other) => {
+  const listed = nodes(cluster).flatMap((other) => {
     const podCidr = ranges.get(other.name);
     return other === host || podCidr === undefined ? [] : [{ podCidr, via: other.internalAddress }];
   });
+  const others = [...listed, ...(await unlistedRoutes({ cluster, host, read }))];
   const file = (id: string, path: string, content: string, mode: number, restarts?: string): Step => ({
     id: `pod-network/${id}`,
     host: host.name,
