@@ -87,6 +87,7 @@ const temporary = new RegExp(
     'Timeout: request did not complete',
     'apiserver (not ready|is shutting down)',
     'the object has been modified',
+    'failed calling webhook',
     'curl: \\((7|28|35|52|55|56)\\)',
     'Too many requests',
     'returned error: (429|50[0-4])',

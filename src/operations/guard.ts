@@ -1,19 +1,25 @@
 /** The guard: the questions that every operation must answer before it changes a cluster, unless it names an exemption. */
 
+import { lostLabels } from '../components/nodes/kept-labels.ts';
+import { answeringCluster } from '../components/nodes/living-cluster.ts';
 import { batchingFactReader } from '../engine/fact-reader.ts';
 import type { Problem } from '../model/check.ts';
-import type { Cluster } from '../model/cluster.ts';
+import type { LeavingHost } from '../model/cluster.ts';
 import type { Emit } from '../model/event.ts';
 import type { ReadFact } from '../model/fact.ts';
 import type { Decision, Proposal, Site } from './decision.ts';
+import { writeProblems } from './guard/can-finish.ts';
+import { refuseLivingNodes } from './guard/dead-hosts.ts';
 import { type FileCheck, fileChecks, fileProblems, refuseOtherCluster } from './guard/file-fits.ts';
 import { refuse, warn } from './preflight/run-preflight.ts';
 
 /** For each check that is left out, the reason. */
-export type Exemptions = Readonly<Partial<Record<FileCheck, string>>>;
+export type Exemptions = Readonly<Partial<Record<FileCheck | 'writes', string>>>;
 
 export interface Guarded<Outcome> extends Proposal<Outcome> {
   readonly exempt?: Exemptions;
+  /** Hosts that leave in the next run of the same command. The operator is asked only once. */
+  readonly leavingNext?: readonly LeavingHost[];
 }
 
 export interface GuardOptions {
@@ -36,20 +42,32 @@ export function guarded<Request, Outcome>(
     const read = batchingFactReader(site);
     // Where a wrong file looks for etcd, a healthy cluster has no members and no data.
     if (!preflight) await refuseOtherCluster(site.cluster, read, { anyTopology });
-    const { exempt = {}, ...proposal } = await propose(site, request, read);
-    if (preflight) await refuseOtherCluster(proposal.cluster, read, { anyTopology });
-    report(site, await fileProblems(proposal.cluster, exempt, read), 'the cluster file does not fit the running cluster');
-    return { ...proposal, destroys: destroyed(proposal.cluster) };
+    const { exempt = {}, leavingNext = [], ...proposal } = await propose(site, request, read);
+    const { cluster } = proposal;
+    const leaving = [...(cluster.leaving ?? []), ...leavingNext];
+    // 1. Does the file fit this cluster?
+    if (preflight) await refuseOtherCluster(cluster, read, { anyTopology });
+    report(site, await fileProblems(cluster, exempt, read), 'the cluster file does not fit the running cluster');
+    // 2. Is what we believe true?
+    await refuseLivingNodes(site, cluster, leaving, read);
+    // 3. Will the cluster let us finish? 4. What is destroyed?
+    const writes = 'writes' in exempt || proposal.operation === undefined ? [] : await writeProblems(cluster, leaving, read);
+    report(site, writes, 'the cluster would not let this operation finish');
+    const known = leaving.length === 0 ? [] : (await answeringCluster(cluster, read)).nodes;
+    return {
+      ...proposal,
+      destroys: lostLabels(
+        { ...cluster, hosts: cluster.hosts.filter((host) => !leavingNext.some((one) => one.host === host)) },
+        leaving,
+        known,
+      ),
+    };
   };
 }
 
-/** Exempts an operation from all checks of the cluster file but its name. */
+/** Exempts an operation from all checks but that of the cluster's name. */
 export function everyCheck(reason: string): Exemptions {
-  return Object.fromEntries(fileChecks.map((name) => [name, reason]));
-}
-
-function destroyed(_cluster: Cluster): readonly string[] {
-  return [];
+  return Object.fromEntries([...fileChecks, 'writes'].map((name) => [name, reason]));
 }
 
 function report({ emit }: Site, problems: readonly Problem[], summary: string): void {

@@ -94,7 +94,7 @@ export function joinDocuments({ cluster, host, discovery, certificateKey }: Join
     apiVersion: api,
     kind: 'JoinConfiguration',
     discovery,
-    nodeRegistration: registration(cluster, host),
+    nodeRegistration: { ...registration(cluster, host), ...firstTaints(host) },
     timeouts: { etcdAPICall: '5m0s' },
     ...(host.roles.includes('master')
       ? {
@@ -230,6 +230,12 @@ function registration(cluster: Cluster, host: Host): JsonObject {
     // A control-plane node that is also a worker accepts all pods.
     ...(host.roles.includes('master') && host.roles.includes('worker') ? { taints: [] } : {}),
   };
+}
+
+/** A worker registers with its taints, before any pod can land on it. */
+function firstTaints({ roles, taints }: Host): JsonObject {
+  if (roles.includes('master') || taints.length === 0) return {};
+  return { taints: taints.map(({ key, value, effect }) => ({ key, ...(value ? { value } : {}), effect })) };
 }
 
 /** On a disk of its own, etcd's directory has lost+found. trivet's preflight has refused the data of another etcd. */

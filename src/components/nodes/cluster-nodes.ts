@@ -13,6 +13,8 @@ export interface ClusterNode {
   readonly internalAddress: string | undefined;
   /** From /etc/machine-id. Absent: the kubelet has not reported it yet. */
   readonly machineId?: string | undefined;
+  /** Set by a cloud provider. */
+  readonly providerId?: string | undefined;
   /** Its pod range; undefined until the controller manager has assigned one. */
   readonly podCidr: string | undefined;
   readonly ready: boolean;
@@ -120,6 +122,7 @@ export function nodeOf(node: NodeObject): ClusterNode {
     name: node.metadata.name,
     internalAddress: node.status?.addresses?.find((address) => address.type === 'InternalIP')?.address,
     machineId: node.status?.nodeInfo?.machineID || undefined,
+    providerId: node.spec?.providerID,
     podCidr: node.spec?.podCIDR,
     ready: node.status?.conditions?.some((condition) => condition.type === 'Ready' && condition.status === 'True') ?? false,
     labels: node.metadata.labels ?? {},
@@ -136,6 +139,7 @@ export interface NodeObject {
   };
   readonly spec?: {
     readonly podCIDR?: string;
+    readonly providerID?: string;
     readonly taints?: readonly { readonly key: string; readonly value?: string; readonly effect: string }[];
   };
   readonly status?: {

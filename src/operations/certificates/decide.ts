@@ -30,6 +30,7 @@ export const decideRenewal = guarded(async (site, _: undefined): Promise<Guarded
     exempt: {
       move: anyTime,
       upgrade: anyTime,
+      writes: 'a renewal can be interrupted anywhere, and may be what repairs a webhook',
       version: 'certificates do not depend on it',
       ...(expired.length + kubelets.length > 0 && { members: urgent, settings: urgent }),
     },

@@ -76,7 +76,8 @@ export async function proposeMove(site: Site, request: MoveRequest, read: ReadFa
   const backupAfter = move.servers.from === move.servers.to ? undefined : after;
   const how = { backup, backupAfter, retire, wasKept, unusedSeconds, skipPodCheck };
   const clients = continues && retire !== 'later' ? await clientsToday(cluster, move, read) : [];
-  return { ...checked, operation: endpointMove(move, how), outcome: { kind: 'move', leg: { move, how, back, ahead, clients } } };
+  const exempt = continues || back ? { writes: 'a webhook may be down until this run has given it an endpoint' } : {};
+  return { ...checked, exempt, operation: endpointMove(move, how), outcome: { kind: 'move', leg: { move, how, back, ahead, clients } } };
 }
 
 /** The cluster with an endpoint in between, which its file does not name. */

@@ -29,6 +29,7 @@ export const decideFix = guarded(async (site, problems: readonly Problem[], read
       settings: unused,
       version: unused,
       upgrade: unused,
+      writes: unused,
       ...(!writesEndpoint && { endpoint: unused, move: unused }),
     },
   };

@@ -42,7 +42,9 @@ export async function proposeRemove(site: Site, request: RemoveRequest, read: Re
     exempt: {
       upgrade: needed,
       move: needed,
-      members: 'planRemoval() checks them, together with the hosts that have not joined yet',
+      ...(remaining.length > cluster.hosts.length && {
+        members: 'planRemoval() has checked them, with the hosts that have not joined yet',
+      }),
       ...(moving && { settings: 'the move applies them' }),
     },
   };

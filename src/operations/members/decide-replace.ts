@@ -61,10 +61,16 @@ async function joinFirst(site: Site, request: ReplaceRequest, joining: Replacing
     return { ...removal, outcome: { ...joining, order, quorum: removal.outcome.quorum } };
   }
   const cluster = address === undefined ? site.cluster : { ...site.cluster, hosts: [...site.cluster.hosts, host] };
-  const { quorum } = await planRemoval(cluster, { names: [old], drainSeconds, joining: [host], joinsFirst: true }, read);
+  const { quorum, leaving } = await planRemoval(cluster, { names: [old], drainSeconds, joining: [host], joinsFirst: true }, read);
   const checked = await runPreflight({ ...site, cluster }, up, read);
   refuseSkipped(checked.cluster, host);
-  return { ...checked, cluster: keepingHosts(checked.cluster, cluster.hosts), operation: up, outcome: { ...joining, order, quorum } };
+  return {
+    ...checked,
+    cluster: keepingHosts(checked.cluster, cluster.hosts),
+    operation: up,
+    leavingNext: leaving,
+    outcome: { ...joining, order, quorum },
+  };
 }
 
 async function leaveFirst(site: Site, request: ReplaceRequest, joining: ReplacingHost, read: ReadFact): Promise<Guarded<ReplaceOutcome>> {

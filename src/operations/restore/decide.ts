@@ -74,6 +74,7 @@ const ontoExisting: Exemptions = {
   version: 'judgeRestore() compares the version on the hosts with that of the backup',
   members: 'judgeRestore() checks them without the API, which may be down',
   settings: 'a restore applies none',
+  writes: 'it replaces all objects, also those that refuse writes',
   move: 'data can be lost during a move too',
   upgrade: 'data can be lost during an upgrade too',
 };

@@ -31,6 +31,7 @@ export interface UpgradeOutcome extends PlannedUpgrade {
 }
 
 const everyHost = { name: 'upgrade', needs: 'every-host' } as const;
+const underWay = { exempt: { writes: 'a webhook may be down until this run has brought its node back' } };
 
 export const decideUpgrade = guarded(async (site, request: UpgradeRequest, read): Promise<Guarded<UpgradeOutcome>> => {
   const { wanted, statesVersion, drainSeconds, allowRemovedApis, prepare, run } = request;
@@ -64,7 +65,12 @@ export const decideUpgrade = guarded(async (site, request: UpgradeRequest, read)
     if (run === 'first') await refusePendingChanges(site, given, from);
   }
   if (prepare) return { ...checked, operation: prepareUpgrade(bundles), outcome: { ...planned, parts: [] } };
-  return { ...checked, operation: upgrade(checked.cluster, how), outcome: { ...planned, parts: upgradeParts(cluster, how) } };
+  return {
+    ...checked,
+    ...(continues && underWay),
+    operation: upgrade(checked.cluster, how),
+    outcome: { ...planned, parts: upgradeParts(cluster, how) },
+  };
 });
 
 export const decideRollback = guarded(
@@ -80,7 +86,7 @@ export const decideRollback = guarded(
     const how = { bundles: found.map(({ bundle }) => bundle), drainSeconds, backup: backupBefore('going back to', from) };
     const checked = await runPreflight({ ...site, cluster }, everyHost, read);
     const outcome = { from: to, path: [from], continues: false, parts: rollbackParts(cluster, how) };
-    return { ...checked, operation: rollback(checked.cluster, how), outcome };
+    return { ...checked, ...underWay, operation: rollback(checked.cluster, how), outcome };
   },
 );
 

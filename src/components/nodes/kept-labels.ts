@@ -1,0 +1,137 @@
+/** Phases: a node that leaves and joins again under its name keeps its labels, taints and annotations, whoever has set them. */
+
+import { createHash } from 'node:crypto';
+import { type Cluster, type JsonObject, type LeavingHost, masters, nodes, reachableHosts } from '../../model/cluster.ts';
+import type { Host } from '../../model/host.ts';
+import type { Phase } from '../../model/phase.ts';
+import type { Step } from '../../model/step.ts';
+import { workerLabel } from '../addons/dns.ts';
+import { apiList, itemsOf } from '../kubeadm/api-list.ts';
+import { completedMaster } from '../kubeadm/joining.ts';
+import { kubernetesState } from '../kubeadm/kubernetes-state.ts';
+import { shellProgram } from '../shell-program.ts';
+import { controlPlaneLabel } from './cluster-members.ts';
+import type { ClusterNode } from './cluster-nodes.ts';
+import { answeringCluster } from './living-cluster.ts';
+import { masterTaint, taintText } from './node-labels.ts';
+
+/** On the ConfigMaps in kube-system that hold a node between its deletion and its return, also if the run is interrupted. */
+const recordLabel = 'trivet.dev/kept-node';
+
+export const keepLabels: Phase = {
+  name: 'keep-labels',
+  summary: 'record the labels and taints of nodes that join again',
+  usualSeconds: 1,
+  hosts: masters,
+  adopted: true,
+  plan: async ({ cluster, host, read }) => {
+    const returning = cluster.hosts.filter(({ name }) => cluster.leaving?.some((one) => one.host.name === name));
+    if (returning.length === 0) return [];
+    const { master, nodes: known } = await answeringCluster(cluster, read);
+    if (master !== host) return [];
+    return returning.flatMap((one) => {
+      const node = known.find(({ name }) => name === one.name);
+      if (node === undefined || !hasOwn(node, one)) return [];
+      const metadata = { name: `trivet-node-${one.name}`, namespace: 'kube-system', labels: { [recordLabel]: '' } };
+      const record = { apiVersion: 'v1', kind: 'ConfigMap', metadata, data: { node: JSON.stringify(successor(node, one)) } };
+      return [step(host, 'keep', one.name, `record the labels and taints of ${one.name}`, record)];
+    });
+  },
+};
+
+/** Before the join: a kubelet takes over the node that it finds, so no pod can land on it without its taints. */
+export const restoreLabels: Phase = {
+  name: 'restore-labels',
+  summary: 'register nodes that join again with their labels and taints',
+  usualSeconds: 1,
+  hosts: masters,
+  adopted: true,
+  plan: async ({ cluster, host, read }) => {
+    if (host !== (await completedMaster(cluster, read))) return [];
+    const hosts = reachableHosts(cluster, nodes(cluster));
+    const states = await Promise.all(hosts.map((one) => read(one, kubernetesState)));
+    const joining = hosts.filter((_, index) => !states[index]?.completed);
+    if (joining.length === 0) return [];
+    const path = `/api/v1/namespaces/kube-system/configmaps?labelSelector=${recordLabel}`;
+    const records = itemsOf(await read(host, apiList<{ readonly metadata: { readonly name: string } }>(path)), 'the recorded nodes');
+    const recorded = joining.filter(({ name }) => records.some(({ metadata }) => metadata.name === `trivet-node-${name}`));
+    return recorded.map(({ name }) => step(host, 'restore', name, `register ${name} with its former labels and taints`));
+  },
+};
+
+/** One line for each node that leaves for good with labels or taints that the cluster file does not have. */
+export function lostLabels({ hosts }: Cluster, leaving: readonly LeavingHost[], known: readonly ClusterNode[]): readonly string[] {
+  return leaving.flatMap(({ host }) => {
+    const node = known.find(({ name }) => name === host.name);
+    const lost = node === undefined || hosts.some(({ name }) => name === host.name) ? [] : byHand(node, host);
+    const more = lost.length > 8 ? ` and ${lost.length - 8} more` : '';
+    return lost.length === 0
+      ? []
+      : [`labels and taints of ${host.name} that are not in the cluster file: ${lost.slice(0, 8).join(', ')}${more}`];
+  });
+}
+
+/** The kubelet and kubeadm set these again; a join is complete once the role is there. */
+const automaticLabel = new RegExp(
+  `^((beta\\.)?kubernetes\\.io/(arch|os|hostname)|node\\.kubernetes\\.io/exclude-from-external-load-balancers|${controlPlaneLabel})$`,
+);
+/** They describe the state of the former installation. */
+const automaticTaint = /^node\.(cloudprovider\.)?kubernetes\.io\//;
+const automaticAnnotation =
+  /^[^/]*(kubernetes\.io|flannel\.alpha\.coreos\.com|projectcalico\.org|cilium\.io|ovn\.org)\/|^trivet\.dev\/(?!labels$|taints$)/;
+const ownersAnnotation = /^cluster-autoscaler\.kubernetes\.io\//;
+
+function byHand({ labels, taints }: ClusterNode, host: Host): readonly string[] {
+  const declared = [masterTaint, ...host.taints.map(taintText)];
+  return [
+    ...Object.entries(labels).flatMap(([key, value]) =>
+      automaticLabel.test(key) || key === workerLabel || host.labels[key] === value ? [] : [`${key}=${value}`],
+    ),
+    ...taints.filter((taint) => !automaticTaint.test(taint) && !declared.includes(taint)),
+  ];
+}
+
+function hasOwn(node: ClusterNode, host: Host): boolean {
+  const others = Object.keys(keptAnnotations(node)).filter((key) => !key.startsWith('trivet.dev/'));
+  return byHand(node, host).length + others.length > 0 || isCordonedByOwner(node);
+}
+
+function keptAnnotations({ annotations }: ClusterNode): JsonObject {
+  return Object.fromEntries(Object.entries(annotations).filter(([key]) => ownersAnnotation.test(key) || !automaticAnnotation.test(key)));
+}
+
+function isCordonedByOwner({ taints, annotations }: ClusterNode): boolean {
+  return (
+    taints.includes('node.kubernetes.io/unschedulable:NoSchedule') &&
+    !['trivet.dev/leaving', 'trivet.dev/upgrade'].some((mark) => mark in annotations)
+  );
+}
+
+function successor(node: ClusterNode, host: Host): JsonObject {
+  const texts = [...node.taints.filter((taint) => !automaticTaint.test(taint)), ...host.taints.map(taintText)];
+  const taints = texts.map((text) => {
+    const [, key = '', value, effect = ''] = /^([^=:]+)(?:=(.*))?:(\w+)$/.exec(text) ?? [];
+    return [`${key}:${effect}`, { key, ...(value !== undefined && { value }), effect }] as const;
+  });
+  const labels = Object.fromEntries(Object.entries(node.labels).filter(([key]) => !automaticLabel.test(key)));
+  return {
+    apiVersion: 'v1',
+    kind: 'Node',
+    metadata: { name: node.name, labels: { ...labels, ...host.labels }, annotations: keptAnnotations(node) },
+    spec: { taints: [...new Map(taints).values()], unschedulable: isCordonedByOwner(node), providerID: node.providerId ?? '' },
+  };
+}
+
+function step(on: Host, verb: 'keep' | 'restore', node: string, title: string, record?: JsonObject): Step {
+  const stdin = JSON.stringify(record ?? {});
+  const digest = createHash('sha256').update(stdin).digest('hex');
+  const program = shellProgram('components/nodes/kept-labels.sh', { node, digest, server: `https://${on.internalAddress}:6443` });
+  const run = (word: string) => ['sh', '-c', program, 'kept-labels', word];
+  const hint = `kubectl -n kube-system get configmap trivet-node-${node} -o yaml`;
+  return {
+    id: `${verb}-labels/${node}`,
+    host: on.name,
+    title,
+    action: { kind: 'command', argv: run(verb), check: run(`is-${verb}`), ...(record && { stdin }), timeoutSeconds: 90, hint },
+  };
+}

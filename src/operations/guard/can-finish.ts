@@ -1,0 +1,28 @@
+/** The guard's third question: will the cluster accept every write after the point of no return? */
+
+import { joiningNodes } from '../../components/admission/accepts-writes.ts';
+import { awaitFinalizers, refusedWrites } from '../../components/admission/trial-writes.ts';
+import { writesOf } from '../../components/admission/writes.ts';
+import { livingCluster } from '../../components/nodes/living-cluster.ts';
+import { currentSettings } from '../../components/settings/cluster-settings.ts';
+import { sameSettings, wantedSettings } from '../../components/settings/settings.ts';
+import type { Problem } from '../../model/check.ts';
+import type { Cluster, LeavingHost } from '../../model/cluster.ts';
+import type { ReadFact } from '../../model/fact.ts';
+import { unlessUnreadable } from '../../model/failure.ts';
+
+/** Finds nothing in a new cluster, and in one whose API does not answer: `up` may be about to repair it. */
+export async function writeProblems(cluster: Cluster, leaving: readonly LeavingHost[], read: ReadFact): Promise<readonly Problem[]> {
+  const living = await livingCluster(cluster, read);
+  if (living === undefined) return [];
+  const { master, nodes } = living;
+  const before = await unlessUnreadable(currentSettings(cluster, master, read));
+  const changes = {
+    joining: await joiningNodes(cluster, read),
+    leaving,
+    settings: before !== undefined && !sameSettings({ ...before }, { ...wantedSettings(cluster, before) }),
+    rollout: cluster.upgradesFrom !== undefined || cluster.movesEndpoint === true,
+  };
+  const awaited = nodes.filter(({ annotations }) => annotations[awaitFinalizers] === 'true').map(({ name }) => name);
+  return refusedWrites(master, writesOf(changes, master.name), new Set(awaited), read);
+}
