@@ -1,7 +1,8 @@
 /** The guard: the questions that every operation must answer before it changes a cluster, unless it names an exemption. */
 
-import { lostLabels } from '../components/nodes/kept-labels.ts';
-import { answeringCluster } from '../components/nodes/living-cluster.ts';
+import { joiningNodes } from '../components/admission/accepts-writes.ts';
+import { removalEffects } from '../components/drain/drain-effects.ts';
+import { lostLabels } from '../components/kept-labels/kept-labels.ts';
 import { batchingFactReader } from '../engine/fact-reader.ts';
 import type { Problem } from '../model/check.ts';
 import type { LeavingHost } from '../model/cluster.ts';
@@ -18,6 +19,8 @@ export type Exemptions = Readonly<Partial<Record<FileCheck | 'writes', string>>>
 
 export interface Guarded<Outcome> extends Proposal<Outcome> {
   readonly exempt?: Exemptions;
+  /** Besides what the guard finds on the hosts that leave. */
+  readonly destroys?: readonly string[];
   /** Hosts that leave in the next run of the same command. The operator is asked only once. */
   readonly leavingNext?: readonly LeavingHost[];
 }
@@ -42,7 +45,7 @@ export function guarded<Request, Outcome>(
     const read = batchingFactReader(site);
     // Where a wrong file looks for etcd, a healthy cluster has no members and no data.
     if (!preflight) await refuseOtherCluster(site.cluster, read, { anyTopology });
-    const { exempt = {}, leavingNext = [], ...proposal } = await propose(site, request, read);
+    const { exempt = {}, leavingNext = [], destroys = [], ...proposal } = await propose(site, request, read);
     const { cluster } = proposal;
     const leaving = [...(cluster.leaving ?? []), ...leavingNext];
     // 1. Does the file fit this cluster?
@@ -51,17 +54,14 @@ export function guarded<Request, Outcome>(
     // 2. Is what we believe true?
     await refuseLivingNodes(site, cluster, leaving, read);
     // 3. Will the cluster let us finish? 4. What is destroyed?
-    const writes = 'writes' in exempt || proposal.operation === undefined ? [] : await writeProblems(cluster, leaving, read);
-    report(site, writes, 'the cluster would not let this operation finish');
-    const known = leaving.length === 0 ? [] : (await answeringCluster(cluster, read)).nodes;
-    return {
-      ...proposal,
-      destroys: lostLabels(
-        { ...cluster, hosts: cluster.hosts.filter((host) => !leavingNext.some((one) => one.host === host)) },
-        leaving,
-        known,
-      ),
-    };
+    const joinedBefore = leavingNext.length === 0 ? [] : await joiningNodes(cluster, read);
+    const [writes, drain, labels] = await Promise.all([
+      'writes' in exempt || proposal.operation === undefined ? [] : writeProblems(cluster, leaving, read),
+      removalEffects(cluster, leaving, read, joinedBefore),
+      lostLabels(cluster, leaving, read),
+    ]);
+    report(site, [...writes, ...drain.problems], 'the cluster would not let this operation finish');
+    return { ...proposal, destroys: [...destroys, ...drain.destroys, ...labels] };
   };
 }
 

@@ -1,6 +1,7 @@
 /** trivet remove and trivet replace: hosts leave a running cluster, and others may take their place. */
 
 import { addons } from '../components/addons/addons.ts';
+import { acceptsWrites } from '../components/admission/accepts-writes.ts';
 import { backups } from '../components/backup/backups.ts';
 import { binaries } from '../components/binaries/binaries.ts';
 import { certificateRenewal } from '../components/certificates/certificate-renewal.ts';
@@ -16,6 +17,7 @@ import { barWorkers } from '../components/fencing/worker-fencing.ts';
 import { clearLeftovers } from '../components/host/clear-leftovers.ts';
 import { machine } from '../components/host/host.ts';
 import { releaseVip } from '../components/keepalived/release-vip.ts';
+import { keepLabels } from '../components/kept-labels/kept-labels.ts';
 import { kernelState, restoredKernelState } from '../components/kernel-state/kernel-state.ts';
 import { kubeadmReset } from '../components/kubeadm/kubeadm-reset.ts';
 import { finish } from '../components/nodes/finish.ts';
@@ -41,6 +43,8 @@ const { undo, proveGone } = undoEverything(({ leaving = [] }) =>
 const leave: readonly Stage[] = [
   parallel(cordon),
   { ...rolling([drain, detachVolumes], []), atOnce: tenthOfWorkers },
+  parallel(acceptsWrites, keepLabels),
+  // The point of no return.
   parallel(releaseVip, clearLeftovers),
   parallel(leaveEtcd),
   parallel(kubeadmReset),
@@ -111,4 +115,4 @@ export function withBackup(operation: Operation, leaving: readonly Host[], joini
 }
 
 /** By stage: beside the backup, and then those of `leave`. The stages of `up` find them done. */
-const preparation: readonly (readonly Phase[])[] = [[packages, binaries], [runtime, kernelState], [], [], [images]];
+const preparation: readonly (readonly Phase[])[] = [[packages, binaries], [runtime, kernelState], [], [], [], [images]];

@@ -12,6 +12,7 @@ import { etcdRedundancy } from '../components/etcd/etcd-redundancy.ts';
 import { fencedBalancers } from '../components/fencing/balancer-fencing.ts';
 import { fencing, joinersFencing } from '../components/fencing/fencing.ts';
 import { machine } from '../components/host/host.ts';
+import { restoreLabels } from '../components/kept-labels/kept-labels.ts';
 import { kernelState, restoredKernelState } from '../components/kernel-state/kernel-state.ts';
 import { firstMaster } from '../components/kubeadm/first-master.ts';
 import { joinMasters } from '../components/kubeadm/join-masters.ts';
@@ -50,6 +51,7 @@ export const up: Operation = {
     parallel(firstMaster, images, staleLearners),
     rolling([replacedRuntime], servingChecks),
     ...settings,
+    parallel(restoreLabels),
     parallel(joinersFencing, joinMasters, joinWorkers, registeredNodes, addons),
     parallel(podNetwork, fencing, certificateRenewal, backups),
     parallel(restoredKernelState, fencedBalancers, movableVip),

@@ -9,6 +9,7 @@ import { installedPackages } from '../../src/components/packages/installed-packa
 import type { RunResult } from '../../src/model/connection.ts';
 import type { Host } from '../../src/model/host.ts';
 import { addonAnswers } from './addon-answers.ts';
+import { admissionAnswers } from './admission-answers.ts';
 import { balancerAnswers } from './balancer-answers.ts';
 import { drainAnswers } from './drain-answers.ts';
 import { etcdAnswers } from './etcd-answers.ts';
@@ -49,6 +50,7 @@ export function kubernetesMachine({
     answers: [
       ...answers,
       drainAnswers(cluster),
+      admissionAnswers(cluster),
       moveAnswers(cluster),
       upgradeAnswers(cluster),
       settingsAnswers(cluster),

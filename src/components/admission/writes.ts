@@ -33,7 +33,9 @@ export function writesOf({ joining, leaving, settings, rollout }: Changes, node:
     ...(joins || rollout ? [startPod, change('label the nodes', `/api/v1/nodes/${node}`)] : []),
     ...(gone.some(isRecorded) ? [create('record a host that leaves', `${system}/configmaps`, 'trivet-removed-trial')] : []),
     ...(settings || rollout ? ['kubeadm-config', 'kubelet-config', 'kube-proxy'].map(changeConfigMap) : []),
-    ...(rollout ? addonWrites : []),
+    ...(rollout ? [changeKubeProxy] : []),
+    // CoreDNS has a replica for each control-plane node.
+    ...(rollout || [...joining, ...gone.map(({ host }) => host)].some(({ roles }) => roles.includes('master')) ? [changeDns] : []),
     ...gone.flatMap(({ host: { name } }): readonly Write[] => [
       change(`cordon the node ${name}`, `/api/v1/nodes/${name}`),
       // With a body, the API ignores the options in the URL.
@@ -66,10 +68,8 @@ const startPod: Write = {
   sample: true,
 };
 
-const addonWrites = [
-  change('change the DaemonSet kube-proxy', '/apis/apps/v1/namespaces/kube-system/daemonsets/kube-proxy'),
-  change('change the Deployment coredns', '/apis/apps/v1/namespaces/kube-system/deployments/coredns'),
-];
+const changeKubeProxy = change('change the DaemonSet kube-proxy', '/apis/apps/v1/namespaces/kube-system/daemonsets/kube-proxy');
+const changeDns = change('change the Deployment coredns', '/apis/apps/v1/namespaces/kube-system/deployments/coredns');
 
 function changeConfigMap(name: string): Write {
   return change(`change the ConfigMap ${name}`, `${system}/configmaps/${name}`);

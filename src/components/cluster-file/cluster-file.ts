@@ -82,6 +82,8 @@ function secretStep(text: string, host: string, address: string): Step {
         address,
       ],
       timeoutSeconds: 90,
+      // Each control-plane node has the file too.
+      optional: true,
       hint: 'kubectl -n kube-system get secrets shows whether the API answers',
     },
   };

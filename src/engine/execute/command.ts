@@ -18,11 +18,17 @@ import { redact } from '../redact.ts';
  */
 export async function runCommand(session: HostSession, step: Step, action: CommandAction): Promise<'changed' | 'unchanged'> {
   if (action.installs !== undefined) await session.receipt.record({ kind: 'packages', names: action.installs });
-  const limitSeconds = action.once ? 0 : action.timeoutSeconds;
-  return patiently({ ...session, task: step.id, limitSeconds }, async (attempt) => {
+  const limitSeconds = action.once || action.optional ? 0 : action.timeoutSeconds;
+  const running = patiently({ ...session, task: step.id, limitSeconds }, async (attempt) => {
     const outcome = await runOnce(session, step, action);
     // What a failed attempt has changed, the next one finds done.
     return attempt > 0 ? 'changed' : outcome;
+  });
+  return running.catch((error: unknown) => {
+    if (!action.optional || !(error instanceof Failure) || error.code !== 'STEP_FAILED') throw error;
+    const message = `could not ${step.title} (${error.findings.at(-1) ?? error.message}); the next trivet up tries again`;
+    session.emit({ kind: 'warning', host: step.host, message });
+    return 'unchanged';
   });
 }
 

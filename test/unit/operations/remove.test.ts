@@ -393,11 +393,12 @@ describe('withBackup', () => {
 
   test('nothing leaves etcd before the backup is made, and a new host is prepared in the meantime', () => {
     const stages = phasesOf(withBackup(replace, [m1], [m4]));
-    expect(stages.slice(0, 6)).toEqual([
+    expect(stages.slice(0, 7)).toEqual([
       'machine',
       'backup,packages,binaries',
       'cordon,runtime,kernel-state',
       'drain,detach-volumes',
+      'accepts-writes,keep-labels',
       'release-vip,clear-leftovers',
       'leave-etcd,images',
     ]);

@@ -2,18 +2,20 @@
 
 import { createHash } from 'node:crypto';
 import { type Cluster, type JsonObject, type LeavingHost, masters, nodes, reachableHosts } from '../../model/cluster.ts';
+import type { ReadFact } from '../../model/fact.ts';
 import type { Host } from '../../model/host.ts';
 import type { Phase } from '../../model/phase.ts';
 import type { Step } from '../../model/step.ts';
 import { workerLabel } from '../addons/dns.ts';
+import { cordonMark } from '../drain/drain-phases.ts';
 import { apiList, itemsOf } from '../kubeadm/api-list.ts';
 import { completedMaster } from '../kubeadm/joining.ts';
 import { kubernetesState } from '../kubeadm/kubernetes-state.ts';
+import { controlPlaneLabel } from '../nodes/cluster-members.ts';
+import type { ClusterNode } from '../nodes/cluster-nodes.ts';
+import { answeringCluster } from '../nodes/living-cluster.ts';
+import { masterTaint, taintText } from '../nodes/node-labels.ts';
 import { shellProgram } from '../shell-program.ts';
-import { controlPlaneLabel } from './cluster-members.ts';
-import type { ClusterNode } from './cluster-nodes.ts';
-import { answeringCluster } from './living-cluster.ts';
-import { masterTaint, taintText } from './node-labels.ts';
 
 /** On the ConfigMaps in kube-system that hold a node between its deletion and its return, also if the run is interrupted. */
 const recordLabel = 'trivet.dev/kept-node';
@@ -25,7 +27,7 @@ export const keepLabels: Phase = {
   hosts: masters,
   adopted: true,
   plan: async ({ cluster, host, read }) => {
-    const returning = cluster.hosts.filter(({ name }) => cluster.leaving?.some((one) => one.host.name === name));
+    const returning = returningHosts(cluster);
     if (returning.length === 0) return [];
     const { master, nodes: known } = await answeringCluster(cluster, read);
     if (master !== host) return [];
@@ -60,15 +62,22 @@ export const restoreLabels: Phase = {
 };
 
 /** One line for each node that leaves for good with labels or taints that the cluster file does not have. */
-export function lostLabels({ hosts }: Cluster, leaving: readonly LeavingHost[], known: readonly ClusterNode[]): readonly string[] {
-  return leaving.flatMap(({ host }) => {
+export async function lostLabels(cluster: Cluster, leaving: readonly LeavingHost[], read: ReadFact): Promise<readonly string[]> {
+  const returning = returningHosts(cluster);
+  const gone = leaving.filter(({ host }) => !returning.some(({ name }) => name === host.name));
+  const known = gone.length === 0 ? [] : (await answeringCluster(cluster, read)).nodes;
+  return gone.flatMap(({ host }) => {
     const node = known.find(({ name }) => name === host.name);
-    const lost = node === undefined || hosts.some(({ name }) => name === host.name) ? [] : byHand(node, host);
+    const lost = node === undefined ? [] : byHand(node, host);
     const more = lost.length > 8 ? ` and ${lost.length - 8} more` : '';
     return lost.length === 0
       ? []
       : [`labels and taints of ${host.name} that are not in the cluster file: ${lost.slice(0, 8).join(', ')}${more}`];
   });
+}
+
+function returningHosts({ hosts, leaving = [] }: Cluster): readonly Host[] {
+  return hosts.filter(({ name }) => leaving.some(({ host }) => host.name === name));
 }
 
 /** The kubelet and kubeadm set these again; a join is complete once the role is there. */
@@ -102,8 +111,7 @@ function keptAnnotations({ annotations }: ClusterNode): JsonObject {
 
 function isCordonedByOwner({ taints, annotations }: ClusterNode): boolean {
   return (
-    taints.includes('node.kubernetes.io/unschedulable:NoSchedule') &&
-    !['trivet.dev/leaving', 'trivet.dev/upgrade'].some((mark) => mark in annotations)
+    taints.includes('node.kubernetes.io/unschedulable:NoSchedule') && ![true, false].some((leaves) => cordonMark(leaves) in annotations)
   );
 }
 
@@ -125,7 +133,7 @@ function successor(node: ClusterNode, host: Host): JsonObject {
 function step(on: Host, verb: 'keep' | 'restore', node: string, title: string, record?: JsonObject): Step {
   const stdin = JSON.stringify(record ?? {});
   const digest = createHash('sha256').update(stdin).digest('hex');
-  const program = shellProgram('components/nodes/kept-labels.sh', { node, digest, server: `https://${on.internalAddress}:6443` });
+  const program = shellProgram('components/kept-labels/kept-labels.sh', { node, digest, server: `https://${on.internalAddress}:6443` });
   const run = (word: string) => ['sh', '-c', program, 'kept-labels', word];
   const hint = `kubectl -n kube-system get configmap trivet-node-${node} -o yaml`;
   return {
