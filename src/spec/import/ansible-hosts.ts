@@ -44,6 +44,22 @@ export const ansibleHints: Hints = {
   'ansible_*': notNeeded,
 };
 
+/** Settings that trivet would read if they did not contain an expression. */
+export function computedNotes({ computedOf }: Inventory, hosts: readonly string[]): readonly Note[] {
+  const settings = Array.from(new Set(hosts.flatMap(computedOf)));
+  return settings.length === 0 ? [] : [{ settings, text: 'only Ansible can compute the value: set it in this file by hand' }];
+}
+
+/** Hosts outside the groups that the tool's reader knows. */
+export function otherHostNotes({ hostsOf }: Inventory, known: readonly string[]): readonly Note[] {
+  const used = new Set(hostsOf(...known));
+  const others = hostsOf('all').filter((host) => !used.has(host) && host !== 'localhost');
+  return others.length === 0 ? [] : [{ settings: others, text: 'left out: in no group of control-plane nodes, workers or etcd' }];
+}
+
+export const registryHint =
+  'name mirrors, logins and CA certificates in spec.registries; for a registry without TLS, a mirror with http://';
+
 /** Both passwords of a host, if they differ: trivet has one for SSH and sudo. */
 export function passwordNotes(inventory: Inventory, hosts: readonly string[]): readonly Note[] {
   const differ = hosts.filter((host) => {

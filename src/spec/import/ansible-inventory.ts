@@ -4,6 +4,7 @@
  */
 
 import { Failure } from '../../model/failure.ts';
+import { isRecord, listOf } from '../../model/json.ts';
 import { record } from '../record.ts';
 import { type Group, readGroups, type Variables } from './ansible-groups.ts';
 import type { ParsedFile, Source, SourceFile } from './foreign-cluster.ts';
@@ -18,9 +19,13 @@ export interface Inventory {
   readonly variablesOf: (host: string) => Variables;
   /** Files that are encrypted as a whole, and lines that are not understood. */
   readonly problems: readonly string[];
+  /** Those of the variables in `read` that have lost a value for this host, because only Ansible can compute it. */
+  readonly computedOf: (host: string) => readonly string[];
 }
 
 export interface InventoryOptions {
+  /** Variables whose values reach the new file. */
+  readonly read?: ReadonlySet<string>;
   /** Variables that win over all others, as `ansible-playbook -e` does. */
   readonly extra?: Variables;
   /** Groups that the tool defines itself, with their children. */
@@ -28,7 +33,11 @@ export interface InventoryOptions {
 }
 
 /** Throws CLUSTER_FILE if a file with variables is not valid YAML. */
-export function readInventory(main: ParsedFile, source: Source, { extra = {}, groups: implied = {} }: InventoryOptions = {}): Inventory {
+export function readInventory(
+  main: ParsedFile,
+  source: Source,
+  { read = new Set(), extra = {}, groups: implied = {} }: InventoryOptions = {},
+): Inventory {
   const problems: string[] = [];
   const groups = readGroups(main, problems);
   for (const [name, children] of Object.entries(implied)) {
@@ -68,13 +77,19 @@ export function readInventory(main: ParsedFile, source: Source, { extra = {}, gr
     ];
     return Object.fromEntries(sources.flatMap((variables) => Object.entries(variables ?? {})));
   };
-  const known = new Map<string, Variables>();
-  const variablesOf = (host: string): Variables => {
-    const found = known.get(host) ?? expanded(givenOf(host));
+  const known = new Map<string, ReturnType<typeof withoutComputed>>();
+  const of = (host: string) => {
+    const found = known.get(host) ?? withoutComputed(expanded(givenOf(host), host), read);
     known.set(host, found);
     return found;
   };
-  return { hostsOf, groups: Array.from(groups.keys()), variablesOf, problems };
+  return {
+    hostsOf,
+    groups: Array.from(groups.keys()),
+    variablesOf: (host) => of(host).variables,
+    computedOf: (host) => of(host).computed,
+    problems,
+  };
 }
 
 /** How far each group is from the top: the variables of a child win. */
@@ -114,8 +129,8 @@ export function readVariables(file: SourceFile, problems: string[]): Variables {
 }
 
 /** Replaces `{{ name }}`. Other expressions stay: only Ansible can compute them. */
-function expanded(variables: Variables): Variables {
-  const known = new Map<string, unknown>();
+function expanded(variables: Variables, host: string): Variables {
+  const known = new Map<string, unknown>([['inventory_hostname', host]]);
   let depth = 0;
   const lookUp = (name: string): unknown => {
     if (known.has(name)) return known.get(name);
@@ -145,7 +160,21 @@ function expanded(variables: Variables): Variables {
   return Object.fromEntries(Object.keys(variables).map((name) => [name, lookUp(name)]));
 }
 
-/** Whether a value has an expression that only Ansible can compute. */
-export function isComputed(value: unknown): boolean {
-  return typeof value === 'string' && /\{[{%]/.test(value);
+/** Removes values with an expression from the variables in `read`. Passwords stay: only their presence matters. */
+function withoutComputed(
+  all: Variables,
+  read: ReadonlySet<string>,
+): { readonly variables: Variables; readonly computed: readonly string[] } {
+  const isComputed = (value: unknown) => typeof value === 'string' && /\{[{%]/.test(value);
+  const computed = Object.keys(all).filter(
+    (name) =>
+      read.has(name) &&
+      !/_pass(word)?$/.test(name) &&
+      [all[name], ...listOf(all[name]), ...Object.values(record(all[name]))].some(isComputed),
+  );
+  const rest = (value: unknown) => {
+    if (Array.isArray(value)) return value.filter((item) => !isComputed(item));
+    return isRecord(value) ? Object.fromEntries(Object.entries(value).filter(([, inner]) => !isComputed(inner))) : undefined;
+  };
+  return { variables: { ...all, ...Object.fromEntries(computed.map((name) => [name, rest(all[name])])) }, computed };
 }

@@ -42,7 +42,7 @@ export function completeCluster(foreign: ForeignCluster, path: string, options: 
     throw new Failure('CLUSTER_FILE', `${path} names no hosts`, { remedy: `name them: trivet init --from ${path} IP IP IP --worker IP` });
   }
   const notes: Note[] = [];
-  const hosts = withNames(withAddresses(foreign.hosts, path, options, notes), notes);
+  const hosts = withWorkers(withNames(withAddresses(foreign, path, options, notes), notes), notes);
   const version = chooseVersion(foreign.version, notes);
   const passwords = passwordVariables(hosts, notes);
   if (foreign.usesOwnUser && hosts.some(({ ssh }) => ssh.user === undefined)) {
@@ -66,12 +66,18 @@ export function completeCluster(foreign: ForeignCluster, path: string, options: 
   };
   const reached = endpointOf(foreign, hosts, options, notes);
   const result = repaired({ ...data, spec: { ...data.spec, ...reached } }, options);
-  return { spec: result.spec, notes: [...notes, ...result.notes, ...foreign.notes] };
+  const all = [...notes, ...result.notes, ...foreign.notes];
+  return { spec: result.spec, notes: all.filter(({ needs }) => needs === undefined || result.kept.includes(needs)) };
 }
 
 type NamedHost = ForeignHost & { readonly name: string };
 
-function withAddresses(hosts: readonly ForeignHost[], path: string, { names }: CompleteOptions, notes: Note[]): readonly ForeignHost[] {
+function withAddresses(
+  { hosts, notes: known }: ForeignCluster,
+  path: string,
+  { names }: CompleteOptions,
+  notes: Note[],
+): readonly ForeignHost[] {
   const ipv4 = (text: string | undefined) => (text === undefined || parseIpv4(text) !== undefined ? text : names.get(text)?.address);
   const found = hosts.map((host) => {
     const internal = ipv4(host.internalAddress);
@@ -81,11 +87,19 @@ function withAddresses(hosts: readonly ForeignHost[], path: string, { names }: C
   if (missing.length > 0) {
     throw new Failure('CLUSTER_FILE', `${missing.length === 1 ? '1 host has' : `${missing.length} hosts have`} no IPv4 address`, {
       remedy: `write the addresses into ${path}, or the names into DNS, /etc/hosts or ~/.ssh/config, and run the command again`,
-      findings: missing.map(({ name, address }) =>
-        name === undefined || name === address ? shown(address) : `${shown(name)}: ${shown(address)}`,
-      ),
+      findings: [
+        ...missing.map(({ name, address }) =>
+          name === undefined || name === address ? shown(address) : `${shown(name)}: ${shown(address)}`,
+        ),
+        ...(known.some(({ settings }) => settings.includes('ansible_host')) ? ['only Ansible can compute ansible_host'] : []),
+      ],
     });
   }
+  const lost = hosts
+    .flatMap(({ address, internalAddress }) => [address, internalAddress ?? address])
+    .filter((text) => ipv4(text) === undefined);
+  if (lost.length > 0)
+    notes.push({ settings: Array.from(new Set(lost), shown), text: 'no IPv4 address, so trivet uses the other address of the host' });
   const jumping = found.filter(({ host }) => names.get(host.address)?.jumps === true).map(({ address }) => address ?? '');
   if (jumping.length > 0) {
     const text = `trivet connects to addresses: add ${jumping.join(' ')} to the Host lines with a ProxyJump or ProxyCommand`;
@@ -96,6 +110,13 @@ function withAddresses(hosts: readonly ForeignHost[], path: string, { names }: C
     const ssh = { ...names.get(host.address)?.ssh, ...own };
     return { ...host, address, ssh, internalAddress: internal === address ? undefined : internal };
   });
+}
+
+/** As plain `trivet init` does. */
+function withWorkers(hosts: readonly NamedHost[], notes: Note[]): readonly NamedHost[] {
+  if (hosts.some(({ roles }) => roles.includes('worker'))) return hosts;
+  notes.push({ settings: ['roles'], text: 'there is no worker, so the control-plane nodes run your pods too' });
+  return hosts.map((host) => (host.roles.includes('master') ? { ...host, roles: [...host.roles, 'worker'] } : host));
 }
 
 /** The file's text, safe to print. */
@@ -209,36 +230,47 @@ function networkOf({ network = {} }: ForeignCluster, notes: Note[]) {
   return {
     podSubnet: subnet(network.podSubnet, 'the pod subnet'),
     serviceSubnet: subnet(network.serviceSubnet, 'the service subnet'),
-    dnsDomain: network.dnsDomain,
+    dnsDomain: network.dnsDomain === undefined ? undefined : dnsName(network.dnsDomain),
   };
+}
+
+/** DNS ignores case and a final dot; Kubernetes accepts neither. */
+function dnsName(text: string): string {
+  return text.toLowerCase().replace(/\.$/, '');
 }
 
 /** The endpoint and its scheme. The address of a control-plane node is none: it would not survive the loss of that host. */
 function endpointOf({ endpoint = {}, scheme }: ForeignCluster, hosts: readonly NamedHost[], { names }: CompleteOptions, notes: Note[]) {
   const given = endpoint.address;
   const address = given === undefined || parseIpv4(given) !== undefined ? given : names.get(given)?.address;
-  const known = (text: string | undefined) => hosts.find((host) => [host.name, host.address, host.internalAddress].includes(text));
-  const name = [endpoint.domain, given].find((text) => text !== undefined && parseIpv4(text) === undefined && known(text) === undefined);
+  const known = (text: string | undefined) => hosts.find((host) => [host.name, host.address, host.internalAddress].includes(text ?? ''));
+  const isName = (text: string) => parseIpv4(text) === undefined && known(text) === undefined && !/^localhost$|:/.test(text);
+  const name = [endpoint.domain, given].flatMap((text) => (text === undefined ? [] : [dnsName(text)])).find(isName);
   // trivet adds these to the certificates itself.
   const own = new Set([name ?? 'apiserver.cluster.local', address, 'localhost', '127.0.0.1']);
-  const extraSANs = Array.from(new Set(endpoint.extraSANs)).filter((each) => !own.has(each) && known(each) === undefined);
+  const extraSANs = Array.from(new Set(endpoint.extraSANs?.map(dnsName))).filter((each) => !own.has(each) && known(each) === undefined);
   const data = { domain: name, port: endpoint.port, extraSANs };
-  const owner = address === undefined ? undefined : known(address);
-  if (given !== undefined && address === undefined) {
-    const text =
-      'no IPv4 address yet, so every node gets a load balancer of its own (scheme local-care). For yours, set scheme: external and controlPlaneEndpoint.address';
-    notes.push({ settings: [`the endpoint ${shown(given)}`], text });
-    return { controlPlaneEndpoint: data, scheme: undefined };
+  if (given === undefined) return { controlPlaneEndpoint: data, scheme };
+  const settings = [`the endpoint ${shown(given)}`];
+  const isLocal = everyScheme.some((one) => [one.name, one.variant].some((each) => each === scheme) && one.address.kind === 'every-node');
+  const local = `every node gets a load balancer of its own (scheme ${isLocal ? scheme : 'local-care'})`;
+  const instead = (text: string, port?: number) => {
+    notes.push({ settings, text });
+    return { controlPlaneEndpoint: { ...data, port }, scheme: isLocal ? scheme : undefined };
+  };
+  const owner = known(address ?? given);
+  if (/^(127\.[\d.]+|0\.0\.0\.0|localhost|\[?::1\]?)$/.test(address ?? given)) {
+    return instead(`a proxy on each node. Instead, ${local}, with its own address and port`);
   }
-  if (owner !== undefined) {
-    const text = `the address of ${owner.name}. Instead, every node gets a load balancer of its own (scheme local-care), and the cluster survives the loss of that host`;
-    notes.push({ settings: [`the endpoint ${shown(given ?? '')}`], text });
-    return { controlPlaneEndpoint: { ...data, port: undefined }, scheme: undefined };
+  if (owner !== undefined)
+    return instead(`the address of ${owner.name}. Instead, ${local}, and the cluster survives the loss of that host`);
+  if (address === undefined) {
+    return instead(`no IPv4 address yet, so ${local}. For yours, set scheme: external and controlPlaneEndpoint.address`, endpoint.port);
   }
   if (everyScheme.some((one) => one.name === scheme && one.balancer === 'user')) {
     const text =
       'your load balancer (scheme external), which must forward to port 6443 of every control-plane node. If nothing has that address yet, delete the line scheme: then trivet keeps it on the control-plane nodes';
-    notes.push({ settings: [`the endpoint ${shown(given ?? '')}`], text });
+    notes.push({ settings, text, needs: 'scheme' });
   }
   return { controlPlaneEndpoint: { ...data, address }, scheme };
 }

@@ -28,6 +28,8 @@ export interface ForeignHost {
 export interface Note {
   readonly settings: readonly string[];
   readonly text: string;
+  /** The note is true only while the new file has this key of spec. */
+  readonly needs?: 'scheme' | 'etcd';
 }
 
 export interface ForeignCluster {

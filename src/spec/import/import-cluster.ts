@@ -52,6 +52,7 @@ export async function importCluster({ source, candidates, below }: ReadSource, o
   }
   const { tool, file } = first;
   if (file.problems.length > 0) {
+    if (isTemplate(file)) throw template(source.path, file);
     throw new Failure('CLUSTER_FILE', `${source.path} cannot be read`, {
       remedy: 'correct the file, and run the command again',
       findings: file.problems,
@@ -82,7 +83,7 @@ export async function importCluster({ source, candidates, below }: ReadSource, o
 function withOverrides(cluster: ForeignCluster, { name, version, scheme, vip, user }: ImportOptions['overrides']): ForeignCluster {
   const hosts = user === undefined ? cluster.hosts : cluster.hosts.map((host) => ({ ...host, ssh: { ...host.ssh, user } }));
   const endpoint = vip === undefined ? cluster.endpoint : { ...cluster.endpoint, address: vip };
-  const chosen = scheme ?? (vip === undefined ? cluster.scheme : undefined);
+  const chosen = scheme ?? (vip === undefined || hosts.some(({ roles }) => roles.includes('lb')) ? cluster.scheme : undefined);
   const named = { name: name ?? cluster.name, version: version ?? cluster.version };
   return { ...cluster, ...named, hosts, scheme: chosen, ...(endpoint === undefined ? {} : { endpoint }) };
 }
@@ -114,9 +115,8 @@ function unrecognised(path: string, files: readonly ParsedFile[], below: readonl
   if (below.length > 0) return fail(`${path} is not the folder of a cluster`, `name one: trivet init --from ${below[0]}`, below);
   if (encrypted.length > 0)
     return fail(`${path} is encrypted with ansible-vault`, 'decrypt a copy: ansible-vault decrypt --output COPY FILE');
-  if (files.some(({ text }) => /\{\{-? *(with|\.Values)\b/.test(text))) {
-    return fail(`${path} is a template`, 'name the Clusterfile that sealos keeps: ~/.sealos/NAME/Clusterfile');
-  }
+  const unfilled = files.find(isTemplate);
+  if (unfilled !== undefined) return template(path, unfilled);
   if (problems.length > 0) return fail(`${path} cannot be read`, 'correct the file, and run the command again', problems.slice(0, 20));
   if (String(apiVersion).startsWith('trivet.dev/')) return fail(`${path} is a cluster file of trivet already`, `trivet plan -f ${path}`);
   if (kind === 'Config' && document !== undefined && 'clusters' in document) {
@@ -129,4 +129,16 @@ function unrecognised(path: string, files: readonly ParsedFile[], below: readonl
     `${path}${what} is not a cluster that trivet recognises`,
     `it reads files of ${known}. Otherwise: trivet init IP IP IP --worker IP`,
   );
+}
+
+/** Outside quotes and comments, the braces of Go's templates and of Jinja are not valid YAML. */
+function isTemplate({ text, problems }: ParsedFile): boolean {
+  return problems.length > 0 && /^[^#"'\n]*\{[{%]/m.test(text);
+}
+
+function template(path: string, { text }: ParsedFile): Failure {
+  const remedy = /sealos|\.Values\b/.test(text)
+    ? 'name the Clusterfile that sealos keeps: ~/.sealos/NAME/Clusterfile'
+    : 'name the file that was made from it, or replace each {{ … }} with its value';
+  return new Failure('CLUSTER_FILE', `${path} is a template`, { remedy });
 }

@@ -6,8 +6,9 @@
 import { Failure } from '../../model/failure.ts';
 import type { Role } from '../../model/host.ts';
 import { record } from '../record.ts';
+import { safeArguments } from './component-arguments.ts';
 import type { ForeignCluster, ForeignHost, Note, Tool } from './foreign-cluster.ts';
-import { foreignEtcd, safeArguments } from './kubeadm.ts';
+import { foreignEtcd } from './kubeadm.ts';
 import { podNetworkNote } from './kubespray.ts';
 import { explain, type Hints, isEmpty, isTrue, notNeeded, ofPlugin, type Settings, settings, textOf } from './settings.ts';
 import { isControlPlaneTaint, labelsOf, taintOf } from './taint-text.ts';
@@ -122,14 +123,15 @@ function readHost(host: Settings, notes: Note[], left: Set<string>): ForeignHost
   const usual = Object.hasOwn(roleOf, kind) ? roleOf[kind] : undefined;
   if (usual === undefined) return leave(`${kind === '' ? 'it has no role' : 'its role is unknown'}`);
   const flags = installFlags(host.list('installFlags'));
-  const untainted = isTrue(host.take('noTaints')) || flags.noTaints;
+  const untainted = isTrue(host.take('noTaints')) || flags.isOn('--no-taints');
+  const runsPods = flags.isOn('--single') || (untainted && (kind === 'controller+worker' || flags.isOn('--enable-worker')));
   for (const setting of host.left()) left.add(setting);
   for (const flag of flags.others) left.add(`installFlags ${flag}`);
   return {
     name,
     address,
     internalAddress: own,
-    roles: kind === 'controller+worker' && untainted ? ['master', 'worker'] : usual,
+    roles: kind !== 'worker' && runsPods ? ['master', 'worker'] : usual,
     ssh,
     labels: flags.labels,
     taints: flags.taints.filter((taint) => !isControlPlaneTaint(taint)),
@@ -137,25 +139,24 @@ function readHost(host: Settings, notes: Note[], left: Set<string>): ForeignHost
   };
 }
 
-/** `--labels=a=b,c=d --taints a=b:NoSchedule --no-taints`, each as one item or as two. */
+/** `--labels=a=b,c=d --taints a=b:NoSchedule --no-taints`, in one item or in several. */
 function installFlags(items: readonly unknown[]) {
-  const words = items.flatMap((item) => {
-    const text = String(item).trim();
-    const [, flag = text, value] = /^(--?[\w-]+)(?:=|\s+)(.*)$/s.exec(text) ?? [];
-    return value === undefined ? [text] : [flag, value.replaceAll(/^(["'])(.*)\1$/gs, '$2')];
-  });
+  const given = items.flatMap((item) => String(item).match(/(?:"[^"]*"|'[^']*'|\S)+/g) ?? []);
+  const words = given
+    .flatMap((word) => (word.startsWith('--') ? word.split(/=(.*)/s, 2) : [word]))
+    .map((word) => word.replace(/^(["'])(.*)\1$/s, '$2'));
   const after = (name: string) => words.flatMap((word, index) => (word === name ? [words[index + 1] ?? ''] : [])).join(',');
   const taints = after('--taints')
     .split(',')
     .filter((text) => text !== '');
-  const known = ['--labels', '--taints', '--no-taints', '--enable-worker', '--debug'];
+  const known = ['--labels', '--taints', '--no-taints', '--enable-worker', '--single', '--debug'];
   // Without their values, which may be flags of the kubelet with secrets.
-  const flags = items.flatMap((item) => /^--[\w-]+(?==|\s|$)/.exec(String(item).trim()) ?? []);
+  const flags = given.flatMap((word) => /^--[\w-]+(?==|$)/.exec(word) ?? []);
   const wrong = taints.some((text) => taintOf(text) === undefined);
   return {
     labels: labelsOf(after('--labels')),
     taints: taints.map(taintOf).filter((taint) => taint !== undefined),
-    noTaints: words.includes('--no-taints') || words.includes('--no-taints=true'),
+    isOn: (flag: string) => words.includes(flag) && !after(flag).endsWith('false'),
     others: [...flags.filter((flag) => !known.includes(flag)), ...(wrong ? ['--taints'] : [])],
   };
 }

@@ -7,8 +7,9 @@ import type { Taint } from '../../model/host.ts';
 import { listOf } from '../../model/json.ts';
 import { parseIpv4 } from '../ipv4.ts';
 import { record } from '../record.ts';
+import { safeArguments } from './component-arguments.ts';
 import type { ForeignCluster, ForeignHost, Note, Tool } from './foreign-cluster.ts';
-import { explain, type Hints, isEmpty, notNeeded, type Settings, settings, textOf } from './settings.ts';
+import { explain, type Hints, isEmpty, isTrue, notNeeded, type Settings, settings, textOf } from './settings.ts';
 import { isControlPlaneTaint, labelsOf } from './taint-text.ts';
 
 const kinds = ['ClusterConfiguration', 'InitConfiguration', 'JoinConfiguration', 'KubeletConfiguration', 'KubeProxyConfiguration'];
@@ -44,24 +45,34 @@ export interface KubeadmSettings extends Omit<ForeignCluster, 'hosts'> {
 
 export function kubeadmSettings(documents: readonly unknown[]): KubeadmSettings {
   const notes: Note[] = [];
-  const of = (kind: string): Settings => {
+  const of = (kind: string): unknown => {
     const found = documents.filter((document) => record(document).kind === kind);
     if (found.length > 1) notes.push({ settings: [kind], text: `the file has ${found.length} of them: only the first was read` });
     const { apiVersion: _, kind: __, ...content } = record(found[0]);
     const named = Object.keys(content).some((key) => /^[A-Z]/.test(key)) ? withLowerCase(content) : content;
-    return settings(withArgumentLists(named));
+    return withArgumentLists(named);
   };
-  const [cluster, init, join] = [of('ClusterConfiguration'), of('InitConfiguration'), of('JoinConfiguration')];
+  const [cluster, init, join] = [
+    settings(of('ClusterConfiguration')),
+    settings(of('InitConfiguration')),
+    settings(of('JoinConfiguration')),
+  ];
   const [kubelet, proxy] = [of('KubeletConfiguration'), of('KubeProxyConfiguration')];
   const name = cluster.text('clusterName');
   const { registration, first } = readInit(init, notes);
   const endpoint = splitEndpoint(cluster.text('controlPlaneEndpoint'));
   const port = init.port('localAPIEndpoint', 'bindPort');
+  if (port !== undefined && port !== 6443) {
+    notes.push({ settings: [`localAPIEndpoint.bindPort ${port}`], text: 'the apiservers of trivet listen on port 6443' });
+  }
   const etcd = settings(cluster.take('etcd', 'external'));
   const endpoints = etcd.list('endpoints');
   const external = { endpoints, caFile: etcd.text('caFile'), certFile: etcd.text('certFile'), keyFile: etcd.text('keyFile') };
+  const argumentValues = new Map<unknown, string | undefined>();
   const components = ['apiServer', 'controllerManager', 'scheduler'].flatMap((component) => {
-    const extraArgs = safeArguments(component, cluster.list(component, 'extraArgs'), notes);
+    const given = cluster.list(component, 'extraArgs');
+    for (const item of given) argumentValues.set(record(item).name, textOf(record(item).value));
+    const extraArgs = safeArguments(component, given, notes);
     return extraArgs.length === 0 ? [] : [[component, { extraArgs }] as const];
   });
   const result = {
@@ -71,8 +82,8 @@ export function kubeadmSettings(documents: readonly unknown[]): KubeadmSettings 
     // Something keeps that address available; trivet cannot know what.
     scheme: endpoint.address === undefined ? undefined : 'external',
     network: {
-      podSubnet: cluster.text('networking', 'podSubnet'),
-      serviceSubnet: cluster.text('networking', 'serviceSubnet'),
+      podSubnet: cluster.text('networking', 'podSubnet') ?? argumentValues.get('cluster-cidr'),
+      serviceSubnet: cluster.text('networking', 'serviceSubnet') ?? argumentValues.get('service-cluster-ip-range'),
       dnsDomain: cluster.text('networking', 'dnsDomain'),
     },
     ...(endpoints.length === 0 ? {} : foreignEtcd(external, notes)),
@@ -144,37 +155,12 @@ export function foreignEtcd(
   const files = { caFile: 'etcd-ca.crt', certFile: 'etcd-client.crt', keyFile: 'etcd-client.key' };
   const named = [caFile, certFile, keyFile].filter((path) => path !== undefined);
   const places = `copy ${named.length === 0 ? 'its CA certificate, a client certificate and its key' : named.join(', ')}`;
-  notes.push({ settings: ['external etcd'], text: `${places} from a host to ${Object.values(files).join(', ')} beside this file` });
+  notes.push({
+    settings: ['external etcd'],
+    text: `${places} from a host to ${Object.values(files).join(', ')} beside this file`,
+    needs: 'etcd',
+  });
   return { etcd: { topology: 'external', endpoints, ...files } };
-}
-
-/**
- * Arguments that work on any host: without those that name a file, which may not exist there, and without feature gates, which change with each
- * version. Either would keep the component from starting. Secrets are left out too, as others can read the new file.
- */
-export function safeArguments(component: string, items: readonly unknown[], notes: Note[]): readonly unknown[] {
-  const parts = items.map((item) => ({ item, name: String(record(item).name), value: String(record(item).value ?? '') }));
-  const needsFile = ({ name, value }: (typeof parts)[number]) => value.startsWith('/') || name.startsWith('audit-');
-  const files = parts.filter(needsFile);
-  const gates = parts.filter(({ name, value }) => name === 'feature-gates' && value !== '');
-  const place = `spec.kubernetes.kubeadm.clusterConfiguration.${component}.extraArgs`;
-  if (files.length > 0) {
-    const text = `needs files on the hosts: name them in spec.kubernetes.files, and the arguments in ${place}, as in examples/audit-and-encryption.yaml`;
-    notes.push({ settings: files.map(({ name }) => `${component} ${name}`), text });
-  }
-  if (gates.length > 0) {
-    notes.push({
-      settings: [`${component} feature-gates`],
-      text: `check that this version of Kubernetes has them, then add them to ${place}`,
-    });
-  }
-  const secrets = parts.filter(
-    (part) => !needsFile(part) && (/(secret|password|token)$/i.test(part.name) || /:\/\/[^/@]+:[^/@]*@/.test(part.value)),
-  );
-  if (secrets.length > 0) {
-    notes.push({ settings: secrets.map(({ name }) => `${component} ${name}`), text: `secrets are not copied: add them to ${place}` });
-  }
-  return parts.filter((part) => !needsFile(part) && !secrets.includes(part) && part.name !== 'feature-gates').map(({ item }) => item);
 }
 
 /** Set by kubeadm or trivet; other values would break the node. */
@@ -182,9 +168,8 @@ const ownOfKubelet = ['clusterDNS', 'clusterDomain', 'staticPodPath', 'authentic
 const ownOfProxy = ['clusterCIDR', 'clientConnection', 'hostnameOverride', 'bindAddress'];
 
 /** The part of the file for one section of spec.kubernetes.kubeadm, without what could keep the component from starting. */
-function section(key: string, kind: string, content: Settings, own: readonly string[], notes: Note[]): Readonly<Record<string, unknown>> {
-  const names = Array.from(new Set(content.left().map((path) => path.split('.')[0] ?? '')));
-  const values = names.map((name) => [name, withoutZeros(content.take(name))] as const).filter(([, value]) => !isEmpty(value));
+function section(key: string, kind: string, content: unknown, own: readonly string[], notes: Note[]): Readonly<Record<string, unknown>> {
+  const values = Object.entries(record(withoutZeros(content))).filter(([, value]) => !isEmpty(value));
   const isOwn = ([name]: readonly [string, unknown]) => own.includes(name);
   const isRisky = ([name, value]: readonly [string, unknown]) =>
     name === 'featureGates' || (typeof value === 'string' && value.startsWith('/'));
@@ -199,13 +184,15 @@ function section(key: string, kind: string, content: Settings, own: readonly str
   return kept.length === 0 ? {} : { [key]: Object.fromEntries(kept) };
 }
 
-/** `kubeadm config print` writes 0s, 0 and null for values that were not set. */
-function withoutZeros(value: unknown): unknown {
-  if (value === '0s' || value === 0) return undefined;
+/** `kubeadm config print` writes 0s, 0 and null for values that were not set. In the listed fields, 0 is a choice. */
+function withoutZeros(value: unknown, name = ''): unknown {
+  if (value === '0s' || value === 0) return /^(maxPerCore|min|oomScoreAdj|healthzPort)$/.test(name) ? value : undefined;
+  // Booleans in YAML 1.1.
+  if (typeof value === 'string' && /^(yes|no|on|off)$/i.test(value)) return isTrue(value);
   if (typeof value !== 'object' || value === null || Array.isArray(value)) return value;
   return Object.fromEntries(
     Object.entries(value)
-      .map(([key, inner]) => [key, withoutZeros(inner)] as const)
+      .map(([key, inner]) => [key, withoutZeros(inner, key)] as const)
       .filter(([, inner]) => !isEmpty(inner)),
   );
 }

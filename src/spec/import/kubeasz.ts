@@ -4,12 +4,16 @@
  */
 
 import { listOf } from '../../model/json.ts';
+import type { Variables } from './ansible-groups.ts';
 import {
   ansibleHints,
   ansibleSsh,
   ansibleVariables,
+  computedNotes,
   folderName,
+  otherHostNotes,
   passwordNotes,
+  registryHint,
   rolesByGroup,
   type UnreadOptions,
   unreadNotes,
@@ -31,14 +35,14 @@ export const kubeasz: Tool = {
   usesKubeadm: false,
   recognises: (file) => {
     const names = groupNames(file);
-    const own = /^\s*(CLUSTER_CIDR|SERVICE_CIDR|CLUSTER_NETWORK|SECURE_PORT)\s*[=:]/m.test(file.text);
+    const own = /^\s*(CLUSTER_CIDR|SERVICE_CIDR|CLUSTER_NETWORK|SECURE_PORT|MASTER_IP)\s*[=:]/m.test(file.text);
     return names.some((name) => masterGroups.includes(name)) && (own || names.some((name) => balancerGroups.includes(name)));
   },
   read: (main, source) => {
     const config = source.files.find(({ path }) => path === 'config.yml');
     const problems: string[] = [];
     // kubeasz starts ansible-playbook with -e @config.yml.
-    const inventory = readInventory(main, source, { extra: config === undefined ? {} : readVariables(config, problems) });
+    const inventory = readInventory(main, source, { read: readNames, extra: config === undefined ? {} : readVariables(config, problems) });
     const roles = rolesByGroup(inventory, [
       ['master', masterGroups],
       ['worker', workerGroups],
@@ -48,7 +52,7 @@ export const kubeasz: Tool = {
     const { hosts, etcd } = withEtcd(names.map((name) => readHost(name, inventory, roles.get(name) ?? [])));
     const variables = inventory.variablesOf(inventory.hostsOf(...masterGroups)[0] ?? '');
     const text = (...keys: readonly string[]) => variable(variables, ...keys);
-    const balancers = endpoint(inventory, hosts);
+    const balancers = endpoint(inventory, hosts, variables);
     const version = text('K8S_VER');
     const extraSANs = listOf(variables.MASTER_CERT_HOSTS)
       .map(String)
@@ -71,10 +75,12 @@ export const kubeasz: Tool = {
           ? [{ settings: ['config.yml'], text: 'is not beside the hosts file: its settings are missing here' }]
           : []),
         ...passwordNotes(inventory, names),
+        ...computedNotes(inventory, [...names, ...inventory.hostsOf('lb', ...balancerGroups)]),
         ...balancers.notes,
         podNetworkNote('CLUSTER_NETWORK', text('CLUSTER_NETWORK') ?? 'calico'),
         ...unreadNotes(inventory, names, unread, hints),
         ...otherGroups(inventory),
+        ...otherHostNotes(inventory, [...masterGroups, ...workerGroups, ...balancerGroups, 'lb', 'etcd', 'harbor', 'chrony', 'deploy']),
       ],
     };
   },
@@ -95,25 +101,38 @@ function readHost(name: string, inventory: Inventory, roles: ForeignHost['roles'
   };
 }
 
-/** Load balancers with a virtual address, which in kubeasz only clients outside the cluster use. */
-function endpoint(inventory: Inventory, nodes: readonly ForeignHost[]): Pick<ForeignCluster, 'hosts' | 'endpoint' | 'scheme' | 'notes'> {
-  const names = inventory.hostsOf(...balancerGroups);
-  const [variables = {}] = names.map((name) => inventory.variablesOf(name));
-  const address = variable(variables, 'EX_APISERVER_VIP');
-  const port = portOf(variable(variables, 'EX_APISERVER_PORT'));
-  const none = { hosts: [], endpoint: {}, scheme: undefined, notes: [] };
-  if (names.length === 0) return none;
+/** Load balancers with a virtual address: in kubeasz 1 the group lb with MASTER_IP, later ex_lb, which only clients outside the cluster use. */
+function endpoint(
+  inventory: Inventory,
+  nodes: readonly ForeignHost[],
+  ofMaster: Variables,
+): Pick<ForeignCluster, 'hosts' | 'endpoint' | 'scheme' | 'notes'> {
+  const [inner, outer] = [inventory.hostsOf('lb'), inventory.hostsOf(...balancerGroups)];
+  const isOld = inner.length > 0 || variable(ofMaster, 'MASTER_IP') !== undefined;
+  const [names, group, proxy] = isOld ? [inner, 'lb', 'haproxy'] : [outer, 'ex_lb', 'nginx'];
+  const variables = { ...ofMaster, ...names.map(inventory.variablesOf)[0] };
+  const address = variable(variables, isOld ? 'MASTER_IP' : 'EX_APISERVER_VIP');
+  const urlPort = /:(\d+)\/?$/.exec(variable(variables, 'KUBE_APISERVER') ?? '')?.[1];
+  const port = portOf(isOld ? (urlPort ?? variable(variables, 'MASTER_PORT')) : variable(variables, 'EX_APISERVER_PORT'));
+  const unused =
+    isOld && outer.length > 0 ? [{ settings: [`group ex-lb (${outer.join(', ')})`], text: 'left out: trivet balances only the API' }] : [];
+  const none = { hosts: [], endpoint: {}, scheme: undefined, notes: unused };
+  // In a cloud, MASTER_IP is the provider's load balancer.
+  if (names.length === 0) return isOld ? { ...none, endpoint: { address, port }, scheme: 'external' } : none;
   const hosts = names.map((name) => readHost(name, inventory, ['lb']));
   const rolesOf = (host: ForeignHost) => nodes.find(({ address }) => address === host.address)?.roles;
   if (address !== undefined && hosts.every((host) => rolesOf(host)?.includes('master'))) {
-    return { ...none, endpoint: { address, port }, scheme: 'vip-on-masters/nginx' };
+    return { ...none, endpoint: { address, port }, scheme: `vip-on-masters/${proxy}` };
   }
   if (address !== undefined && hosts.length > 1 && hosts.every((host) => rolesOf(host) === undefined)) {
-    return { ...none, hosts, endpoint: { address, port }, scheme: 'external-pair/nginx' };
+    return { ...none, hosts, endpoint: { address, port }, scheme: `external-pair/${proxy}` };
   }
   const text =
     'left out: trivet needs a virtual address and two load balancers that do nothing else, or the control-plane nodes as load balancers; trivet schemes compares them';
-  return { ...none, notes: [{ settings: [`group ex_lb (${names.join(', ')})`], text }] };
+  return {
+    ...none,
+    notes: [...unused, { settings: [`group ${group} (${names.join(', ')})`, ...(address === undefined ? [] : [address])], text }],
+  };
 }
 
 function otherGroups({ hostsOf }: Inventory): readonly Note[] {
@@ -133,13 +152,14 @@ function otherGroups({ hostsOf }: Inventory): readonly Note[] {
 
 const readNames: ReadonlySet<string> = new Set([
   ...ansibleVariables,
-  ...['k8s_nodename', 'K8S_NODENAME', 'K8S_VER', 'CLUSTER_NAME', 'CLUSTER_CIDR', 'SERVICE_CIDR', 'CLUSTER_DNS_DOMAIN', 'CLUSTER_NETWORK'],
+  ...['k8s_nodename', 'K8S_VER', 'CLUSTER_NAME', 'CLUSTER_CIDR', 'SERVICE_CIDR', 'CLUSTER_DNS_DOMAIN', 'CLUSTER_NETWORK'],
   ...['MASTER_CERT_HOSTS', 'NODE_PORT_RANGE', 'LB_ROLE', 'EX_APISERVER_VIP', 'EX_APISERVER_PORT', 'NEW_INSTALL'],
+  ...['MASTER_IP', 'MASTER_PORT', 'KUBE_APISERVER'],
 ]);
 
 const unread: UnreadOptions = {
   read: readNames,
-  usual: { SECURE_PORT: '6443', CONTAINER_RUNTIME: 'containerd', MAX_PODS: '110', NODE_CIDR_LEN: '24' },
+  usual: { PROXY_MODE: 'nftables', SECURE_PORT: '6443', CONTAINER_RUNTIME: 'containerd', MAX_PODS: '110', NODE_CIDR_LEN: '24' },
   applications: [
     ...['argocd', 'headlamp', 'dashboard', 'higress', 'ingress_nginx', 'kubeapps', 'kubeblocks', 'local_path_provisioner', 'metricsserver'],
     ...['minio', 'nacos', 'network_check', 'nfs_provisioner', 'node_problem_detector', 'openebs', 'prom', 'rocketmq'],
@@ -157,8 +177,8 @@ const hints: Hints = {
   SYS_RESERVED_ENABLED: 'add systemReserved to spec.kubernetes.kubeadm.kubeletConfiguration',
   ENABLE_CLUSTER_AUDIT: 'examples/audit-and-encryption.yaml shows how to do it',
   ENABLE_LOCAL_DNS_CACHE: 'trivet runs no DNS cache on the nodes',
-  ENABLE_MIRROR_REGISTRY: 'trivet does not configure registries: set them in /etc/containerd on the hosts',
-  INSECURE_REG: 'trivet does not configure registries: set them in /etc/containerd on the hosts',
+  ENABLE_MIRROR_REGISTRY: registryHint,
+  INSECURE_REG: registryHint,
   'CALICO_*': ofPlugin,
   'calico_*': ofPlugin,
   'cilium_*': ofPlugin,
@@ -185,7 +205,19 @@ const hints: Hints = {
         'DOCKER_*',
         'ENABLE_SETTING_HOSTNAME',
       ],
-      ...['HARBOR_*', 'INSTALL_SOURCE', 'LOCAL_DNS_CACHE', 'SANDBOX_IMAGE', 'busybox_ver', 'dns_install', 'local_path_*', 'nfs_*'],
+      ...[
+        'HARBOR_*',
+        'K8S_NODENAME',
+        'DEPLOY_MODE',
+        '*_SVC_IP',
+        'INSTALL_SOURCE',
+        'LOCAL_DNS_CACHE',
+        'SANDBOX_IMAGE',
+        'busybox_ver',
+        'dns_install',
+        'local_path_*',
+        'nfs_*',
+      ],
     ].map((name) => [name, notNeeded]),
   ),
 };

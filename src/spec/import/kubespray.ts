@@ -10,8 +10,11 @@ import {
   ansibleHints,
   ansibleSsh,
   ansibleVariables,
+  computedNotes,
   folderName,
+  otherHostNotes,
   passwordNotes,
+  registryHint,
   rolesByGroup,
   taintNotes,
   type UnreadOptions,
@@ -19,7 +22,7 @@ import {
   variable,
   withEtcd,
 } from './ansible-hosts.ts';
-import { isComputed, readInventory } from './ansible-inventory.ts';
+import { readInventory } from './ansible-inventory.ts';
 import type { ForeignCluster, ForeignHost, Note, ParsedFile, Tool } from './foreign-cluster.ts';
 import { isIni } from './parse-file.ts';
 import { type Hints, isTrue, notNeeded, ofPlugin, portOf, textOf } from './settings.ts';
@@ -34,7 +37,10 @@ export const kubespray: Tool = {
   usesKubeadm: true,
   recognises: (file) => groupNames(file).some((name) => masterGroups.includes(name)),
   read: (main, source) => {
-    const inventory = readInventory(main, source, { groups: { k8s_cluster: [...masterGroups, ...workerGroups, 'calico_rr'] } });
+    const inventory = readInventory(main, source, {
+      read: readNames,
+      groups: { k8s_cluster: [...masterGroups, ...workerGroups, 'calico_rr'] },
+    });
     const roles = rolesByGroup(inventory, [
       ['master', masterGroups],
       ['worker', workerGroups],
@@ -61,9 +67,10 @@ export const kubespray: Tool = {
         ...inventory.problems.map((problem): Note => ({ settings: [], text: problem })),
         ...passwordNotes(inventory, names),
         ...accessNotes(names.filter((name) => differs(inventory.variablesOf(name)))),
-        ...computed(variables),
+        ...computedNotes(inventory, names),
         ...networkNotes(variables),
         ...groupNotes(inventory.groups),
+        ...otherHostNotes(inventory, [...masterGroups, ...workerGroups, 'etcd', 'bastion', 'calico_rr']),
         ...taintNotes(names, (name) => listOf(inventory.variablesOf(name).node_taints)),
         ...unreadNotes(inventory, names, unread, hints),
       ],
@@ -136,13 +143,6 @@ function accessNotes(hosts: readonly string[]): readonly Note[] {
   return hosts.length === 0 ? [] : [{ settings: ['access_ip'], text }];
 }
 
-/** Settings that trivet would read if they did not contain an expression. */
-function computed(variables: Variables): readonly Note[] {
-  const found = ['kube_version', 'kube_pods_subnet', 'kube_service_addresses', 'dns_domain', 'kube_vip_address', 'loadbalancer_apiserver'];
-  const settings = found.filter((name) => isComputed(variables[name]) || isComputed(record(variables[name]).address));
-  return settings.length === 0 ? [] : [{ settings, text: 'only Ansible can compute the value: set it in this file by hand' }];
-}
-
 function networkNotes(variables: Variables): readonly Note[] {
   const plugin = variable(variables, 'kube_network_plugin') ?? 'calico';
   const runtime = variable(variables, 'container_manager') ?? 'containerd';
@@ -170,7 +170,13 @@ function groupNotes(groups: readonly string[]): readonly Note[] {
 
 const unread: UnreadOptions = {
   read: readNames,
-  usual: { kube_apiserver_port: '6443', kube_network_node_prefix: '24', kube_log_level: '2', event_ttl_duration: '1h0m0s' },
+  usual: {
+    kube_proxy_mode: 'nftables',
+    kube_apiserver_port: '6443',
+    kube_network_node_prefix: '24',
+    kube_log_level: '2',
+    event_ttl_duration: '1h0m0s',
+  },
   applications: [
     ...[
       'argocd',
@@ -218,6 +224,9 @@ const hints: Hints = {
   no_proxy: proxy,
   additional_no_proxy: proxy,
   '*_image_repo': mirror,
+  'containerd_registr*': registryHint,
+  '*_insecure_registries': registryHint,
+  docker_registry_mirrors: registryHint,
   files_repo: mirror,
   registry_host: mirror,
   enable_nodelocaldns: 'trivet runs no DNS cache on the nodes',

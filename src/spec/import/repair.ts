@@ -2,6 +2,8 @@
 
 import type { ClusterSpec } from '../../model/cluster.ts';
 import { Failure } from '../../model/failure.ts';
+import { listOf } from '../../model/json.ts';
+import { schemeOf } from '../../schemes/schemes.ts';
 import type { PathContext } from '../cluster-spec.ts';
 import { type Finding, formatPath, type Path } from '../finding.ts';
 import { record, valueAt } from '../record.ts';
@@ -16,27 +18,39 @@ const subnets: Readonly<Record<string, readonly string[]>> = {
 
 const mostRepairs = 100;
 
+export interface Repaired {
+  readonly spec: ClusterSpec;
+  readonly notes: readonly Note[];
+  /** The keys of spec that still have a value. */
+  readonly kept: readonly string[];
+}
+
 /** Throws CLUSTER_FILE with what only the user can decide: hosts with the same address, or no control-plane node. */
-export function repaired(data: unknown, context: PathContext): { readonly spec: ClusterSpec; readonly notes: readonly Note[] } {
-  const notes: Note[] = [];
+export function repaired(data: unknown, context: PathContext): Repaired {
+  const repairs: (Repair & { readonly why: string })[] = [];
   const tried = new Set<string>();
   let current = data;
-  for (let count = 0; ; count += 1) {
+  for (;;) {
     const { spec, findings, warnings } = validate(current, { ...context, allowEven: true });
-    if (spec !== undefined) return { spec, notes: [...notes, ...warnings.map((text) => ({ settings: [], text }))] };
+    if (spec !== undefined) {
+      const notes = repairs.map(({ setting, done, why }) => ({ settings: [setting], text: `${done(spec)}: ${why}` }));
+      const kept = Object.entries(record(record(current).spec)).flatMap(([key, value]) => (value === undefined ? [] : [key]));
+      return { spec, notes: [...notes, ...warnings.map((text) => ({ settings: [], text }))], kept };
+    }
     const fixed = findings
       .map((finding) => ({ finding, next: withoutSetting(current, finding, tried) }))
       .find(({ next }) => next !== undefined);
-    if (fixed?.next === undefined || count >= mostRepairs) throw refusal(findings, current);
-    notes.push({ settings: [formatPath(fixed.next.path)], text: `${fixed.next.done}: ${fixed.finding.message}` });
+    if (fixed?.next === undefined || repairs.length >= mostRepairs) throw refusal(findings, current);
+    repairs.push({ ...fixed.next, why: fixed.finding.message });
     current = fixed.next.data;
   }
 }
 
 interface Repair {
   readonly data: unknown;
-  readonly path: Path;
-  readonly done: string;
+  readonly setting: string;
+  /** Given the cluster after all repairs. */
+  readonly done: (spec: ClusterSpec) => string;
 }
 
 /** undefined if the setting belongs to the identity of a host. */
@@ -49,17 +63,49 @@ function withoutSetting(data: unknown, { path }: Finding, tried: Set<string>): R
     const before = valueAt(['spec', 'network', key], data);
     return {
       data: changed(data, ['spec', 'network', key], next),
-      path: ['spec', 'network', key],
-      done: `${String(before ?? 'the default')} became ${next}`,
+      setting: `spec.network.${key}`,
+      done: () => `${String(before ?? 'the default')} became ${next}`,
     };
   }
   // Only these keys of a host can go.
   if (section === 'hosts' && !['labels', 'taints', 'interface', 'ssh'].includes(String(part))) return undefined;
-  const target = path.slice(0, section === 'hosts' ? 5 : section === 'scheme' || section === 'etcd' ? 2 : 6);
-  // A missing address means that the scheme needs one.
-  const place = valueAt(target, data) === undefined && section === 'controlPlaneEndpoint' ? ['spec', 'scheme'] : target;
-  if (place.length < 2 || valueAt(place, data) === undefined) return undefined;
-  return { data: changed(data, place, undefined), path: place, done: 'left out' };
+  if (section === 'etcd') return withoutPart(data, 'etcd', [['spec', 'etcd']], () => 'etcd is now stacked on the control-plane nodes');
+  // A scheme cannot do without its address, and the port belongs to both.
+  if ((section === 'scheme' && key === undefined) || (section === 'controlPlaneEndpoint' && key === 'address')) {
+    const places = [['spec', 'controlPlaneEndpoint', 'address'], ['spec', 'scheme'], ['spec', 'controlPlaneEndpoint', 'port']]; // biome-ignore format: one list
+    return withoutPart(data, 'lb', places, ({ schemeOptions }) => `the scheme is now ${schemeOf(schemeOptions).variant}`);
+  }
+  const isArgument = path[5] === 'extraArgs' && path.length > 6;
+  const place = path.slice(0, section === 'hosts' ? 5 : isArgument ? 7 : 6);
+  const value = valueAt(place, data);
+  if (place.length < 2 || value === undefined) return undefined;
+  // The items of a list move up, so an index would name another one in the new file.
+  const item = typeof value === 'string' ? value : (record(value).name ?? record(value).key);
+  const setting =
+    typeof place.at(-1) === 'number' && item !== undefined
+      ? `${formatPath(place.slice(0, -1))} ${String(item).slice(0, 100)}`
+      : formatPath(place);
+  return { data: changed(data, place, undefined), setting, done: () => 'left out' };
+}
+
+/** Removes settings that belong together, with the role that only they use and the hosts that have no other. */
+function withoutPart(data: unknown, role: string, places: readonly Path[], instead: Repair['done']): Repair | undefined {
+  const given = places.filter((place) => valueAt(place, data) !== undefined);
+  if (given.length === 0) return undefined;
+  const hosts = listOf(valueAt(['spec', 'hosts'], data)).map((host) => {
+    return { ...record(host), name: record(host).name, roles: listOf(record(host).roles).filter((each) => each !== role) };
+  });
+  const gone = hosts.flatMap(({ name, roles }) => (roles.length === 0 ? [`the host ${String(name)}`] : []));
+  const rest = changed(
+    data,
+    ['spec', 'hosts'],
+    hosts.filter(({ roles }) => roles.length > 0),
+  );
+  return {
+    data: given.reduce((current, place) => changed(current, place, undefined), rest),
+    setting: [...given.map(formatPath), ...gone].join(', '),
+    done: (spec) => `left out, so ${instead(spec)}`,
+  };
 }
 
 /** A copy with another value at the path; undefined removes it. */

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
+import { safeArguments } from './component-arguments.ts';
 import type { Note } from './foreign-cluster.ts';
-import { safeArguments } from './kubeadm.ts';
 
 test('safeArguments: leaves out secrets, and names them in a note', () => {
   const notes: Note[] = [];
