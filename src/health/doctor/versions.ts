@@ -68,7 +68,8 @@ function kubelets(examined: Examined): readonly Problem[] {
       ];
     if (next !== kubeletVersion)
       return [warning(name, `the kubelet ${later} ${next}`, 'systemctl restart kubelet, or install the running version again')];
-    if (newest - minor(next) > 3)
+    // A Node without a kubelet reports no version.
+    if (next !== '' && newest - minor(next) > 3)
       return [
         error(name, `the kubelet ${next} is more than three minor versions older than an apiserver (1.${newest})`, 'upgrade the kubelet'),
       ];
