@@ -79,3 +79,8 @@ test.each([
   expect(withoutAdopted(`spec:\n  hosts:\n${line}`, 'm1')).toBe(`spec:\n  hosts:\n${expected}`);
   expect(withoutAdopted(`spec:\n  hosts:\n${expected}`, 'm1')).toBe(`spec:\n  hosts:\n${expected}`);
 });
+
+test.each(['no', '101'])('withNewHosts: quotes the name %s, which is no text without quotes', (name) => {
+  const added = withNewHosts('spec:\n  hosts:\n    - { name: m1 }\n', [{ name, address: '192.0.2.21', role: 'worker' }]);
+  expect(added).toContain(`name: "${name}", address: 192.0.2.21`);
+});

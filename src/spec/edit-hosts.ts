@@ -1,6 +1,7 @@
 /** Edits the hosts in the text of a cluster file. Comments, order and layout of everything else stay as they are. */
 
-import { isCollection, isMap, isScalar, isSeq, type Node, parseDocument, type YAMLSeq } from 'yaml';
+import { isCollection, isMap, isScalar, isSeq, type Node, parseDocument, stringify, type YAMLSeq } from 'yaml';
+import { yamlStyle } from '../model/yaml-style.ts';
 
 export interface HostAddress {
   readonly name: string;
@@ -30,7 +31,7 @@ export function withReplacedHost(text: string, name: string, other: HostAddress)
   if (!isMap(item) || item.has('internalAddress')) return undefined;
   const places = (['name', 'address'] as const).flatMap((key) => {
     const value = item.get(key, true);
-    return isScalar(value) && value.range ? [{ start: value.range[0], end: value.range[1], value: other[key] }] : [];
+    return isScalar(value) && value.range ? [{ start: value.range[0], end: value.range[1], value: scalar(other[key]) }] : [];
   });
   if (places.length !== 2) return undefined;
   const replaced = places
@@ -94,15 +95,17 @@ export function withNewHosts(text: string, hosts: readonly NewHost[]): string | 
   const added = hosts
     .map(({ name, address, internalAddress = address, role, port, user }) => {
       const internal = internalAddress === address ? '' : `, internalAddress: ${internalAddress}`;
-      const login = [
-        ...(user === undefined ? [] : [`user: ${JSON.stringify(user).replace(/^"([a-z_][\w-]*)"$/, '$1')}`]),
-        ...(port === undefined ? [] : [`port: ${port}`]),
-      ];
+      const login = [...(user === undefined ? [] : [`user: ${scalar(user)}`]), ...(port === undefined ? [] : [`port: ${port}`])];
       const ssh = login.length === 0 ? '' : `, ssh: { ${login.join(', ')} }`;
-      return `${lines.indent}- { name: ${name}, address: ${address}${internal}, roles: [${role}]${ssh} }\n`;
+      return `${lines.indent}- { name: ${scalar(name)}, address: ${address}${internal}, roles: [${role}]${ssh} }\n`;
     })
     .join('');
   return `${before}${before.endsWith('\n') ? '' : '\n'}${added}${text.slice(lines.end)}`;
+}
+
+/** With quotes where a flow map needs them. */
+function scalar(text: string): string {
+  return /^[\w.-]+$/.test(text) ? stringify(text, yamlStyle).trimEnd() : JSON.stringify(text);
 }
 
 function hostsOf(text: string): YAMLSeq | undefined {
