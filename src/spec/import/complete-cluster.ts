@@ -51,10 +51,17 @@ export function completeCluster(foreign: ForeignCluster, path: string, options: 
       text: `not named for all hosts in ${path}, so trivet logs in as root there. For another one: trivet init --user NAME …`,
     });
   }
+  const name = nameOf(foreign.name ?? '') ?? 'kubernetes';
+  if (foreign.name !== undefined && foreign.name !== name) {
+    notes.push({
+      settings: [`${shown(foreign.name)} → ${name}`],
+      text: 'names of clusters have lower-case letters, digits and - in trivet',
+    });
+  }
   const data = {
     apiVersion: 'trivet.dev/v1alpha1',
     kind: 'Cluster',
-    metadata: { name: nameOf(foreign.name ?? '') ?? 'kubernetes' },
+    metadata: { name },
     spec: {
       kubernetes: { version, kubeadm: foreign.kubeadm },
       hosts: hosts.map((host) => hostData(host, passwords, options, notes)),
@@ -155,7 +162,8 @@ function withNames(hosts: readonly ForeignHost[], notes: Note[]): readonly Named
 
 /** undefined if nothing usable is left. */
 function nameOf(text: string): string | undefined {
-  const name = text.toLowerCase().replaceAll(/[^a-z0-9]+/g, '-').replaceAll(/^-+|-+$/g, '').slice(0, 63).replace(/-+$/, ''); // biome-ignore format: one idea
+  const plain = text.normalize('NFKD').replaceAll(/\p{M}/gu, '');
+  const name = plain.toLowerCase().replaceAll(/[^a-z0-9]+/g, '-').replaceAll(/^-+|-+$/g, '').slice(0, 63).replace(/-+$/, ''); // biome-ignore format: one idea
   return labelPattern.test(name) ? name : undefined;
 }
 

@@ -124,3 +124,11 @@ test.each([
     remedy: expect.stringMatching(remedy),
   });
 });
+
+test.each([
+  ['Zürich_1', 'zurich-1'],
+  ['生产', 'kubernetes'],
+])('the name %s becomes %s, with a note', async (given, name) => {
+  const imported = await kubeadm(`clusterName: ${given}`);
+  expect([imported.spec.name, notesOf(imported)]).toEqual([name, [expect.stringContaining(`${given} → ${name}`)]]);
+});

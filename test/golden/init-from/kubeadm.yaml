@@ -5,6 +5,7 @@
 # - hosts: kubeadm's files name only the first one. To add the others: trivet init --from
 #   src/spec/import/testdata/kubeadm/kubeadm.yaml IP IP IP --worker IP
 # - Kubernetes v1.36.0: now v1.36.8, as trivet has the newest patch of 1.36
+# - Example_Cluster → example-cluster: names of clusters have lower-case letters, digits and - in trivet
 # - the service subnet fd00::/108: trivet supports one IPv4 subnet, not IPv6
 # - the endpoint 192.0.2.100: your load balancer (scheme external), which must forward to port 6443 of every
 #   control-plane node. If nothing has that address yet, delete the line scheme: then trivet keeps it on the
