@@ -2,7 +2,8 @@
  * The life of a cluster that is in use (`trivet lab fill`), under clients: a dead and a working node are replaced, a setting changes, one minor
  * is upgraded, and the cluster is restored from its last disk. Nothing is tried twice. A complete run writes bench/results/in-use.json.
  *
- * With TRIVET_KEEP_LAB=1, `-t NAME` continues with one step. TRIVET_LAB: an existing lab of m1 to m3, w1 and w2, which is kept.
+ * With TRIVET_KEEP_LAB=1, `-t NAME` continues with one step. TRIVET_LAB: an existing lab of m1 to m3, w1 and w2, which is kept;
+ * step 4 needs Kubernetes 1.36 there, and a bundle with both minors.
  */
 
 import { readFile, writeFile } from 'node:fs/promises';
@@ -66,14 +67,17 @@ async function createCluster(): Promise<Lab> {
   return made.lab;
 }
 
+/** The lab gets m4 only now, so that its cluster file does not list it. */
+async function bootEmpty(spare: string): Promise<void> {
+  if (lab.machines.some((host) => host.name === spare)) return reinstall(lab, spare);
+  const withSpare = { ...shape, masters: 4 };
+  await writeLabFile({ ...lab, machines: planHosts(withSpare) });
+  lab = (await labUp({ name, shape: withSpare, emit })).lab;
+}
+
 beforeAll(async () => {
   on = await surroundings();
   lab = process.env.TRIVET_LAB === undefined ? ((await keptLab(name)) ?? (await createCluster())) : await requireLab(name);
-  if (!lab.machines.some((host) => host.name === 'm4')) {
-    const withSpare = { ...shape, masters: 4 };
-    await writeLabFile({ ...lab, machines: planHosts(withSpare) });
-    lab = (await labUp({ name, shape: withSpare, emit })).lab;
-  }
   await fill(name);
   const pace = { everyMs: 250, othersEveryMs: 400 };
   clients = await startSteadyClients(lab, { scheme: 'vip-on-masters' }, { namespace, application: 'workers', nodePortOf: 'w2', pace });
@@ -118,7 +122,7 @@ step(
   '1: a dead control-plane node is replaced',
   (third) => ({ dead: [third], removed: [third] }),
   async (third, spare) => {
-    await reinstall(lab, spare);
+    await bootEmpty(spare);
     await off(third);
     await kubectl(`wait node/${third} --for=condition=Ready=Unknown --timeout=180s`);
     await run('replace', third, `${spare}=${requireHost(lab, spare).address}`);
