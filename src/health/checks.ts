@@ -4,7 +4,6 @@
  */
 
 import { expiredCertificates } from '../components/certificates/expired-certificates.ts';
-import { kubeletRoom } from '../components/drain/kubelet-room.ts';
 import { vrrpPeers } from '../components/keepalived/vrrp-peers.ts';
 import { authorityKey } from '../components/kubeadm/authority-key.ts';
 import { borrowedAddresses } from '../components/kubeadm/borrowed-addresses.ts';
@@ -13,6 +12,7 @@ import { kubernetesVersion } from '../components/kubeadm/running-version.ts';
 import { clusterMembers } from '../components/nodes/cluster-members.ts';
 import { encryptionKeys } from '../components/settings/encryption.ts';
 import { fixedSettings } from '../components/settings/fixed-settings.ts';
+import { kubeletRoom } from '../components/settings/kubelet-room.ts';
 import { type Check, checksOf, type Judge } from '../model/check.ts';
 import { clusterFacts } from './cluster-facts.ts';
 import { clusterJudges } from './cluster-judges.ts';

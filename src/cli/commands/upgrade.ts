@@ -20,6 +20,11 @@ export const upgrade: Subcommand = {
         ),
         'how long evicting the pods of a node may take; 0 keeps them there',
       )
+      .option(
+        '--workers-at-once <number>',
+        'how many workers may be cordoned at the same time, after the first one (default: a tenth of them, at most 16)',
+        flags.number('a whole number, 1 to 100.', 1, 100),
+      )
       .option('--prepare', 'only run the checks, and put the programs and images on the hosts; nothing restarts')
       .option('--rollback', 'undo an upgrade that is not complete')
       .option('--allow-removed-apis', 'upgrade although clients use APIs that the new version no longer has')

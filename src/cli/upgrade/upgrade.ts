@@ -16,6 +16,7 @@ import { type CompletedRun, type UpgradeReport, withReport } from './upgrade-rep
 export interface UpgradeOptions extends RunOptions, ClientOptions {
   /** Seconds for all evictions on a node; 0: pods stay. */
   readonly drainTimeout: number;
+  readonly workersAtOnce?: number;
   readonly allowRemovedApis?: boolean;
   /** Ends before the first restart. */
   readonly prepare?: boolean;
@@ -51,14 +52,14 @@ async function upgradeOnce(
   report: UpgradeReport,
   run: 'first' | 'later' = 'first',
 ): Promise<readonly string[]> {
-  const { drainTimeout: drainSeconds, allowRemovedApis = false, prepare = false } = options;
+  const { drainTimeout: drainSeconds, workersAtOnce: atOnce, allowRemovedApis = false, prepare = false } = options;
   const outcome = await changeCluster(options, {
     command: 'upgrade',
     // The decision opens those of the new versions.
     bundle: false,
     direct: options.clients && !options.dryRun,
     decide: async (session) =>
-      decideUpgrade(session, { wanted, statesVersion: await statesVersion(options), drainSeconds, allowRemovedApis, prepare, run }),
+      decideUpgrade(session, { wanted, statesVersion: await statesVersion(options), drainSeconds, atOnce, allowRemovedApis, prepare, run }),
     present: ({ cluster, outcome }) => {
       const goal = outcome.path.at(-1);
       if (goal === undefined) return { question: '', ...(options.clients && { watch: removeLeftClients }) };
@@ -86,7 +87,7 @@ async function rollback(options: UpgradeOptions, report: UpgradeReport): Promise
     command: 'upgrade',
     bundle: false,
     direct: options.clients && !options.dryRun,
-    decide: (session) => decideRollback(session, { drainSeconds: options.drainTimeout }),
+    decide: (session) => decideRollback(session, { drainSeconds: options.drainTimeout, atOnce: options.workersAtOnce }),
     present: ({ cluster, outcome }) => ({
       ...withClients(cluster, options, report),
       explanation: explain(cluster, outcome),

@@ -46,7 +46,7 @@ const leaving = (more: Partial<LeavingHost>) =>
     .slice(0, 1)
     .map((host): LeavingHost => ({ host, state: 'serving', drainSeconds: 300, ...more }));
 const removal = (objects: Objects, more: Partial<LeavingHost> = {}) => removalEffects(cluster, leaving(more), reading(objects));
-const upgrade = (objects: Objects, seconds = 300) => turnEffects(cluster, workers(cluster), seconds, reading(objects));
+const upgrade = (objects: Objects, seconds = 300) => turnEffects(cluster, () => true, seconds, reading(objects));
 const found = async (objects: Objects, effects: (objects: Objects) => ReturnType<typeof upgrade> = removal) =>
   (await effects(objects)).problems.map(({ severity, message, remedy }) => `${severity}: ${message}; ${remedy}`);
 const one = (pattern: RegExp) => [expect.stringMatching(pattern)];
@@ -93,8 +93,8 @@ describe('what is destroyed', () => {
     expect([destroys, problems]).toEqual([one(/budget shop\/web: its pods stop without an eviction/), []]);
   });
 
-  test('turnEffects names emptyDir data, and the bare pods, which stay', async () => {
-    expect((await upgrade(objects)).destroys).toEqual([lines[1]]);
+  test('turnEffects names emptyDir data, volumes that do not keep their pod on the node, and the bare pods, which stay', async () => {
+    expect((await upgrade(objects)).destroys).toEqual([lines[1], lines[3]]);
     expect(await found(objects, upgrade)).toEqual([...one(/^warning: the pod shop\/debug .* stays/), ...one(/shop\/other/)]);
     expect(await upgrade(objects, 0)).toEqual({ destroys: [], problems: [] });
   });

@@ -48,22 +48,29 @@ export async function removalEffects(
   return { destroys: destroys.flatMap(bounded), problems: await drainProblems(seen, evicted, { names, seconds, leaves: true }) };
 }
 
-/** For nodes that are drained in turn, and return. */
-export async function turnEffects(cluster: Cluster, hosts: readonly Host[], seconds: number, read: ReadFact): Promise<DrainEffects> {
-  const drained = seconds === 0 ? [] : hosts.filter((one) => hasRefuge(cluster, one));
-  const [host] = drained;
+/** For the nodes that are drained in turn and return, as in nodeTurns(). */
+export async function turnEffects(
+  cluster: Cluster,
+  concerns: (node: KubeNode) => boolean,
+  seconds: number,
+  read: ReadFact,
+): Promise<DrainEffects> {
+  const hosts = seconds === 0 ? [] : nodes(cluster).filter((one) => hasRefuge(cluster, one));
+  const [host] = hosts;
   if (host === undefined) return { destroys: [], problems: [] };
   const seen = await survey(
     await apiFor({ cluster, host, read }),
-    drained.map(({ name }) => name),
+    hosts.map(({ name }) => name),
     [],
   );
-  const evicted = seen.pods.filter((pod) => isEvicted(pod, false));
+  const drained = new Set(seen.nodes.filter(concerns).map(({ metadata }) => metadata.name));
+  const present = seen.pods.filter(({ node }) => drained.has(node));
+  const evicted = present.filter((pod) => isEvicted(pod, false));
   const problems: Problem[] = [];
   for (const [name, pods] of Map.groupBy(evicted, ({ node }) => node)) {
     problems.push(...(await drainProblems(seen, pods, { names: new Set([name]), seconds, leaves: false })));
   }
-  const bare = seen.pods.filter((pod) => isEvicted(pod, true) && !isEvicted(pod, false));
+  const bare = present.filter((pod) => isEvicted(pod, true) && !isEvicted(pod, false));
   const staying = bare.map((pod) =>
     warning(
       pod,
@@ -76,21 +83,25 @@ export async function turnEffects(cluster: Cluster, hosts: readonly Host[], seco
   const distinct = [...Map.groupBy(problems, ({ remedy, severity }) => `${severity} ${remedy}`).values()].flatMap((same) =>
     same.slice(0, 1),
   );
-  return { destroys: bounded(emptyDirs(evicted)), problems: [...distinct, ...staying.slice(0, most)] };
+  const destroys = [
+    emptyDirs(evicted),
+    localVolumes({ ...seen, pods: evicted, volumes: seen.volumes.filter(({ spec }) => !spec.nodeAffinity) }, []),
+  ];
+  return { destroys: destroys.flatMap(bounded), problems: [...distinct, ...staying.slice(0, most)] };
 }
 
 type Survey = Awaited<ReturnType<typeof survey>>;
 
 /** The pods of other nodes are read only if an answer depends on them. */
 async function survey(api: Api, names: readonly string[], joining: readonly Host[]) {
+  const everywhere = once(() => allPods(api));
   const [known, pods, volumes, budgets, webhooks] = await Promise.all([
     list<KubeNode>(api, '/api/v1/nodes'),
-    podsOn(api, names),
+    podsOn(api, names, everywhere),
     list<Volume>(api, '/api/v1/persistentvolumes'),
     list<Budget>(api, '/apis/policy/v1/poddisruptionbudgets'),
     requiredWebhooks(api),
   ]);
-  const everywhere = once(() => allPods(api));
   const future = nodesOf(
     joining.filter(({ roles }) => roles.includes('worker')),
     known,

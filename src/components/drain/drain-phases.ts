@@ -39,7 +39,7 @@ interface Request {
   readonly title: string;
   /** Verbs of drain.sh. Without `attempt`, the step only waits. */
   readonly attempt?: string;
-  readonly check: string;
+  readonly goal: string;
   readonly words?: readonly string[];
   readonly seconds: number;
   readonly hint: string;
@@ -62,10 +62,10 @@ export function nodePhase(
       const node = await nodeNamed(api, host.name);
       const parameters = { node: host.name, address: master.internalAddress, mark: cordonMark(leaves).replace(/.*\//, '') };
       const program = shellProgram('components/drain/drain.sh', parameters);
-      const request = ({ id, title, attempt, check, words = [], seconds: deadlineSeconds, hint }: Request): Step => {
+      const request = ({ id, title, attempt, goal, words = [], seconds: deadlineSeconds, hint }: Request): Step => {
         const run = (verb: string) => ['sh', '-c', program, 'drain', verb, ...words];
         const repeated = attempt === undefined ? {} : { attempt: run(attempt) };
-        const action = { kind: 'wait', argv: run(check), ...repeated, everySeconds: 2, deadlineSeconds, hint } as const;
+        const action = { kind: 'wait', argv: run(goal), ...repeated, everySeconds: 2, deadlineSeconds, hint } as const;
         return { id: `${about.name}/${host.name}${id}`, host: master.name, title, action };
       };
       return node === undefined ? [] : plan({ ...input, api, node, request });
@@ -103,7 +103,7 @@ export function drainPhase(name: string, rules: DrainRules): Phase {
       const title = `evict ${plural(words.length, 'pod')}${kind} on ${host.name}`;
       return words.length === 0
         ? []
-        : [request({ id, title, attempt: 'evict', check: 'evicted', words, seconds, hint: rules.remedy(host) })];
+        : [request({ id, title, attempt: 'evict', goal: 'evicted', words, seconds, hint: rules.remedy(host) })];
     });
   });
   return { ...phase, watch: (input) => webhooksReturn(input, rules.leaves) };
@@ -116,7 +116,7 @@ function cordon({ host: { name }, node, request }: Turn): readonly Step[] {
       id: '',
       title: `cordon ${name}`,
       attempt: 'cordon',
-      check: 'cordoned',
+      goal: 'cordoned',
       seconds: 60,
       hint: `kubectl cordon ${name} shows why`,
     }),

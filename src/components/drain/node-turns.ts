@@ -55,7 +55,7 @@ function uncordonPhase(rules: DrainRules): Phase {
         id: '',
         title: `let ${name} accept pods again`,
         attempt: 'uncordon',
-        check: 'uncordoned',
+        goal: 'uncordoned',
         words: [cluster.kubernetes.version],
         seconds: 240,
         hint: `kubectl describe node ${name} shows what it lacks; on that host: journalctl -u kubelet -n 50`,

@@ -22,6 +22,12 @@ export function strandedIn({ nodes, pods, volumes }: Room): Stranded {
   const byNode = Map.groupBy(active, ({ node }) => node);
   const byClaim = new Map(volumes.map((volume) => [claimOf(volume), volume]));
   const ready = nodes.filter((node) => hasCondition(node, 'Ready'));
+  const topologies = new Map<string, ReadonlyMap<string | undefined, readonly KubeNode[]>>();
+  const domainOf = ({ metadata: { labels = {} } }: KubeNode, key: string): readonly KubeNode[] => {
+    const domains = topologies.get(key) ?? Map.groupBy(ready, ({ metadata }) => metadata.labels?.[key]);
+    topologies.set(key, domains);
+    return labels[key] === undefined ? [] : (domains.get(labels[key]) ?? []);
+  };
   return (evicted, drained) => {
     const arrivals = new Map<string, readonly Pod[]>();
     const on = ({ metadata: { name } }: KubeNode) => [...(byNode.get(name) ?? []), ...(arrivals.get(name) ?? [])];
@@ -31,7 +37,7 @@ export function strandedIn({ nodes, pods, volumes }: Room): Stranded {
       const rules = rulesOf(
         pod,
         pod.claims.flatMap((claim) => byClaim.get(claim) ?? []),
-        others,
+        (node, key) => domainOf(node, key).filter(({ metadata }) => !drained.has(metadata.name)),
         on,
       );
       const found = others.find((node) => rules.every(([, allows]) => allows(node)));
@@ -47,17 +53,15 @@ type Rule = readonly [reason: string, allows: (node: KubeNode) => boolean];
 function rulesOf(
   pod: Pod,
   volumes: readonly Volume[],
-  others: readonly KubeNode[],
+  neighbours: (node: KubeNode, key: string) => readonly KubeNode[],
   on: (node: KubeNode) => readonly Pod[],
 ): readonly Rule[] {
   // It would preempt the others.
   const peers = (node: KubeNode) => on(node).filter(({ priority }) => priority >= pod.priority);
   const repels = pod.repulsions.map(({ topologyKey, labelSelector, namespaces = [pod.namespace] }) => {
-    const domainOf = (node: KubeNode) => node.metadata.labels?.[topologyKey];
-    const domains = Map.groupBy(others, domainOf);
     const matches = (other: Pod) =>
       labelSelector !== undefined && namespaces.includes(other.namespace) && selects(labelSelector, other.labels);
-    return (node: KubeNode) => domainOf(node) !== undefined && domains.get(domainOf(node))?.some((one) => peers(one).some(matches));
+    return (node: KubeNode) => neighbours(node, topologyKey).some((one) => peers(one).some(matches));
   });
   return [
     [

@@ -24,9 +24,9 @@ export function isEvicted({ isStatic, controller, ended }: Pod, leaves: boolean)
 }
 
 /** `names`: of nodes; the empty name stands for pods that have no node yet. Beyond a few nodes, one list of all pods is cheaper. */
-export async function podsOn(api: Api, names: readonly string[]): Promise<readonly Pod[]> {
+export async function podsOn(api: Api, names: readonly string[], all = () => allPods(api)): Promise<readonly Pod[]> {
   const wanted = new Set(names);
-  if (wanted.size > 3) return (await allPods(api)).filter(({ node }) => wanted.has(node));
+  if (wanted.size > 3) return (await all()).filter(({ node }) => wanted.has(node));
   return (
     await Promise.all([...wanted].map((name) => listPicked(api, `/api/v1/pods?fieldSelector=spec.nodeName%3D${name}`, podOf)))
   ).flat();

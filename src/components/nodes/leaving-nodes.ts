@@ -39,7 +39,7 @@ export const detachVolumes: Phase = nodePhase(
     const words = attached.map(({ name }) => name).filter((name) => !used.includes(name));
     const hint = `kubectl get volumeattachments shows why. Then run the same command again; --drain-timeout 0 does not wait`;
     const title = `wait until the volumes of ${host.name} are detached`;
-    return words.length === 0 ? [] : [request({ id: '', title, check: 'detached', words, seconds: rules.seconds(cluster, host), hint })];
+    return words.length === 0 ? [] : [request({ id: '', title, goal: 'detached', words, seconds: rules.seconds(cluster, host), hint })];
   },
 );
 

@@ -18,7 +18,9 @@ export async function waitUntil(session: HostSession, step: Step, action: WaitAc
   for (;;) {
     signal.throwIfAborted();
     const left = action.deadlineSeconds - secondsSince(clock, start);
-    const output = await tryOnce(session.connection, action, Math.max(1, Math.min(30, left)), signal);
+    // The last attempt must have the time to say what refuses it.
+    const seconds = action.attempt === undefined ? Math.max(1, Math.min(30, left)) : 30;
+    const output = await tryOnce(session.connection, action, seconds, signal);
     if (output === undefined) return;
     const waited = secondsSince(clock, start);
     if (waited >= action.deadlineSeconds) {

@@ -9,6 +9,7 @@ import { everyCheck, type Guarded, guarded } from '../guard.ts';
 import { refuse, runPreflight, warn } from '../preflight/run-preflight.ts';
 import { up } from '../up.ts';
 import { prepareUpgrade, rollback, rollbackParts, type UpgradeOptions, type UpgradePart, upgrade, upgradeParts } from '../upgrade.ts';
+import { drainsOf } from './drains.ts';
 import { type PlannedUpgrade, planRollback, planUpgrade } from './plan-upgrade.ts';
 import { upgradeProblems } from './upgrade-problems.ts';
 
@@ -18,6 +19,8 @@ export interface UpgradeRequest {
   readonly statesVersion: boolean;
   /** Seconds for all evictions on a node; 0: pods stay. */
   readonly drainSeconds: number;
+  /** Workers whose turns may overlap. Default: a tenth of them. */
+  readonly atOnce?: number | undefined;
   readonly allowRemovedApis: boolean;
   /** Ends before the first restart. */
   readonly prepare: boolean;
@@ -34,7 +37,7 @@ const everyHost = { name: 'upgrade', needs: 'every-host' } as const;
 const underWay = { exempt: { writes: 'a webhook may be down until this run has brought its node back' } };
 
 export const decideUpgrade = guarded(async (site, request: UpgradeRequest, read): Promise<Guarded<UpgradeOutcome>> => {
-  const { wanted, statesVersion, drainSeconds, allowRemovedApis, prepare, run } = request;
+  const { wanted, statesVersion, drainSeconds, atOnce, allowRemovedApis, prepare, run } = request;
   const given = await site.files.spec();
   const planned = await planUpgrade({ ...site.cluster, kubernetes: given.kubernetes }, wanted, read, { statesVersion });
   const { from, path, continues } = planned;
@@ -56,25 +59,31 @@ export const decideUpgrade = guarded(async (site, request: UpgradeRequest, read)
   const found = await openAll(site, path, given);
   const bundles = found.map(({ bundle }) => bundle);
   const cluster = await clusterAt(site, given, { version: next, bundle: found[0]?.path }, from);
-  const how = { bundles, drainSeconds, backup: continues ? undefined : backupBefore('upgrading to', next) };
+  const how = { bundles, drainSeconds, atOnce, backup: continues ? undefined : backupBefore('upgrading to', next) };
   const checked = await runPreflight({ ...site, cluster }, everyHost, read);
   if (!continues) {
-    const problems = await upgradeProblems({ cluster, bundles, drainSeconds, allowRemovedApis }, read);
+    const problems = await upgradeProblems({ cluster, bundles, allowRemovedApis }, read);
     warn(site.emit, problems);
     refuse(problems);
     if (run === 'first') await refusePendingChanges(site, given, from);
   }
+  const destroys = await drainsOf(
+    { ...site, cluster: checked.cluster },
+    { goal: path.at(-1) ?? next, drainSeconds, begun: continues },
+    read,
+  );
   if (prepare) return { ...checked, operation: prepareUpgrade(bundles), outcome: { ...planned, parts: [] } };
   return {
     ...checked,
     ...(continues && underWay),
+    destroys,
     operation: upgrade(checked.cluster, how),
     outcome: { ...planned, parts: upgradeParts(cluster, how) },
   };
 });
 
 export const decideRollback = guarded(
-  async (site, { drainSeconds }: Pick<UpgradeRequest, 'drainSeconds'>, read): Promise<Guarded<UpgradeOutcome>> => {
+  async (site, { drainSeconds, atOnce }: Pick<UpgradeRequest, 'drainSeconds' | 'atOnce'>, read): Promise<Guarded<UpgradeOutcome>> => {
     const spec = await site.files.spec();
     const { from, to } = await planRollback(site.cluster, read);
     // A digest is that of the bundle in the cluster file. A signature holds for the former one, too.
@@ -83,10 +92,11 @@ export const decideRollback = guarded(
     const given = isOther && publicKey !== undefined ? { ...spec, bundleTrust: { publicKey } } : spec;
     const found = await openAll(site, [from], given);
     const cluster = await clusterAt(site, given, { version: from, bundle: found[0]?.path }, to);
-    const how = { bundles: found.map(({ bundle }) => bundle), drainSeconds, backup: backupBefore('going back to', from) };
+    const how = { bundles: found.map(({ bundle }) => bundle), drainSeconds, atOnce, backup: backupBefore('going back to', from) };
     const checked = await runPreflight({ ...site, cluster }, everyHost, read);
     const outcome = { from: to, path: [from], continues: false, parts: rollbackParts(cluster, how) };
-    return { ...checked, ...underWay, operation: rollback(checked.cluster, how), outcome };
+    const destroys = await drainsOf({ ...site, cluster: checked.cluster }, { goal: from, drainSeconds, begun: true }, read);
+    return { ...checked, ...underWay, destroys, operation: rollback(checked.cluster, how), outcome };
   },
 );
 

@@ -99,7 +99,7 @@ test('kubeletProblems: never newer than the apiservers, and at most three minors
     ...{ runtimeVersion: '', cordoned: false, pressures: [] },
   });
   const start = { cluster: { ...bind(specOf(file.replace('v1.34.4', v135)), undefined), upgradesFrom: 'v1.34.4' } };
-  const nodes = [node('a', 'v1.34.4'), node('b', 'v1.32.1'), node('c', 'v1.31.9'), node('d', 'v1.35.0')];
+  const nodes = [node('a', 'v1.34.4'), node('b', 'v1.32.1'), node('c', 'v1.31.9'), node('d', 'v1.35.0'), node('virtual', '')];
   expect(kubeletProblems(start, { nodes, leaders: [] }).map(({ host, message }) => `${host}: ${message}`)).toEqual([
     `c: its kubelet is v1.31.9, which is too old for apiservers ${v135}`,
     'd: its kubelet is v1.35.0, and the apiservers are v1.34.4',
@@ -134,7 +134,6 @@ describe('problems of a start', () => {
   const start = {
     cluster: target,
     bundles: [{ directory: '/bundle', manifest: { ...manifest, files: large }, packageArchives: [] }],
-    drainSeconds: 60,
     allowRemovedApis: false,
   };
   const [m1] = target.hosts;

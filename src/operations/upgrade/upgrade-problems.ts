@@ -22,8 +22,6 @@ export interface UpgradeStart {
   readonly cluster: Cluster;
   /** For all steps, in order. */
   readonly bundles: readonly Bundle[];
-  /** 0: pods stay where they are. */
-  readonly drainSeconds: number;
   /** The operator accepts that clients lose APIs that they use. */
   readonly allowRemovedApis: boolean;
 }
@@ -73,6 +71,8 @@ export function kubeletProblems({ cluster }: Pick<UpgradeStart, 'cluster'>, { no
   const { upgradesFrom = '', kubernetes } = cluster;
   const minor = (version: string) => Number((minorOf(version) ?? '').split('.')[1]);
   return known.flatMap(({ name, kubeletVersion }) => {
+    // A virtual kubelet may report no version.
+    if (!(minor(kubeletVersion) > 0)) return [];
     if (isOlderMinor(upgradesFrom, kubeletVersion)) {
       const remedy = `install the kubelet ${upgradesFrom} there: it must not be newer than the apiservers`;
       return [problem('upgrade-kubelets', `its kubelet is ${kubeletVersion}, and the apiservers are ${upgradesFrom}`, remedy, name)];

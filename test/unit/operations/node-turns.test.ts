@@ -4,20 +4,23 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { kubeletRoom } from '../../../src/components/drain/kubelet-room.ts';
 import { nodeTurns } from '../../../src/components/drain/node-turns.ts';
 import type { PodObject } from '../../../src/components/drain/pods.ts';
 import { detachVolumes } from '../../../src/components/nodes/leaving-nodes.ts';
+import { kubeletRoom } from '../../../src/components/settings/kubelet-room.ts';
 import type { Bundle } from '../../../src/model/bundle.ts';
 import { workers } from '../../../src/model/cluster.ts';
 import type { Connection } from '../../../src/model/connection.ts';
 import type { ReadFact } from '../../../src/model/fact.ts';
 import { up } from '../../../src/operations/up.ts';
+import { drainsOf } from '../../../src/operations/upgrade/drains.ts';
 import { fakePod, listAnswer, resourceOf } from '../../fake-host/drain-answers.ts';
 import { fakeBundle } from '../../fake-host/fake-bundle.ts';
+import { connectTo } from '../../fake-host/fake-machine.ts';
 import { livingCluster } from '../../fake-host/living-cluster.ts';
 import { bind, clusterFile, specOf } from '../../fake-host/rehearsal.ts';
 import { parameter } from '../../fake-host/settings-answers.ts';
+import { siteOf } from '../../fake-host/site.ts';
 import { phase } from '../../fake-host/small-operation.ts';
 
 let directory = '';
@@ -142,4 +145,26 @@ test('detachVolumes waits for the volumes of a leaving node, except those of pod
     parse({ code: 0, stdout: listAnswer(path, objects[resourceOf(path)] ?? []), stderr: '' });
   const steps = await detachVolumes.plan({ cluster: { ...cluster, leaving: [{ host, state: 'serving', drainSeconds: 60 }] }, host, read });
   expect(steps.map(({ action }) => action.kind === 'wait' && action.argv.slice(4))).toEqual([['detached', 'kubernetes.io/csi/disk^moved']]);
+});
+
+test('drainsOf refuses a new upgrade for a budget; one that has begun goes on, even without an API', async () => {
+  const { fake, cluster, read, powerOff } = await livingCluster(file, bundle);
+  const status = { observedGeneration: 1, expectedPods: 1, currentHealthy: 1, desiredHealthy: 1 };
+  fake.objects.set('poddisruptionbudgets', [
+    { metadata: { name: 'db', namespace: 'shop' }, spec: { selector: { matchLabels: { app: 'db' } } }, status },
+  ]);
+  fake.objects.set('pods', [fakePod('db-0', 'w2', { spec: { volumes: [{ name: 'cache', emptyDir: {} }] } })]);
+  const site = siteOf(cluster, connectTo());
+  const drains = (begun: boolean, goal = 'v1.35.0') => drainsOf(site, { goal, drainSeconds: 300, begun }, read());
+  await expect(drains(false)).rejects.toMatchObject({
+    code: 'PREFLIGHT',
+    findings: [expect.stringMatching(/shop\/db never.*--drain-timeout 0/)],
+  });
+  expect(await drains(false, 'v1.34.4')).toEqual([]);
+  expect([await drains(true), site.warnings]).toEqual([
+    ['the emptyDir data of the pod shop/db-0 on w2: cache'],
+    [expect.stringContaining('shop/db')],
+  ]);
+  powerOff('m1');
+  expect(await drains(true)).toEqual([expect.stringContaining('still to be evicted')]);
 });

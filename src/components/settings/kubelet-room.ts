@@ -3,14 +3,14 @@
 import type { Check, Problem } from '../../model/check.ts';
 import { type JsonObject, masters, nodes } from '../../model/cluster.ts';
 import { Failure } from '../../model/failure.ts';
+import { apiFor, list } from '../drain/cluster-objects.ts';
+import { type KubeNode, milli } from '../drain/objects.ts';
+import { type Pod, podsOn, requested } from '../drain/pods.ts';
 import { hostCapacity } from '../host/capacity.ts';
 import { completedMaster } from '../kubeadm/joining.ts';
-import { asObject } from '../settings/apply-difference.ts';
-import { currentSettings } from '../settings/cluster-settings.ts';
-import { sameSettings, wantedSettings } from '../settings/settings.ts';
-import { apiFor, list } from './cluster-objects.ts';
-import { type KubeNode, milli } from './objects.ts';
-import { type Pod, podsOn, requested } from './pods.ts';
+import { asObject } from './apply-difference.ts';
+import { currentSettings } from './cluster-settings.ts';
+import { sameSettings, wantedSettings } from './settings.ts';
 
 const reservations = ['kubeReserved', 'systemReserved'];
 const thresholds = ['evictionHard', 'evictionSoft'];
