@@ -4,6 +4,7 @@
  */
 
 import { expiredCertificates } from '../components/certificates/expired-certificates.ts';
+import { etcdHasRoom } from '../components/etcd/etcd-alarms.ts';
 import { vrrpPeers } from '../components/keepalived/vrrp-peers.ts';
 import { authorityKey } from '../components/kubeadm/authority-key.ts';
 import { borrowedAddresses } from '../components/kubeadm/borrowed-addresses.ts';
@@ -50,6 +51,7 @@ import { vip } from './preflight/checks/vip.ts';
 import { virtualRouterId } from './preflight/checks/virtual-router-id.ts';
 import { gatherSurvey } from './preflight/gather-survey.ts';
 import type { Survey } from './preflight/survey.ts';
+import { webhooks } from './webhooks.ts';
 
 /** Check a running cluster: for status, the gates between hosts and the drills. */
 export const clusterChecks: readonly Check[] = checksOf(
@@ -68,6 +70,7 @@ export const settledChecks: readonly Check[] = clusterChecks.filter(({ name }) =
 /** All checks of a running cluster, including one that was set up by hand: for doctor. */
 export const doctorChecks: readonly Check[] = [
   ...clusterChecks,
+  webhooks,
   ...checksOf(
     (input) => examine(input, Object.assign({}, ...Object.values(subjects).map(({ reads }) => reads))),
     Object.fromEntries(
@@ -119,6 +122,7 @@ export const settingsChecks: readonly Check[] = [fixedSettings, kubeletRoom, enc
 /** Preflight checks that belong to components. They read their own facts, and throw if they cannot. */
 export const componentChecks: readonly Check[] = [
   expiredCertificates,
+  etcdHasRoom,
   clusterMembers,
   vrrpPeers,
   kubernetesVersion,

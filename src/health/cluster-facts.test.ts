@@ -34,12 +34,16 @@ function output({ name }: Host, fact: string): string {
   return '';
 }
 
-function reading(down: readonly string[] = []) {
+function reading(down: readonly string[] = [], errors: readonly string[] = []) {
   const reads: string[] = [];
   const read: ReadFact = async <T>(host: Host, fact: Fact<T>) => {
     reads.push(`${host.name} ${fact.name}`);
     if (down.includes(host.name)) throw new Failure('CONNECTION_TIMEOUT', 'no route to host');
-    return fact.parse({ code: 0, stdout: output(host, fact.name), stderr: '' });
+    return fact.parse({
+      code: 0,
+      stdout: output(host, fact.name).replaceAll('"leader":', `"errors":${JSON.stringify(errors)},"leader":`),
+      stderr: '',
+    });
   };
   return { reads, read };
 }
@@ -50,6 +54,13 @@ describe('clusterChecks', () => {
     expect(await runChecks(clusterChecks, { cluster, hosts: cluster.hosts, read })).toEqual([]);
     expect(reads.filter((line) => line.includes('host-health'))).toHaveLength(4);
     expect(reads.filter((line) => /apiserver-view|etcd-view/.test(line))).toHaveLength(2);
+  });
+
+  test.each(['NOSPACE', 'CORRUPT'])("etcd's alarm %s is an error", async (alarm) => {
+    const { read } = reading([], [`memberID:2 alarm:${alarm} `]);
+    expect(await runChecks(clusterChecks, { cluster, hosts: cluster.hosts, read })).toMatchObject([
+      { severity: 'error', message: expect.stringContaining(alarm), remedy: expect.stringContaining('alarm disarm') },
+    ]);
   });
 
   test('an unreachable control-plane node is a problem; nodes and members are read from another', async () => {

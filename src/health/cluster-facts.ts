@@ -81,7 +81,7 @@ export function hasBalancer({ scheme, ...cluster }: Cluster, host: Host): boolea
 }
 
 /** What each host would report alike if all is well: asks the first, and the others only if its answer is not complete. */
-async function fromOneOrAll<T extends object>(
+export async function fromOneOrAll<T extends object>(
   hosts: readonly Host[],
   ask: (host: Host) => Promise<T | string>,
   isComplete: (answer: T) => boolean,
@@ -99,7 +99,7 @@ function fullest(lists: readonly (readonly MemberDetail[])[]): readonly MemberDe
   return lists.reduce<readonly MemberDetail[]>((best, list) => (best.length === 0 || reached(list) > reached(best) ? list : best), []);
 }
 
-async function valueOrReason<T>(reading: Promise<T>): Promise<T | string> {
+export async function valueOrReason<T>(reading: Promise<T>): Promise<T | string> {
   try {
     return await reading;
   } catch (error) {

@@ -2,6 +2,7 @@
 
 import { certificateProblems } from '../components/certificates/judge-certificates.ts';
 import { missingFileProblems } from '../components/certificates/needed-files.ts';
+import { alarmProblems } from '../components/etcd/etcd-alarms.ts';
 import { kernelStateUnit } from '../components/kernel-state/kernel-state.ts';
 import { missingStateProblems } from '../components/kernel-state/missing-state.ts';
 import { busyRemedy, slowEtcdRemedy } from '../components/kubeadm/api-list.ts';
@@ -173,6 +174,7 @@ export const clusterJudges: Readonly<Record<string, Judge<Observed>>> = {
       return [problem(`etcd: no member answers (${expected} expected)`, remedy)];
     }
     return [
+      ...alarmProblems(cluster, members),
       ...named.flatMap(({ name, healthy }) =>
         healthy
           ? []

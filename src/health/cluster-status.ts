@@ -67,8 +67,9 @@ export interface ClusterStatus {
   readonly certificates?: { readonly until: string; readonly name: string; readonly host: string };
 }
 
-export function clusterStatus(cluster: Cluster, facts: ClusterFacts): ClusterStatus {
-  const findings = Object.values(clusterJudges).flatMap((judge) => judge({ ...facts, cluster }));
+/** `more`: what checks with facts of their own have found. */
+export function clusterStatus(cluster: Cluster, facts: ClusterFacts, more: readonly Problem[] = []): ClusterStatus {
+  const findings = [...Object.values(clusterJudges).flatMap((judge) => judge({ ...facts, cluster })), ...more];
   const problems = findings.filter(({ severity }) => severity === 'error').map(problemLine);
   return {
     cluster: cluster.name,

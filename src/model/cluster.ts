@@ -51,11 +51,14 @@ export type CareBackend = 'nft' | 'ipvs' | 'proxy';
 
 export interface StackedEtcd {
   readonly kind: 'stacked';
+  /** 4Gi or 512Mi. Absent: etcd's default. */
+  readonly quota?: string;
 }
 
 /** Members run as systemd units on the hosts with the role etcd, which may also be control-plane nodes. */
 export interface HostedEtcd {
   readonly kind: 'hosted';
+  readonly quota?: string;
 }
 
 /** An etcd that the user manages. The files are on the operator's computer. */

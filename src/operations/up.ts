@@ -7,6 +7,7 @@ import { certificateRenewal } from '../components/certificates/certificate-renew
 import { clusterFile } from '../components/cluster-file/cluster-file.ts';
 import { replacedRuntime, runtime } from '../components/containerd/containerd.ts';
 import { foundersImages, images } from '../components/containerd/images.ts';
+import { clearAlarm, etcdQuota } from '../components/etcd/clear-alarm.ts';
 import { etcdAccess, etcdAuthority, etcdCertificates, etcdMembers } from '../components/etcd/etcd-phases.ts';
 import { etcdRedundancy } from '../components/etcd/etcd-redundancy.ts';
 import { fencedBalancers } from '../components/fencing/balancer-fencing.ts';
@@ -46,8 +47,9 @@ export const up: Operation = {
     parallel(packages, binaries),
     parallel(runtime, etcdAuthority, kernelState),
     parallel(foundersImages, endpoint, etcdCertificates),
-    rolling([etcdMembers], [etcdRedundancy]),
+    rolling([etcdMembers, etcdQuota], [etcdRedundancy]),
     parallel(etcdAccess),
+    parallel(clearAlarm),
     parallel(firstMaster, images, staleLearners),
     rolling([replacedRuntime], servingChecks),
     ...settings,

@@ -55,7 +55,16 @@ function userProvided({ profile }: Draft, { endpoints, ...etcd }: DraftEtcd, all
     profile === 'good-lan' ? ['profile good-lan does not change your own etcd: its heartbeat and election timeout stay as they are.'] : [];
   // A malformed endpoint may be the one too many.
   const counted = wrong.length > 0 ? nothing : count(texts.length, 'etcd endpoints', path, allowEven);
-  return { findings: [...wrong, ...counted.findings, ...files], warnings: [...counted.warnings, ...timing] };
+  const quota: Finding = {
+    path: ['spec', 'etcd', 'quota'],
+    at: 'key',
+    message: 'trivet never changes your own etcd',
+    expected: 'set its --quota-backend-bytes, and leave this out',
+  };
+  return {
+    findings: [...wrong, ...counted.findings, ...files, ...(etcd.quota === undefined ? [] : [quota])],
+    warnings: [...counted.warnings, ...timing],
+  };
 }
 
 const fileTexts: ReadonlyMap<string, string> = new Map([

@@ -72,10 +72,9 @@ function backup({ everyHours, ...rest }: ClusterSpec['backup']) {
 }
 
 function etcd(options: ClusterSpec['etcdOptions']) {
-  if (options.kind === 'stacked') return 'stacked';
-  if (options.kind === 'hosted') return 'external';
-  const { kind: _, ...rest } = options;
-  return { topology: 'external', ...rest };
+  const { kind, ...rest } = options;
+  const topology = kind === 'stacked' ? 'stacked' : 'external';
+  return Object.keys(rest).length === 0 ? topology : { topology, ...rest };
 }
 
 function hostToFile(host: Host, shared: Partial<Ssh>) {

@@ -148,9 +148,10 @@ function toRegistry({ host, mirror, login, caFile }: FileRegistry, path: (text: 
 /** With endpoints it is the user's own etcd; validation ensures that its certificates are named. */
 function toEtcd(etcd: ClusterFile['spec']['etcd'], path: (text: string) => string): EtcdOptions {
   if (typeof etcd === 'string') return { kind: etcd === 'stacked' ? 'stacked' : 'hosted' };
-  if (etcd.topology === 'stacked') return { kind: 'stacked' };
+  const quota = etcd.quota === undefined ? {} : { quota: etcd.quota };
+  if (etcd.topology === 'stacked') return { kind: 'stacked', ...quota };
   const { endpoints, caFile = '', certFile = '', keyFile = '', onHosts } = etcd;
-  if (endpoints === undefined) return { kind: 'hosted' };
+  if (endpoints === undefined) return { kind: 'hosted', ...quota };
   return {
     kind: 'foreign',
     endpoints,

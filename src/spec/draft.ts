@@ -44,6 +44,7 @@ export interface DraftEtcd {
   readonly path: Path;
   readonly topology: 'stacked' | 'external';
   readonly endpoints: unknown;
+  readonly quota: unknown;
   readonly files: { readonly caFile: unknown; readonly certFile: unknown; readonly keyFile: unknown };
 }
 
@@ -100,11 +101,11 @@ export function readDraft(data: unknown): Draft {
 }
 
 function readEtcd(value: unknown): DraftEtcd | undefined {
-  const { topology, endpoints, caFile, certFile, keyFile } = record(value);
+  const { topology, endpoints, quota, caFile, certFile, keyFile } = record(value);
   const chosen = typeof value === 'object' && value !== null ? topology : (value ?? 'stacked');
   if (chosen !== 'stacked' && chosen !== 'external') return undefined;
   const path = ['spec', 'etcd', ...(typeof value === 'object' ? ['topology'] : [])];
-  return { path, topology: chosen, endpoints, files: { caFile, certFile, keyFile } };
+  return { path, topology: chosen, endpoints, quota, files: { caFile, certFile, keyFile } };
 }
 
 function rolesAreKnown(roles: unknown): boolean {

@@ -3,7 +3,11 @@
 import * as z from 'zod';
 import { expects, list, path, text } from './schema-values.ts';
 
-const stacked = z.strictObject({ topology: z.literal('stacked').describe('A member on each control-plane node.') });
+const quota = text('a size such as 4Gi or 512Mi', /^[1-9]\d{0,4}[MG]i$/)
+  .optional()
+  .describe("Size of the database from which etcd refuses writes. Default: etcd's, 2Gi; its makers advise at most 8Gi.");
+
+const stacked = z.strictObject({ topology: z.literal('stacked').describe('A member on each control-plane node.'), quota });
 
 const onHosts = z.strictObject({
   caFile: path().describe('CA certificate.'),
@@ -13,6 +17,7 @@ const onHosts = z.strictObject({
 
 const external = z.strictObject({
   topology: z.literal('external').describe('Members on the hosts of role etcd. With endpoints: your own etcd, which trivet never changes.'),
+  quota,
   endpoints: z
     .array(text('a URL such as https://192.0.2.31:2379').meta({ format: 'uri' }), list)
     .optional()

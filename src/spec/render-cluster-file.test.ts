@@ -73,6 +73,7 @@ const schemeOptions: fc.Arbitrary<SchemeOptions> = fc.oneof(
 const etcdOptions: fc.Arbitrary<EtcdOptions> = fc.oneof(
   fc.constant({ kind: 'stacked' } as const),
   fc.constant({ kind: 'hosted' } as const),
+  fc.record({ kind: fc.constantFrom('stacked' as const, 'hosted' as const), quota: fc.constantFrom('8Gi', '512Mi') }),
   fc.record({
     kind: fc.constant('foreign' as const),
     endpoints: fc.constantFrom(['https://192.0.2.61:2379'], ['https://a:1', 'https://b.example.org:2379', 'https://192.0.2.61:65535']),

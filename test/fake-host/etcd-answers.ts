@@ -36,10 +36,14 @@ export function etcdAnswers(cluster: FakeCluster): Answer {
       return memberState(machine);
     }
     if (program !== 'sh') return undefined;
+    if (argv[3] === 'etcd-alarm') {
+      if (argv[4] === 'disarm') cluster.disarm?.();
+      return { code: cluster.disarm === undefined ? 0 : 1 };
+    }
     if (script.includes('# join-etcd.sh')) return joinEtcd(cluster, machine, argv[4] ?? '');
     if (script.includes(`stat -c '%U %a' ${etcdDataDirectory}`)) return { code: machine.files.has(dataMarker) ? 0 : 1 };
     if (script.includes(' get /registry/ --prefix --limit=1 ')) return { code: serves(cluster, machine, script) ? 0 : 1 };
-    if (script.includes('endpoint health')) return { code: serves(cluster, machine, script) ? 0 : 1 };
+    if (/(endpoint|get) health/.test(script)) return { code: serves(cluster, machine, script) ? 0 : 1 };
     if (script.includes(' member list -w json')) return serves(cluster, machine, script) ? { stdout: memberList(cluster) } : { code: 1 };
     if (script.includes('> /var/lib/trivet/etcd-cluster.new')) return note(cluster, machine, script);
     return undefined;

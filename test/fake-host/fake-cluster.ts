@@ -41,6 +41,8 @@ export interface FakeCluster {
   >;
   /** Components refuse configurations that contain one of these. */
   readonly badSettings: Set<string>;
+  /** Called for etcdctl alarm disarm; absent while etcd has no alarm. */
+  disarm?: (() => void) | undefined;
   /** Components that were restarted by a new configuration, in order: `m1 kube-apiserver.yaml`. */
   readonly restarts: string[];
   /** Versions of the kubelets that an upgrade has replaced, by host. */

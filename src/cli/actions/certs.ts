@@ -53,7 +53,7 @@ export async function certsRenew(options: RunOptions): Promise<void> {
       const requesting = kubelets.length === 0 ? '' : `Kubelets with expired certificates request new ones: ${kubelets.join(', ')}.\n`;
       const validity = timeLeft(validitySeconds(cluster) * 1000);
       return {
-        explanation: `New certificates are valid for ${validity}${renewing}. Apiservers and etcd keep running; controller managers and schedulers restart.\n${requesting}`,
+        explanation: `New certificates are valid for ${validity}${renewing}. Controller managers and schedulers restart; apiservers only if their loopback certificate ends within a year.\n${requesting}`,
         question: 'Renew the certificates?',
         whyEmpty: 'all certificates are new already',
       };

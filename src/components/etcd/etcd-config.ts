@@ -3,6 +3,7 @@
 import { stringify } from 'yaml';
 import { type ClusterSpec, etcdHosts } from '../../model/cluster.ts';
 import type { Host } from '../../model/host.ts';
+import { fieldsOf, listOf } from '../../model/json.ts';
 import { yamlStyle } from '../../model/yaml-style.ts';
 import { etcdDataDirectory, etcdPki } from './etcd-paths.ts';
 import { etcdTiming } from './etcd-timing.ts';
@@ -14,6 +15,7 @@ import { etcdTiming } from './etcd-timing.ts';
 export function etcdConfig(cluster: ClusterSpec, host: Host, founders = initialCluster(etcdHosts(cluster))): string {
   const address = host.internalAddress;
   const timing = Object.entries(etcdTiming(cluster.profile)).map(([name, value]) => [name, Number(value)] as const);
+  const quota = quotaBytes(cluster);
   const tls = (name: string) => ({
     'cert-file': `${etcdPki}/etcd/${name}.crt`,
     'key-file': `${etcdPki}/etcd/${name}.key`,
@@ -38,8 +40,21 @@ export function etcdConfig(cluster: ClusterSpec, host: Host, founders = initialC
     'feature-gates': 'InitialCorruptCheck=true',
     'log-outputs': ['stderr'],
     ...Object.fromEntries(timing),
+    ...(quota === undefined ? {} : { 'quota-backend-bytes': quota }),
   };
   return `# Written by trivet.\n${stringify(config, yamlStyle)}`;
+}
+
+/** As the cluster file sets it. An argument for kubeadm counts first, as in the manifest. */
+export function quotaBytes({ etcdOptions, kubernetes }: ClusterSpec): number | undefined {
+  if (etcdOptions.kind === 'foreign') return undefined;
+  const { extraArgs } = fieldsOf(fieldsOf(kubernetes.kubeadm.cluster.etcd).local);
+  const argument = listOf(extraArgs)
+    .map(fieldsOf)
+    .findLast(({ name }) => name === 'quota-backend-bytes');
+  const { quota } = etcdOptions;
+  if (etcdOptions.kind === 'stacked' && Number(argument?.value) > 0) return Number(argument?.value);
+  return quota === undefined ? undefined : Number.parseInt(quota, 10) * 1024 ** (quota.endsWith('Gi') ? 3 : 2);
 }
 
 /** The members in the cluster file's order: `e1=https://192.0.2.31:2380,…` */

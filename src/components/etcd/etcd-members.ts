@@ -32,19 +32,11 @@ export interface MemberDetail extends EtcdMember {
 }
 
 /** The members that a quorum agrees on, for decisions. Empty if etcd does not answer, or has no quorum. */
-export function etcdMembers(access: EtcdAccess): Fact<readonly EtcdMember[]> {
+export function etcdMembers(access: EtcdAccess): Fact<readonly MemberDetail[]> {
   return {
     name: `etcd-members ${access.endpoints.join(' ')} ${access.certFile}`,
     argv: membersCommand(access, { linearizable: true, connectSeconds: 2, seconds: 4 }),
-    parse: ({ stdout }) =>
-      parseMembers(stdout).map(({ name, clientUrl, peerUrl, learner, healthy, leader }) => ({
-        name,
-        clientUrl,
-        peerUrl,
-        learner,
-        healthy,
-        leader,
-      })),
+    parse: ({ stdout }) => parseMembers(stdout),
   };
 }
 

@@ -6,11 +6,11 @@ import type { ReadFact } from '../../model/fact.ts';
 import type { Host } from '../../model/host.ts';
 import { clientUrl } from './etcd-config.ts';
 import { etcdMemberState } from './etcd-member-state.ts';
-import { type EtcdMember, etcdMembers } from './etcd-members.ts';
+import { etcdMembers, type MemberDetail } from './etcd-members.ts';
 import { clientAccess, memberAccess } from './etcd-paths.ts';
 
 /** `hosts`: control-plane nodes or hosts of etcd. Empty if none of them gets an answer. */
-export async function membersSeenBy(cluster: Cluster, hosts: readonly Host[], read: ReadFact): Promise<readonly EtcdMember[]> {
+export async function membersSeenBy(cluster: Cluster, hosts: readonly Host[], read: ReadFact): Promise<readonly MemberDetail[]> {
   const asked = await Promise.all(hosts.map(async (host) => !hasHostedMember(cluster, host) || (await hasStarted(host, read))));
   const [first, ...others] = hosts.filter((_, index) => asked[index]);
   if (first === undefined) return [];
@@ -20,7 +20,7 @@ export async function membersSeenBy(cluster: Cluster, hosts: readonly Host[], re
   return (await Promise.all(others.map((host) => membersSeenByOne(cluster, host, read)))).find(({ length }) => length > 0) ?? [];
 }
 
-function membersSeenByOne(cluster: Cluster, host: Host, read: ReadFact): Promise<readonly EtcdMember[]> {
+function membersSeenByOne(cluster: Cluster, host: Host, read: ReadFact): Promise<readonly MemberDetail[]> {
   // In a new cluster, control-plane nodes have no certificates for a hosted etcd yet; its own hosts have theirs.
   const access = hasHostedMember(cluster, host) ? memberAccess(etcdHosts(cluster).map(clientUrl)) : cluster.etcd.access(cluster, host);
   return read(host, etcdMembers(access));

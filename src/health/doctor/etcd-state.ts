@@ -1,5 +1,6 @@
 /** Subjects: etcd accepts writes, has room, and its disk is fast enough. */
 
+import { defaultQuota } from '../../components/etcd/etcd-alarms.ts';
 import type { Problem } from '../../model/check.ts';
 import { memberCommand } from '../member-problems.ts';
 import { podsOf } from './static-pods.ts';
@@ -8,49 +9,26 @@ import { type Examined, problemsOf, type Subject } from './subject.ts';
 const state = problemsOf('etcd-state');
 const disk = problemsOf('etcd-disk');
 
-const defaultQuota = 2 * 1024 ** 3;
 const defragment = `one member after another, the leader last: ${memberCommand} defrag`;
 
 export const etcdState: Subject = {
   means: 'When etcd is full or has an alarm, the cluster refuses every change.',
   see: `${memberCommand} endpoint status --cluster -w table; ${memberCommand} alarm list`,
-  judge: (examined) => {
-    const { members } = examined.facts;
-    const alarms = new Set(members.flatMap(({ errors }) => errors).flatMap((text) => /\b(NOSPACE|CORRUPT)\b/.exec(text)?.[1] ?? []));
-    return [
-      ...(alarms.has('NOSPACE')
-        ? [
-            state.error(
-              undefined,
-              'etcd has the alarm NOSPACE: it refuses all writes',
-              `${defragment}; then: ${memberCommand} alarm disarm`,
-            ),
-          ]
-        : []),
-      ...(alarms.has('CORRUPT')
-        ? [
-            state.error(
-              undefined,
-              'etcd has the alarm CORRUPT: its members have different data',
-              `do not restart members; replace the one that differs from the others in: ${memberCommand} endpoint hashkv --cluster`,
-            ),
-          ]
-        : []),
-      ...members.flatMap((member): readonly Problem[] => {
-        const { name, dbBytes, dbBytesInUse } = member;
-        const quota = quotaOf(member, examined);
-        if (dbBytes < 0.8 * quota) return [];
-        const unused = dbBytes - dbBytesInUse > dbBytes / 3 ? `, ${megabytes(dbBytes - dbBytesInUse)} of it unused` : '';
-        return [
-          state.warning(
-            name,
-            `the database has ${megabytes(dbBytes)}${unused}, and etcd refuses writes from ${megabytes(quota)}`,
-            defragment,
-          ),
-        ];
-      }),
-    ];
-  },
+  // The alarms are among the checks of status.
+  judge: (examined) =>
+    examined.facts.members.flatMap((member): readonly Problem[] => {
+      const { name, dbBytes, dbBytesInUse } = member;
+      const quota = quotaOf(member, examined);
+      if (dbBytes < 0.8 * quota) return [];
+      const unused = dbBytes - dbBytesInUse > dbBytes / 3 ? `, ${megabytes(dbBytes - dbBytesInUse)} of it unused` : '';
+      return [
+        state.warning(
+          name,
+          `the database has ${megabytes(dbBytes)}${unused}, and etcd refuses writes from ${megabytes(quota)}`,
+          defragment,
+        ),
+      ];
+    }),
 };
 
 function quotaOf({ name, quotaBytes }: Examined['facts']['members'][number], { hosts }: Examined): number {

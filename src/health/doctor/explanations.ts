@@ -51,6 +51,10 @@ const ofStatus: Readonly<Record<string, Explanation>> = {
     means: 'The backups are getting older: a restore would lose more changes.',
     see: 'trivet backup list; journalctl -u trivet-backup',
   },
+  webhooks: {
+    means: 'An admission webhook with failurePolicy: Fail is down, so the apiserver refuses every write that the webhook should see.',
+    see: 'kubectl get validatingwebhookconfigurations,mutatingwebhookconfigurations',
+  },
   leaders: { means: 'No new pods are scheduled, or no controllers work.', see: 'kubectl -n kube-system get leases' },
 };
 

@@ -170,8 +170,6 @@ const faults: readonly (readonly [check: string, fault: string, seen: Seen, says
     m1({ nginx: 'upstream a {\n server 192.0.2.11:6443;\n server 192.0.2.12:6443;\n server 192.0.2.13:6443;\n}' }),
     /^m1: nginx cuts connections that are idle for 10 minutes/,
   ],
-  ['etcd-state', 'NOSPACE', { facts: { members: [member('m1', { errors: ['memberID:1 alarm:NOSPACE'] })] } }, /alarm NOSPACE/],
-  ['etcd-state', 'CORRUPT', { facts: { members: [member('m1', { errors: ['memberID:1 alarm:CORRUPT'] })] } }, /alarm CORRUPT/],
   [
     'etcd-state',
     'nearly full',

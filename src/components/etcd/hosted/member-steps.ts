@@ -137,7 +137,7 @@ function allSteps(host: Host, config: string, restarts: string | undefined): rea
   ];
 }
 
-/** endpoint health makes a linearizable read, which needs a leader with a quorum. */
+/** A linearizable read needs a leader with a quorum. Unlike `endpoint health`, it succeeds under the alarm NOSPACE, which `up` clears later. */
 export function memberAnswers(phase: string, host: Host): Step {
   return {
     id: `${phase}/answers`,
@@ -145,7 +145,7 @@ export function memberAnswers(phase: string, host: Host): Step {
     title: 'wait until the etcd member on this host answers',
     action: {
       kind: 'wait',
-      argv: ['sh', '-c', `${etcdctl(memberAccess([clientUrl(host)]))} --command-timeout=3s endpoint health`],
+      argv: ['sh', '-c', `${etcdctl(memberAccess([clientUrl(host)]))} --command-timeout=3s get health`],
       everySeconds: 0.3,
       deadlineSeconds: 300,
       hint: `journalctl -u ${etcdUnit} -n 50 shows the cause; members need TCP 2380 between them`,

@@ -3,6 +3,7 @@
 import { type Cluster, masters } from '../../../model/cluster.ts';
 import type { EtcdTopology } from '../../../model/etcd-topology.ts';
 import { etcdImageTag } from '../../../versions/versions.ts';
+import { quotaBytes } from '../etcd-config.ts';
 import { etcdTiming } from '../etcd-timing.ts';
 import { gateSteps } from '../gate-steps.ts';
 import { watchSteps } from '../watch-steps.ts';
@@ -10,7 +11,7 @@ import { watchSteps } from '../watch-steps.ts';
 export const stackedEtcd: EtcdTopology = {
   name: 'stacked',
   summary: 'an etcd member on every control-plane node, as a static pod from kubeadm',
-  kubeadmEtcd: (cluster) => ({ local: { dataDir: '/var/lib/etcd', ...imageTag(cluster), ...extraArgs(etcdTiming(cluster.profile)) } }),
+  kubeadmEtcd: (cluster) => ({ local: { dataDir: '/var/lib/etcd', ...imageTag(cluster), ...extraArgs(cluster) } }),
   members: (cluster) => masters(cluster).length,
   // Not with the member's own certificate: other members refuse it if it does not name the address that the kernel calls them from.
   access: () => ({
@@ -28,7 +29,10 @@ function imageTag({ openBundle }: Cluster) {
   return openBundle === undefined ? {} : { imageTag: etcdImageTag(openBundle.manifest.etcdVersion) };
 }
 
-function extraArgs(args: Readonly<Record<string, string>>) {
+function extraArgs(cluster: Cluster) {
+  const { etcdOptions: options } = cluster;
+  const hasQuota = options.kind === 'stacked' && options.quota !== undefined;
+  const args = { ...etcdTiming(cluster.profile), ...(hasQuota ? { 'quota-backend-bytes': String(quotaBytes(cluster)) } : {}) };
   const list = Object.entries(args).map(([name, value]) => ({ name, value }));
   return list.length === 0 ? {} : { extraArgs: list };
 }
