@@ -36,6 +36,7 @@ export function upgradeAnswers(cluster: FakeCluster): Answer {
     }
     if (shell === 'curl' && line.endsWith('/version')) return { stdout: `{"etcdcluster":"${etcdClusterVersion(cluster)}"}` };
     if (shell !== 'sh' || flags !== '-c') return undefined;
+    if (name === 'manifest-copy') return { stdout: [...machine.files.keys()].find((path) => path.startsWith(`${words[1]}.`)) ?? '' };
     if (name === 'stored-prereleases') return {};
     // As if it did not serve, so that rollbacks take their shortcut wherever they may.
     if (name === 'apiserver-view') return {};

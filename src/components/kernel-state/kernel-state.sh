@@ -11,6 +11,7 @@
 #   check WHAT -- COMMAND      must succeed; runs once a minute, as it costs a process
 #   while COMMAND              the file counts only while this succeeds. Runs only when something is missing.
 #   restore COMMAND            brings all but the sysctls back
+# uses: deadline.sh
 set -uf
 : "${directory:?}" "${protocol:?}" "${interval:?seconds between two checks}"
 sysctls=${sysctls:-/proc/sys}
@@ -101,14 +102,13 @@ watch() {
 
 # Restores for at most 30 s: kube-proxy needs a few to start again.
 restore() {
-  tries=0
+  due=$(deadline 30)
   while find_missing && [ -n "$missing" ]; do
-    if [ "$tries" -ge 30 ]; then
+    if passed "$due"; then
       echo "still missing: $missing"
       exit 1
     fi
     restore_missing
-    tries=$((tries + 1))
     sleep 1
   done
 }

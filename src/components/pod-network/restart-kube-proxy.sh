@@ -1,5 +1,6 @@
 #!/bin/sh
 # Makes kube-proxy write its nftables rules again. While it runs it writes only changes: a flushed table stays empty for up to an hour.
+# uses: processes.sh
 set -u
 : "${metrics:?address and port of the metrics of kube-proxy}"
 root=${root:-}
@@ -23,12 +24,7 @@ if [ -n "$(find "$restarted" -mmin -11 2> /dev/null)" ]; then
   done
 fi
 
-network=$(readlink "$root/proc/1/ns/net")
-for process in "$root"/proc/[0-9]*; do
-  name=
-  read -r name 2> /dev/null < "$process/comm"
-  if [ "$name" = kube-proxy ] && [ "$(readlink "$process/ns/net")" = "$network" ]; then
-    echo "restarting kube-proxy"
-    kill -KILL "${process##*/}" && { touch "$restarted" 2> /dev/null || true; }
-  fi
+for process in $(processes kube-proxy); do
+  echo "restarting kube-proxy"
+  kill -KILL "$process" && { touch "$restarted" 2> /dev/null || true; }
 done

@@ -1,9 +1,10 @@
 /** restart-kube-proxy on a simulated host: a directory as its root, and functions in place of curl and kill. */
 
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, utimesSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { addProcess } from '../../../test/fake-host/fake-processes.ts';
 import { runSync } from '../../../test/fake-host/lasting-shell.ts';
 import { bind, clusterFile, specOf } from '../../../test/fake-host/rehearsal.ts';
 import { reveal } from '../../model/secret.ts';
@@ -24,15 +25,8 @@ beforeEach(() => {
   put('etc/kubernetes/kubelet.conf', '    server: https://192.0.2.100:6443\n');
   put('var/log/pods/kube-system_kube-proxy-x7k2p_0a1b/kube-proxy/0.log', '');
   put('run/trivet-kernel-state/none', '');
-  for (const [pid, name, network] of [
-    ['1', 'systemd', 'net:[1]'],
-    ['40', 'kube-proxy', 'net:[1]'],
-    ['41', 'kube-proxy', 'net:[2]'],
-  ] as const) {
-    put(`proc/${pid}/comm`, `${name}\n`);
-    mkdirSync(join(root, `proc/${pid}/ns`));
-    symlinkSync(network, join(root, `proc/${pid}/ns/net`));
-  }
+  addProcess(root, 40, ['kube-proxy'], '/kubepods/besteffort/pod0a1b/1');
+  addProcess(root, 41, ['kube-proxy'], '/kubepods/besteffort/pod2c3d/1');
 });
 afterEach(() => rmSync(root, { recursive: true }));
 
@@ -41,7 +35,7 @@ function restart({ synced = '1.7659e+09', api = true }: { readonly synced?: stri
   const [program] = serviceRulesSteps(cluster, host);
   const script = program?.action.kind === 'file' ? reveal(program.action.content) : expect.unreachable('no program');
   const metric = `kubeproxy_sync_proxy_rules_last_timestamp_seconds{ip_family="IPv4"} ${synced}`;
-  const fakes = `root=${root}
+  const fakes = `root=${root} proc=${root}/proc pods=${root}/var/log/pods
 kill() { echo "kill $*"; }
 curl() { case "$*" in */metrics) echo '${metric}' ;; *) echo "curl \${*##* }" >&2; ${api} ;; esac; }
 `;
@@ -51,7 +45,7 @@ curl() { case "$*" in */metrics) echo '${metric}' ;; *) echo "curl \${*##* }" >&
 }
 
 describe('restart-kube-proxy', () => {
-  test('kills only the kube-proxy in the host’s network namespace', () => {
+  test('kills only the kube-proxy of its pod', () => {
     expect(restart()).toEqual(['kill -KILL 40']);
   });
 

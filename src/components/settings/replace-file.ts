@@ -1,6 +1,9 @@
 /** A step that replaces a configuration file of a running component, and restores the former one if the component does not run with it. */
 
 import { createHash } from 'node:crypto';
+import { type Cluster, masters, reachableHosts } from '../../model/cluster.ts';
+import type { Fact, ReadFact } from '../../model/fact.ts';
+import { Failure } from '../../model/failure.ts';
 import type { Host } from '../../model/host.ts';
 import type { Step } from '../../model/step.ts';
 import { shellFunctions, shellProgram } from '../shell-program.ts';
@@ -67,4 +70,25 @@ done`,
       return [former, path, createHash('sha256').update(content).digest('hex'), component];
     }),
   ];
+}
+
+/** Throws PREFLIGHT if a copy shadows one of these manifests on any control-plane node: before the first one changes. */
+export async function refuseCopies(cluster: Cluster, files: readonly NewFile[], read: ReadFact): Promise<void> {
+  const reads = files
+    .filter(({ component }) => component !== 'kubelet')
+    .flatMap((file) => reachableHosts(cluster, masters(cluster)).map(async (host) => ({ host, copy: await read(host, copyOf(file)) })));
+  const findings = (await Promise.all(reads)).flatMap(({ host, copy }) => (copy === '' ? [] : [`${host.name}: ${copy}`]));
+  if (findings.length === 0) return;
+  throw new Failure('PREFLIGHT', 'a copy of a manifest would hide the change', {
+    findings,
+    remedy: 'move the copy away on that host, and run the same command again',
+  });
+}
+
+function copyOf({ component, path }: NewFile): Fact<string> {
+  return {
+    name: `manifest-copy ${component}`,
+    argv: ['sh', '-c', `${shellFunctions('settings/running-manifest.sh')}refuse_copies "$@"`, 'manifest-copy', component, path],
+    parse: ({ stdout }) => stdout.trim(),
+  };
 }

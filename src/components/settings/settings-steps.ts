@@ -15,7 +15,7 @@ import { applyDifference } from './apply-difference.ts';
 import { currentSettings } from './cluster-settings.ts';
 import { describeDifference } from './describe-difference.ts';
 import { renderedSettings } from './rendered-settings.ts';
-import { replaceFileStep } from './replace-file.ts';
+import { refuseCopies, replaceFileStep } from './replace-file.ts';
 import { sameSettings, wantedSettings } from './settings.ts';
 
 export interface SettingsPart {
@@ -48,7 +48,7 @@ export async function settingsSteps({ cluster, host, read }: PlanInput, part: Se
   const interrupted = before.length > 1;
   if (!interrupted && sameSettings(part.of(first), part.of(after))) return [];
   const renderings = await read(master, renderedSettings(master, `${part.kubeadmPhase} --dry-run`, [...before, after]));
-  const replacements = part.files.flatMap(({ component, path }) => {
+  const changed = part.files.flatMap(({ component, path }) => {
     const text = files(component);
     if (text === '') return [];
     const live = readDocument(text);
@@ -58,8 +58,10 @@ export async function settingsSteps({ cluster, host, read }: PlanInput, part: Se
     const isNew = !isDeepStrictEqual(live, wanted);
     if (!isNew && !interrupted) return [];
     const content = isNew ? writeDocument(wanted ?? null) : `${text}\n`;
-    return [replaceFileStep(host, { id: `${part.name}/${component}`, component, path, content, changes })];
+    return [{ id: `${part.name}/${component}`, component, path, content, changes }];
   });
+  await refuseCopies(cluster, changed, read);
+  const replacements = changed.map((file) => replaceFileStep(host, file));
   if (replacements.length === 0 && recorded.length === 0) return [];
   const all = before.some((each) => sameSettings({ ...each }, { ...after })) ? before : [...before, after];
   return [

@@ -80,6 +80,12 @@ describe('up with a changed cluster file', () => {
     expect((await run(plain)).result?.changed).toBe(0);
   });
 
+  test('a copy of the manifest on the last node is refused before the first one changes', async () => {
+    const { run, fake } = await living();
+    fake.machines.get('m3')?.put('/etc/kubernetes/manifests/kube-apiserver.yaml.bak', { content: 'copy' });
+    expect(await run(profiling)).toMatchObject({ error: { code: 'PREFLIGHT' }, restarts: [] });
+  });
+
   test('a control-plane node and a worker that join later have the new settings at once', async () => {
     const { run, text } = await living();
     const kubelet = 'kubeadm: { kubeletConfiguration: { maxPods: 200 } }';
