@@ -85,10 +85,11 @@ put() {
     now=$(running)
     if [ -n "$now" ] && [ "$now" = "$last" ] && has_new && healthy; then steady=$((steady + 1)); else steady=0; fi
     last=$now
-    [ -z "$now" ] || missed=$(deadline 30)
+    # Another pod may take that long to end. An etcd that does not is held up too.
+    if [ -n "$now" ] && { has_new || [ "$component" != etcd ]; }; then missed=$(deadline 30); fi
     if [ "$component" != kubelet ] && passed "$missed" && is_held_up; then
+      if [ "$component" = etcd ]; then start_etcd; else systemctl restart kubelet; fi
       missed=$(deadline 90)
-      systemctl restart kubelet
     fi
   done
 }
@@ -101,6 +102,15 @@ is_held_up() {
     waited_for_etcd "$directory"/*.log
     return
   done
+}
+
+# An apiserver without etcd lets each request of the kubelet wait for a minute, and the kubelet needs several before it starts a pod.
+start_etcd() {
+  systemctl stop kubelet
+  apiserver_ready "$address" || for process in $(processes kube-apiserver); do kill -KILL "$process"; done
+  end kube-apiserver
+  end etcd
+  systemctl start kubelet
 }
 
 [ "$component" = kubelet ] || refuse_copies "$component" "$file" || exit 1

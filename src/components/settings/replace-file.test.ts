@@ -53,7 +53,7 @@ function start(name: string, flag = 'former'): void {
     writeFileSync(at(each), content);
   }
   program('sleep', kubelet(name));
-  program('systemctl', '[ "$*" = "restart kubelet" ] && rm -f stuck');
+  program('systemctl', '[ "$1" = stop ] || rm -f stuck');
   program('curl', 'printf 200');
   program('sync', '');
   run(['sleep']);
@@ -64,9 +64,9 @@ function run([command = '', ...args]: readonly string[], input = '') {
   return runSync(command, args, { input, env });
 }
 
-function replace(content: string) {
+function replace(content: string, functions = '') {
   const script = shellProgram('components/settings/replace-file.sh', { component, file: at(file), address: '192.0.2.11' });
-  const { status, stdout, stderr } = run(['sh', '-c', script], content);
+  const { status, stdout, stderr } = run(['sh', '-c', `${functions}\n${script}`], content);
   return { status, stdout, stderr, file: text(file), left: readdirSync(at('manifests')).filter((name) => name.startsWith('.')) };
 }
 
@@ -117,6 +117,18 @@ describe('replace-file.sh', () => {
     program('etcdctl', `grep -q former seen || { ${passTime(30)}; exit 1; }`);
     expect(replace(manifest('deaf'))).toMatchObject({ status: 1, file: manifest('former'), stdout: expect.stringContaining('again') });
     expect(seconds()).toBeLessThan(300);
+  });
+
+  test('ends an apiserver that has no etcd, for which the kubelet would wait', () => {
+    start('etcd', 'bad');
+    // Above the kernel's limit: no process on this computer gets the signal.
+    addPodProcess(directory, { pid: 99_000_100, name: 'kube-apiserver' });
+    writeFileSync(at('stuck'), '');
+    program('curl', 'printf 500');
+    program('etcdctl', '');
+    program('systemctl', '[ "$1" = start ] && [ ! -e proc/99000100 ] && rm stuck');
+    const kill = 'kill() { [ "$1" != -KILL ] || rm -r "$proc/$2"; }';
+    expect(replace(manifest('wanted'), kill)).toMatchObject({ status: 0, file: manifest('wanted') });
   });
 
   test('an apiserver that waits for etcd has not crashed', () => {

@@ -73,6 +73,7 @@ curl -sf "$@" https://127.0.0.1:2379/v3/maintenance/alarm -d "{\\"action\\":\\"A
     await onM1(`cp /bin/sleep /root/etcd; systemd-run -q --unit=namesake /root/etcd infinity; cp ${manifest} ${manifest}.bak`);
     try {
       expect((await trivet(['up', '-y', '-f', file])).stderr).toContain('etcd.yaml.bak defines etcd too');
+      // The kubelet ends the pod, and waits for the apiserver beside it before it starts another.
       await onM1(`rm ${manifest}.bak`);
       const { code, stderr } = await trivet(['up', '-y', '-f', file]);
       expect([code, stderr]).toEqual([1, expect.stringContaining('etcd runs with its former settings again')]);
