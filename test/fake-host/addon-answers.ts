@@ -2,14 +2,16 @@
 
 import { addonWorkloads } from '../../src/components/addons/addon-workloads.ts';
 import { isPatched, patchedObject } from '../../src/components/addons/strategic-patch.ts';
+import { asObject } from '../../src/components/settings/apply-difference.ts';
 import type { JsonObject } from '../../src/model/cluster.ts';
 import type { RunResult } from '../../src/model/connection.ts';
-import { type FakeCluster, readyNodes, serves } from './fake-cluster.ts';
-import type { Answer } from './fake-machine.ts';
+import { appliedManifest, type FakeCluster, readyNodes, serves } from './fake-cluster.ts';
+import type { Answer, FakeMachine } from './fake-machine.ts';
+import { parameter } from './settings-answers.ts';
 
 /** Creates the addons of kubeadm init. */
 export function makeAddons({ workloads }: FakeCluster): void {
-  const container = (name: string, tag: string) => ({ containers: [{ name, image: `registry.example/${name}:${tag}` }] });
+  const container = (name: string, tag: string) => ({ containers: [{ name, image: `registry.k8s.io/${name}:${tag}` }] });
   const made = {
     'deployment/coredns': { replicas: 2, template: { spec: container('coredns', 'v1.12.1') } },
     'daemonset/kube-proxy': { template: { spec: container('kube-proxy', 'v1.34.4') } },
@@ -21,10 +23,38 @@ export function addonAnswers(cluster: FakeCluster): Answer {
   return (argv, machine, stdin) => {
     const isFact = argv.join('\n') === addonWorkloads.argv.join('\n');
     const [, , script = '', marker, target = '', argument = ''] = argv;
-    if (!isFact && (marker !== 'addons' || !script.includes('k() { kubectl '))) return undefined;
+    const isNetwork = marker === 'apply-manifest' || (marker === 'api-list' && target.endsWith('trivet-pod-network'));
+    if (!isFact && !isNetwork && marker !== 'restart-pods' && (marker !== 'addons' || !script.includes('k() { kubectl '))) return undefined;
     if (!machine.files.has('/etc/kubernetes/admin.conf') || !serves(cluster)) return { code: 1, stderr: 'connection refused\n' };
+    if (isNetwork) return podNetwork(cluster, machine, argv, stdin);
+    if (marker === 'restart-pods') return restartPods(cluster, target === 'check');
     return isFact ? { stdout: listed(cluster) } : change(cluster, script, target, argument, stdin);
   };
+}
+
+/** The record is in `applied`, with each text that was applied. */
+function podNetwork({ applied }: FakeCluster, machine: FakeMachine, [, , script = '', name, verb]: readonly string[], stdin: string) {
+  const prefix = 'trivet-pod-network=';
+  const record = [...applied].find((one) => one.startsWith(prefix));
+  const items = record === undefined ? [] : [{ data: { objects: record.slice(prefix.length) } }];
+  if (name === 'api-list') return { stdout: `${JSON.stringify({ items })}\n==list listed\n` };
+  const wanted = `${prefix}${parameter(script, 'objects')}`;
+  if (verb === 'check') return { code: record === wanted ? 0 : 1 };
+  applied.delete(record ?? '');
+  applied.add(wanted);
+  if (stdin !== '') machine.put(appliedManifest, { content: stdin });
+  return {};
+}
+
+function restartPods({ workloads }: FakeCluster, checks: boolean): Partial<RunResult> {
+  const { metadata, ...spec } = workloads.get('daemonset/kube-proxy') ?? {};
+  if (!checks) workloads.set('daemonset/kube-proxy', spec);
+  return { code: checks && metadata !== undefined ? 1 : 0 };
+}
+
+/** `workloads` has the metadata of an object among the fields of its spec. */
+function flat({ metadata, spec }: JsonObject): JsonObject {
+  return { ...asObject(spec), ...(metadata === undefined ? {} : { metadata }) };
 }
 
 function change(cluster: FakeCluster, script: string, target: string, argument: string, stdin: string): Partial<RunResult> | undefined {
@@ -39,7 +69,7 @@ function change(cluster: FakeCluster, script: string, target: string, argument: 
   if (script.includes('k create -f -')) {
     const object: { readonly kind: string; readonly spec: JsonObject } = JSON.parse(stdin);
     if (`${object.kind.toLowerCase()}/coredns` !== target) return { code: 1, stderr: 'another object\n' };
-    workloads.set(target, object.spec);
+    workloads.set(target, flat(object));
     return {};
   }
   if (script.includes('k delete ')) return holds(workloads.delete(target));
@@ -52,19 +82,20 @@ function change(cluster: FakeCluster, script: string, target: string, argument: 
   }
   if (script.includes('{.spec.replicas}/{.status.availableReplicas}')) return holds(spec.replicas === 0 || available(cluster, target) > 0);
   if (!script.includes('k patch ')) return undefined;
-  const patch: JsonObject = JSON.parse(argument);
-  if (script.includes('--dry-run=server')) return holds(isPatched({ spec }, patch));
-  const { spec: after } = patchedObject({ spec }, patch);
-  workloads.set(target, JSON.parse(JSON.stringify(after)));
+  const patch = flat(JSON.parse(argument));
+  // The check of a patch does not see the marker of a restart.
+  const { metadata: _, ...ofSpec } = patch;
+  if (script.includes('--dry-run=server')) return holds(isPatched(spec, target.endsWith('/coredns') ? patch : ofSpec));
+  workloads.set(target, patchedObject(spec, patch));
   return {};
 }
 
 function listed(cluster: FakeCluster): string {
-  const items = [...cluster.workloads].map(([target, spec]) => {
+  const items = [...cluster.workloads].map(([target, { metadata, ...spec }]) => {
     const [kind, name] = target.split('/');
     const count = available(cluster, target);
     const status = kind === 'deployment' ? (count === 0 ? {} : { availableReplicas: count }) : { numberAvailable: count };
-    return { kind, item: { metadata: { name }, spec, status } };
+    return { kind, item: { metadata: { ...asObject(metadata), name }, spec, status } };
   });
   const list = (kind: string) => items.flatMap(({ kind: same, item }) => (same === kind ? [item] : []));
   return ['Deployment', 'DaemonSet']

@@ -3,8 +3,8 @@
 import { kubectl, kubectlArgv } from '../../src/components/kubeadm/kubectl.ts';
 import { clusterNodes } from '../../src/components/nodes/cluster-nodes.ts';
 import type { RunResult } from '../../src/model/connection.ts';
-import { appliedManifest, type FakeCluster, type FakeNode, readyNodes, serves } from './fake-cluster.ts';
-import type { Answer, FakeMachine } from './fake-machine.ts';
+import { type FakeCluster, type FakeNode, readyNodes, serves } from './fake-cluster.ts';
+import type { Answer } from './fake-machine.ts';
 
 const nodesScript = clusterNodes([]).argv[2];
 
@@ -27,7 +27,6 @@ export function kubectlAnswers(cluster: FakeCluster): Answer {
       !(
         inScript &&
         (name === 'nodes-at' ||
-          name === 'apply-manifest' ||
           name === 'nodes-ready' ||
           script === nodesScript ||
           script.startsWith(kubectl) ||
@@ -50,20 +49,17 @@ export function kubectlAnswers(cluster: FakeCluster): Answer {
       const waiting = args.filter((node) => !ready.has(node));
       return waiting.length === 0 ? {} : { code: 1, stdout: `not Ready: ${waiting.join(' ')}\n` };
     }
-    if (name === 'apply-manifest') return run(cluster, machine, ['apply', '-f', /-f (\S+)/.exec(script)?.[1] ?? '']);
-    if (inScript && /kubectl .* diff .*-f \/var\/lib\/trivet\/cni\.yaml/.test(script))
-      return { code: machine.files.has(appliedManifest) ? 0 : 1 };
     if (inScript && name === 'annotated') {
       const annotations = cluster.nodes.get(args[0] ?? '')?.annotations ?? {};
-      return { code: `${annotations['trivet.dev/labels'] ?? ''} ${annotations['trivet.dev/taints'] ?? ''}` === args[1] ? 0 : 1 };
+      return { code: ['labels', 'taints', 'applied'].map((key) => annotations[`trivet.dev/${key}`] ?? '').join(' ') === args[1] ? 0 : 1 };
     }
     if (inScript && name === 'labelled') return { code: labelled(cluster, args) ? 0 : 1 };
     if (inScript && (name === 'tainted' || name === 'untainted')) return { code: tainted(cluster, args) === (name === 'tainted') ? 0 : 1 };
-    return run(cluster, machine, argv.slice(kubectlArgv.length));
+    return run(cluster, argv.slice(kubectlArgv.length));
   };
 }
 
-function run(cluster: FakeCluster, machine: FakeMachine, [verb, ...args]: readonly string[]): Partial<RunResult> | undefined {
+function run(cluster: FakeCluster, [verb, ...args]: readonly string[]): Partial<RunResult> | undefined {
   const rest = args.filter((arg) => !arg.startsWith('--'));
   switch (verb) {
     case 'annotate': {
@@ -89,18 +85,14 @@ function run(cluster: FakeCluster, machine: FakeMachine, [verb, ...args]: readon
       else taints.push(taint);
       return {};
     }
-    case 'apply':
-      if (rest[0] !== '-f' || !machine.files.has(rest[1] ?? '')) return { code: 1 };
-      machine.put(appliedManifest, {});
-      return {};
     default:
       return undefined;
   }
 }
 
 function keyAndValue(text: string): readonly [string, string] {
-  const [key = '', value = ''] = text.split('=');
-  return [key, value];
+  const [key = '', ...value] = text.split('=');
+  return [key, value.join('=')];
 }
 
 function labelled(cluster: FakeCluster, [labels = '', ...names]: readonly string[]): boolean {

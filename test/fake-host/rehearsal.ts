@@ -42,7 +42,7 @@ function executable(path: string): CareExecutable {
 }
 
 export function bind(spec: ClusterSpec, bundle: Bundle | undefined): Cluster {
-  const manifest = spec.network.podNetwork.kind === 'manifest' ? '# the user’s own pod network\n' : undefined;
+  const manifest = spec.network.podNetwork.kind === 'manifest' ? '# the user’s own pod network\nkind: DaemonSet\n' : undefined;
   return {
     ...spec,
     scheme: schemeOf(spec.schemeOptions),

@@ -20,7 +20,6 @@ export function settingsAnswers(cluster: FakeCluster): Answer {
     if (script.includes("' record; { cat ") || script.includes('{ base64 -w 0 ')) return { stdout: catSections(machine, script) };
     if (name === 'replaced') return { code: isReplaced(machine, args) ? 0 : 1 };
     if (script.includes('trivet-former')) return replace(cluster, machine, parameter(script, 'file'), stdin);
-    if (script.includes('get daemonset kube-proxy')) return {};
     const needsApi =
       script === storedSettings.argv[2] || name === 'annotation' || /patch configmap/.test(script) || script.includes('mkdir "$count"');
     if (!needsApi) return undefined;

@@ -16,7 +16,7 @@ try() { for i in 1 2 3 4; do "$@" && return; sleep 1; done; "$@"; }
 const hint = 'kubectl -n kube-system get pods -o wide; kubectl -n kube-system describe pod NAME shows the reason';
 
 /**
- * `target`: for example deployment/coredns; the patch is a strategic merge. Done when a server-side dry run yields no new generation:
+ * `target`: for example deployment/coredns; the patch is a strategic merge. Done when a server-side dry run yields no new generation or record:
  * kubectl's "(no change)" is unreliable while a controller writes the object's status.
  */
 export function patchStep(host: Host, id: string, title: string, target: string, patch: JsonObject): Step {
@@ -24,7 +24,7 @@ export function patchStep(host: Host, id: string, title: string, target: string,
     argv: [...script('try k patch "$1" -p "$2"'), target, JSON.stringify(patch)],
     check: [
       ...script(
-        `generation='jsonpath={.metadata.generation}'
+        `generation='jsonpath={.metadata.generation} {.metadata.annotations.trivet\\.dev/dns}'
 have=$(try k get "$1" -o "$generation") && would=$(try k patch "$1" -p "$2" --dry-run=server -o "$generation") && test "$have" = "$would"`,
       ),
       target,

@@ -7,6 +7,7 @@ import { apiFunction, wholeLines } from '../kubeadm/api-curl.ts';
 
 export interface AddonWorkload {
   readonly spec: JsonObject;
+  readonly annotations: Readonly<Record<string, string>>;
   /** Available pods. */
   readonly available: number;
 }
@@ -43,13 +44,18 @@ done; exit 1`,
   },
 };
 
-function parseWorkloads(stdout: string): AddonWorkloads {
+/** `stdout`: lists of Deployments and DaemonSets, each on a line. */
+export function parseWorkloads(stdout: string): AddonWorkloads {
   const lists: readonly WorkloadList[] = wholeLines(stdout).map((line) => JSON.parse(line));
   const find = (kind: string, name: string): AddonWorkload | undefined => {
     const list = lists.find((candidate) => candidate.kind === `${kind}List`);
     const object = list?.items?.find((candidate) => candidate.metadata?.name === name);
     if (object?.spec === undefined) return undefined;
-    return { spec: object.spec, available: object.status?.availableReplicas ?? object.status?.numberAvailable ?? 0 };
+    return {
+      spec: object.spec,
+      annotations: object.metadata?.annotations ?? {},
+      available: object.status?.availableReplicas ?? object.status?.numberAvailable ?? 0,
+    };
   };
   return {
     dnsDeployment: find('Deployment', 'coredns'),
@@ -59,7 +65,7 @@ function parseWorkloads(stdout: string): AddonWorkloads {
 }
 
 interface Workload {
-  readonly metadata?: { readonly name?: string };
+  readonly metadata?: { readonly name?: string; readonly annotations?: Readonly<Record<string, string>> };
   readonly spec?: { readonly [key: string]: Json };
   readonly status?: { readonly availableReplicas?: number; readonly numberAvailable?: number };
 }

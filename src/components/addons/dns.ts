@@ -1,9 +1,11 @@
 /** CoreDNS by the cluster file: on which nodes, at most one replica on each, as a Deployment or a DaemonSet. */
 
-import { type ClusterSpec, type DnsOptions, type JsonObject, masters, nodes, workers } from '../../model/cluster.ts';
+import { isDeepStrictEqual } from 'node:util';
+import { type ClusterSpec, type DnsOptions, type Json, type JsonObject, masters, nodes, workers } from '../../model/cluster.ts';
 import type { Host } from '../../model/host.ts';
 import { clientGoTimeouts } from '../kubelet/client-go-timeouts.ts';
-import { patchedObject } from './strategic-patch.ts';
+import { asList, asObject } from '../settings/apply-difference.ts';
+import { isPatched, patchedObject } from './strategic-patch.ts';
 
 /** kubectl shows a node's roles by these labels. */
 export const workerLabel = 'node-role.kubernetes.io/worker';
@@ -30,35 +32,95 @@ export function dnsReplicas(cluster: ClusterSpec): number {
   return cluster.dns.as === 'deployment' && cluster.dns.on !== 'masters' ? Math.min(hosts, 3) : hosts;
 }
 
-/**
- * A strategic merge patch of kubeadm's Deployment, or of the DaemonSet made from it. Image, Corefile, Service and resources remain
- * kubeadm's. `kubeadm upgrade` overwrites its Deployment; the next `trivet up` restores this.
- */
+/** The annotation with the DnsSettings that trivet has applied last, as JSON. Empty: apply all of them again. */
+export const dnsRecord = 'trivet.dev/dns';
+
+/** All that the cluster file decides. */
+export interface DnsSettings extends DnsOptions {
+  readonly replicas: number;
+  readonly tolerations: readonly JsonObject[];
+}
+
+export function dnsSettings(cluster: ClusterSpec): DnsSettings {
+  const { on, as } = cluster.dns;
+  return { on, as, replicas: as === 'deployment' ? dnsReplicas(cluster) : 0, tolerations: tolerations(cluster) };
+}
+
+export function recordPatch(settings: DnsSettings): JsonObject {
+  return { metadata: { annotations: { [dnsRecord]: JSON.stringify(settings) } } };
+}
+
+/** A strategic merge patch of kubeadm's Deployment, or of the DaemonSet made from it. Image, Corefile, Service and resources remain. */
 export function dnsPatch(cluster: ClusterSpec): JsonObject {
-  const replicas = dnsReplicas(cluster);
+  const settings = dnsSettings(cluster);
   const template = {
     spec: {
-      affinity: { $patch: 'replace', ...nodeAffinity(cluster.dns.on), ...(cluster.dns.as === 'deployment' ? onePerNode : {}) },
-      tolerations: tolerations(cluster),
+      affinity: { $patch: 'replace', ...nodeAffinity(settings.on), ...(settings.as === 'deployment' ? onePerNode : {}) },
+      tolerations: settings.tolerations,
       containers: [{ name: 'coredns', env: clientGoTimeouts }],
     },
   };
-  // Half of the nodes at a time, each without a gap: a dead node must not block the others.
-  if (cluster.dns.as === 'daemonset') return { spec: { updateStrategy: rolling('50%', 0), template } };
-  // A single replica is replaced once the new one is ready. Of several one may be unavailable: a dead node must not block the others.
-  return { spec: { replicas, strategy: rolling(1, replicas > 1 ? 1 : 0), template } };
+  return { spec: { ...scale(settings), template } };
 }
 
-/** The complete object, made from the other kind that the cluster has so far. */
-export function dnsObject(cluster: ClusterSpec, otherSpec: JsonObject): JsonObject {
+/**
+ * The patch of `live`, a spec, from the `former` settings to those of the cluster file. What the user has changed since stays, except the
+ * nodes' role if the file has changed that too.
+ */
+export function dnsChange(cluster: ClusterSpec, former: DnsSettings, live: JsonObject): JsonObject {
+  const next = dnsSettings(cluster);
+  const before = scale(former);
+  const untouched = Object.entries(scale(next)).filter(
+    ([key, value]) => !isDeepStrictEqual(before[key], value) && isDeepStrictEqual(live[key], before[key]),
+  );
+  const pod = podOf(live);
+  const { nodeAffinity: _, ...otherAffinity } = asObject(pod.affinity);
+  const has = (list: readonly Json[], item: Json) => list.some((one) => isDeepStrictEqual(one, item));
+  const kept = asList(pod.tolerations).filter((item) => !has(former.tolerations, item) || has(next.tolerations, item));
+  const added = next.tolerations.filter((item) => !has(former.tolerations, item) && !has(kept, item));
+  const spec = {
+    ...(former.on === next.on ? {} : { affinity: { $patch: 'replace', ...otherAffinity, ...nodeAffinity(next.on) } }),
+    ...(isDeepStrictEqual(former.tolerations, next.tolerations) ? {} : { tolerations: [...kept, ...added] }),
+  };
+  return { spec: { ...Object.fromEntries(untouched), template: { spec } } };
+}
+
+/** The fields of `live`, a spec, that differ from the cluster file. */
+export function dnsDrift(cluster: ClusterSpec, live: JsonObject): readonly string[] {
+  const { template, ...wanted } = asObject(dnsPatch(cluster).spec);
+  const differing = (have: JsonObject, want: JsonObject) => Object.entries(want).filter(([key, value]) => !isPatched(have[key], value));
+  return [...differing(live, wanted), ...differing(podOf(live), podOf({ template: template ?? {} }))].map(([key, value]) =>
+    key === 'replicas' ? `${live.replicas} replicas instead of ${value}` : key === 'containers' ? 'env' : key,
+  );
+}
+
+/** The complete object, made from the other kind that the cluster has so far. `former`: what trivet has applied to that one. */
+export function dnsObject(cluster: ClusterSpec, otherSpec: JsonObject, former?: DnsSettings): JsonObject {
   const { selector = {}, template = {} } = otherSpec;
+  const settings = dnsSettings(cluster);
   const object = {
     apiVersion: 'apps/v1',
-    kind: cluster.dns.as === 'daemonset' ? 'DaemonSet' : 'Deployment',
+    kind: settings.as === 'daemonset' ? 'DaemonSet' : 'Deployment',
     metadata: { name: 'coredns', namespace: 'kube-system', labels: { 'k8s-app': 'kube-dns' } },
     spec: { selector, template },
   };
-  return patchedObject(object, dnsPatch(cluster));
+  const recorded = patchedObject(object, recordPatch(settings));
+  if (former === undefined) return patchedObject(recorded, dnsPatch(cluster));
+  const changed = patchedObject(recorded, dnsChange(cluster, former, { template }));
+  const { podAntiAffinity: _, ...affinity } = asObject(podOf(asObject(changed.spec)).affinity);
+  const spec = { affinity: { $patch: 'replace', ...affinity, ...(settings.as === 'deployment' ? onePerNode : {}) } };
+  return patchedObject(changed, { spec: { ...scale(settings), template: { spec } } });
+}
+
+function podOf({ template }: JsonObject): JsonObject {
+  return asObject(asObject(template).spec);
+}
+
+function scale({ as, replicas }: DnsSettings): JsonObject {
+  // Half of the nodes at a time, each without a gap: a dead node must not block the others.
+  if (as === 'daemonset') return { updateStrategy: rolling('50%', 0) };
+  // A single replica is replaced once the new one is ready. Of several one may be unavailable: a dead node must not block the others.
+  return { replicas, strategy: rolling(1, replicas > 1 ? 1 : 0) };
 }
 
 /** Makes kube-proxy detect a dead watch within seconds. */

@@ -5,11 +5,11 @@ import type { Host } from '../../model/host.ts';
 import type { Phase } from '../../model/phase.ts';
 import type { Step } from '../../model/step.ts';
 import { addonWorkloads } from '../addons/addon-workloads.ts';
+import { restartSteps } from '../addons/restart-kube-proxy.ts';
 import { clusterTraces } from '../host/cluster-traces.ts';
 import { hostsBlock } from '../host/host.ts';
 import { hostsSteps } from '../host/hosts-steps.ts';
 import { completedMaster } from '../kubeadm/joining.ts';
-import { restartSteps } from '../settings/publish-settings.ts';
 import { type ShellParameters, shellProgram } from '../shell-program.ts';
 import { between, type EndpointMove, nameIn, portsLeft } from './endpoint-move.ts';
 
@@ -111,7 +111,7 @@ export function kubeProxyEndpoint(move: EndpointMove): Phase {
       ];
       return [
         ...(move.servers.from === move.servers.to ? [] : maps),
-        ...(kubeProxy === undefined ? [] : restartSteps(host, 'kube-proxy-endpoint', endpointVersion(cluster), 0)),
+        ...restartSteps({ cluster, host, read }, 'kube-proxy-endpoint', kubeProxy, endpointVersion(cluster)),
       ];
     },
   };

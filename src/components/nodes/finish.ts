@@ -7,8 +7,7 @@ import { dnsHandover } from '../addons/addons.ts';
 import { founder } from '../kubeadm/first-master.ts';
 import { completedMaster } from '../kubeadm/joining.ts';
 import { dnsServes, joinedNodes, nodesReady } from './cluster-nodes.ts';
-import { labelSteps, taintSteps } from './node-labels.ts';
-import { removalSteps } from './removed-labels.ts';
+import { labelsAndTaints } from './removed-labels.ts';
 
 export const finish: Phase = {
   name: 'finish',
@@ -32,9 +31,7 @@ export const finish: Phase = {
       action: { kind: 'wait', argv, everySeconds: 0.5, deadlineSeconds, hint },
     });
     return [
-      ...labelSteps(host, cluster, known),
-      ...taintSteps(host, cluster, known),
-      ...removalSteps(host, cluster, known),
+      ...(await labelsAndTaints(input, known)),
       wait(
         'ready',
         `wait until ${waitedFor.length} nodes are Ready`,

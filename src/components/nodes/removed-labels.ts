@@ -1,33 +1,84 @@
 /**
- * Removes labels and taints that the cluster file no longer has. An annotation on each node lists those that came from the file: others stay.
+ * Applies the labels and taints that have changed in the cluster file. Annotations on each node list those that came from the file: others
+ * stay, and so does what the user has changed since.
  */
 
-import { type Cluster, nodes, reachableHosts } from '../../model/cluster.ts';
+import { nodes, reachableHosts } from '../../model/cluster.ts';
 import type { Host } from '../../model/host.ts';
+import type { PlanInput } from '../../model/phase.ts';
 import type { Step } from '../../model/step.ts';
+import { workerLabel } from '../addons/dns.ts';
+import { formerFile } from '../cluster-file/former-file.ts';
 import { kubectl, kubectlArgv } from '../kubeadm/kubectl.ts';
+import { controlPlaneLabel } from './cluster-members.ts';
 import type { ClusterNode } from './cluster-nodes.ts';
-import { labelled, masterTaint, taintStep, taintText } from './node-labels.ts';
+import { labelled, labelSteps, masterTaint, taintStep, taintSteps, taintText } from './node-labels.ts';
 
-/** Keys of the labels, and taints as key:Effect, separated by commas. */
-const annotations = { labels: 'trivet.dev/labels', taints: 'trivet.dev/taints' };
+/** Separated by commas: keys of the labels; taints as key:Effect; and `declared()` of the host, where the node had to change for it. */
+const annotations = { labels: 'trivet.dev/labels', taints: 'trivet.dev/taints', applied: 'trivet.dev/applied' };
 
-/** `known`: the nodes as the API has them; empty in a dry run of a new cluster. Commands run on `on`. */
-export function removalSteps(on: Host, cluster: Cluster, known: readonly ClusterNode[]): readonly Step[] {
-  return reachableHosts(cluster, nodes(cluster)).flatMap((host) => {
-    const node = known.find(({ name }) => name === host.name);
-    return [
+/** `known`: the nodes as the API has them; empty in a dry run of a new cluster. Commands run on the input's host. */
+export async function labelsAndTaints({ cluster, host: on, read }: PlanInput, known: readonly ClusterNode[]): Promise<readonly Step[]> {
+  const byName = new Map(known.map((node) => [node.name, node]));
+  const all = reachableHosts(cluster, nodes(cluster)).map((host) => ({ host, node: byName.get(host.name) }));
+  const isUnclear = all.some(({ host, node }) => node !== undefined && !(annotations.applied in node.annotations) && differs(host, node));
+  const former = new Map(((isUnclear ? await formerFile(cluster, on, read) : undefined)?.hosts ?? []).map((host) => [host.name, host]));
+  const settled = all.flatMap(({ host, node }) => {
+    if (node === undefined) return [];
+    // It has joined again in this run, with the taint of kubeadm.
+    const isNew = cluster.leaving?.some((one) => one.host.name === host.name) === true;
+    return [isNew ? node : asApplied(host, node, appliedTo(node, former.get(host.name)))];
+  });
+  return [
+    // Before the role labels, by which appliedTo knows that the taints were set.
+    ...taintSteps(on, cluster, settled),
+    ...labelSteps(on, cluster, settled),
+    ...all.flatMap(({ host, node }) => [
       ...(node === undefined ? [] : [...withoutLabels(on, host, node), ...withoutTaints(on, host, node)]),
       ...(node !== undefined && isAsAdopted(host, node) ? [] : recordSteps(on, host, node)),
-    ];
-  });
+    ]),
+  ];
+}
+
+/** Labels as key=value, taints, and the roles of a control-plane node, which decide on kubeadm's taint. */
+function declared({ labels, taints, roles }: Host): readonly string[] {
+  const role = roles.includes('master') ? [roles.includes('worker') ? 'master+worker' : 'master'] : [];
+  return [...Object.entries(labels).map(([key, value]) => `${key}=${value}`), ...taints.map(taintText), ...role].sort();
+}
+
+function differs({ labels, taints, roles }: Host, node: ClusterNode): boolean {
+  return (
+    Object.entries(labels).some(([key, value]) => node.labels[key] !== value) ||
+    taints.some((taint) => !node.taints.includes(taintText(taint))) ||
+    (roles.includes('master') && node.taints.includes(masterTaint) === roles.includes('worker'))
+  );
+}
+
+/** Without a record: what the `former` cluster file had, unless the node has registered again since and lost it. */
+function appliedTo(node: ClusterNode, former: Host | undefined): readonly string[] {
+  if (annotations.applied in node.annotations) return recorded(node, 'applied');
+  if (former === undefined) return [];
+  const keys = [...recorded(node, 'labels'), ...recorded(node, 'taints')];
+  const roleLabels: Readonly<Record<string, string>> = { master: controlPlaneLabel, 'master+worker': workerLabel };
+  return declared(former).filter((text) => keys.includes(withoutValue(text)) || (roleLabels[text] ?? '') in node.labels);
+}
+
+/** The node as if nobody had changed what trivet has applied and the cluster file still has. */
+function asApplied(host: Host, node: ClusterNode, applied: readonly string[]): ClusterNode {
+  const same = declared(host).filter((text) => applied.includes(text));
+  const labels = Object.entries(host.labels).filter(([key, value]) => same.includes(`${key}=${value}`));
+  const taints = [
+    ...node.taints.filter((taint) => taint !== masterTaint || !same.includes('master+worker')),
+    ...host.taints.map(taintText).filter((taint) => same.includes(taint)),
+    ...(same.includes('master') ? [masterTaint] : []),
+  ];
+  return { ...node, labels: { ...node.labels, ...Object.fromEntries(labels) }, taints };
 }
 
 /** Its labels and taints were there before trivet: nothing needs a record until the cluster file changes them. */
 function isAsAdopted(host: Host, node: ClusterNode): boolean {
   const isRecorded = Object.values(annotations).some((key) => key in node.annotations);
-  const hasLabels = Object.entries(host.labels).every(([key, value]) => node.labels[key] === value);
-  return host.adopted === true && !isRecorded && hasLabels && host.taints.every((taint) => node.taints.includes(taintText(taint)));
+  return host.adopted === true && !isRecorded && !differs(host, node);
 }
 
 function withoutLabels(on: Host, host: Host, node: ClusterNode): readonly Step[] {
@@ -62,8 +113,10 @@ function recordSteps(on: Host, host: Host, node: ClusterNode | undefined): reado
       .sort()
       .join(','),
   };
-  const differs = (['labels', 'taints'] as const).some((kind) => (node?.annotations[annotations[kind]] ?? '') !== wanted[kind]);
-  if (!differs) return [];
+  const applied = declared(host).join(',');
+  const last = node?.annotations[annotations.applied];
+  const hasKeys = (['labels', 'taints'] as const).every((kind) => (node?.annotations[annotations[kind]] ?? '') === wanted[kind]);
+  if (hasKeys && (last === undefined ? node === undefined || !differs(host, node) : last === applied)) return [];
   return [
     {
       id: `finish/record-${host.name}`,
@@ -74,16 +127,16 @@ function recordSteps(on: Host, host: Host, node: ClusterNode | undefined): reado
         argv: [
           ...kubectlArgv,
           ...['annotate', '--overwrite', 'nodes', host.name],
-          ...[`${annotations.labels}=${wanted.labels}`, `${annotations.taints}=${wanted.taints}`],
+          ...[`${annotations.labels}=${wanted.labels}`, `${annotations.taints}=${wanted.taints}`, `${annotations.applied}=${applied}`],
         ],
-        check: ['sh', '-c', annotated, 'annotated', host.name, `${wanted.labels} ${wanted.taints}`],
+        check: ['sh', '-c', annotated, 'annotated', host.name, `${wanted.labels} ${wanted.taints} ${applied}`],
         timeoutSeconds: 60,
       },
     },
   ];
 }
 
-const annotated = `have=$(${kubectl} get node "$1" -o 'jsonpath={.metadata.annotations.trivet\\.dev/labels} {.metadata.annotations.trivet\\.dev/taints}') && test "$have" = "$2"`;
+const annotated = `have=$(${kubectl} get node "$1" -o 'jsonpath={.metadata.annotations.trivet\\.dev/labels} {.metadata.annotations.trivet\\.dev/taints} {.metadata.annotations.trivet\\.dev/applied}') && test "$have" = "$2"`;
 
 function recorded(node: ClusterNode, kind: keyof typeof annotations): readonly string[] {
   return (node.annotations[annotations[kind]] ?? '').split(',').filter((text) => text !== '');

@@ -1,6 +1,6 @@
 /** Phase: the pod network: the built-in one for flat networks, or the user's manifest. */
 
-import { isAdopted, masters, nodes } from '../../model/cluster.ts';
+import { isAdopted, nodes } from '../../model/cluster.ts';
 import type { Fact } from '../../model/fact.ts';
 import { Failure } from '../../model/failure.ts';
 import type { Phase, PlanInput } from '../../model/phase.ts';
@@ -8,10 +8,10 @@ import type { Step } from '../../model/step.ts';
 import { clusterTraces, cniPath } from '../host/cluster-traces.ts';
 import { keepStep } from '../kernel-state/kernel-state.ts';
 import { completedMaster } from '../kubeadm/joining.ts';
-import { kubectl } from '../kubeadm/kubectl.ts';
 import { kubernetesState } from '../kubeadm/kubernetes-state.ts';
 import { joinedNodes } from '../nodes/cluster-nodes.ts';
 import { registersLater } from '../nodes/registered-nodes.ts';
+import { manifestSteps } from './network-manifest.ts';
 import { cniConfig, podRoutes, podRoutesProgram, podRoutesUnit, undoPodNetwork } from './pod-routes.ts';
 import { serviceRulesSteps } from './service-rules.ts';
 import { unlistedRoutes } from './unlisted-routes.ts';
@@ -45,7 +45,7 @@ export const podNetwork: Phase = {
     const { cluster, host } = input;
     const isBuiltin = cluster.network.podNetwork.kind === 'builtin';
     if (host.adopted) return isBuiltin && !isAdopted(cluster) && !(await hasOtherNetwork(input)) ? builtin(input) : [];
-    return [...(await (isBuiltin ? builtin(input) : manifest(input))), ...serviceRulesSteps(cluster, host)];
+    return [...(await (isBuiltin ? builtin(input) : manifestSteps(input))), ...serviceRulesSteps(cluster, host)];
   },
 };
 
@@ -122,39 +122,4 @@ async function refuseWithoutRange({ cluster, host, read }: PlanInput): Promise<v
     host: host.name,
     remedy: `if kubectl get nodes does not list it, it was deleted. On ${host.name}: systemctl restart kubelet, which registers it again; then run the same command again`,
   });
-}
-
-async function manifest({ cluster, host, read }: PlanInput): Promise<readonly Step[]> {
-  if (cluster.podNetworkManifest === undefined) return [];
-  const applier = (await completedMaster(cluster, read)) ?? masters(cluster)[0];
-  if (host !== applier) return [];
-  const path = '/var/lib/trivet/cni.yaml';
-  const byServer = '--server-side --force-conflicts';
-  return [
-    {
-      id: 'pod-network/manifest',
-      host: host.name,
-      title: `write ${path}`,
-      action: { kind: 'file', path, content: cluster.podNetworkManifest, mode: 0o644, owner: 'root:root' },
-    },
-    {
-      id: 'pod-network/apply',
-      host: host.name,
-      title: 'apply the pod network’s manifest',
-      action: {
-        kind: 'command',
-        // The apiserver merges: kubectl itself would keep a copy in an annotation, which is too small for some definitions. Objects of a kind that
-        // the same manifest defines are refused until it is known.
-        argv: [
-          'sh',
-          '-c',
-          `for pause in 1 2 4 8 15; do ${kubectl} apply ${byServer} -f ${path} && exit; sleep $pause; done; ${kubectl} apply ${byServer} -f ${path}`,
-          'apply-manifest',
-        ],
-        check: ['sh', '-c', `${kubectl} diff ${byServer} -f ${path} > /dev/null 2>&1`],
-        timeoutSeconds: 180,
-        hint: 'check that the manifest’s images are in the bundle, or reachable from the hosts',
-      },
-    },
-  ];
 }

@@ -7,11 +7,10 @@ import { type Json, type JsonObject, nodes, reachableHosts } from '../../model/c
 import type { Host } from '../../model/host.ts';
 import type { Phase, PlanInput } from '../../model/phase.ts';
 import type { Step } from '../../model/step.ts';
-import { patchStep } from '../addons/addon-steps.ts';
 import { addonWorkloads } from '../addons/addon-workloads.ts';
-import { isPatched } from '../addons/strategic-patch.ts';
+import { restartSteps } from '../addons/restart-kube-proxy.ts';
 import { completedMaster } from '../kubeadm/joining.ts';
-import { type ClusterSettings, merge, settingsDocuments } from '../kubeadm/kubeadm-config.ts';
+import { type ClusterSettings, settingsDocuments } from '../kubeadm/kubeadm-config.ts';
 import { kubectl } from '../kubeadm/kubectl.ts';
 import { shellProgram } from '../shell-program.ts';
 import { applyDifference, asObject } from './apply-difference.ts';
@@ -77,10 +76,9 @@ async function kubeProxySteps(
   const record = JSON.stringify(latest);
   const version = { spec: { template: { metadata: { annotations: { [settingsAnnotation]: digest(record) } } } } };
   const { kubeProxy } = await read(host, addonWorkloads);
-  const restarted = kubeProxy === undefined || isPatched({ spec: kubeProxy.spec }, version);
   return [
     ...(text === undefined ? [] : [changeStep(host, record, config, text)]),
-    ...(restarted ? [] : restartSteps(host, 'publish-settings', version, cluster.skipped?.length ?? 0)),
+    ...restartSteps({ cluster, host, read }, 'publish-settings', kubeProxy, version),
   ];
 }
 
@@ -115,38 +113,6 @@ async function newConfig(
   const live: JsonObject = parse(config);
   const wanted = applyDifference(live, former, next);
   return isDeepStrictEqual(live, wanted) ? undefined : stringify(wanted, { lineWidth: 0 });
-}
-
-/** `version`: a patch that changes the pods; Kubernetes replaces them node by node. `off`: nodes whose pods cannot be replaced, which must not block the others. */
-export function restartSteps(host: Host, phase: string, version: JsonObject, off: number): readonly Step[] {
-  const strategy = { spec: { updateStrategy: { type: 'RollingUpdate', rollingUpdate: { maxUnavailable: 1 + off } } } };
-  return [
-    patchStep(
-      host,
-      `${phase}/kube-proxy-pods`,
-      'restart kube-proxy, one node after another',
-      'daemonset/kube-proxy',
-      merge(strategy, version),
-    ),
-    {
-      id: `${phase}/kube-proxy-ready`,
-      host: host.name,
-      title: 'wait until kube-proxy runs with its new configuration',
-      action: {
-        kind: 'wait',
-        argv: [
-          'sh',
-          '-c',
-          `have=$(${kubectl} -n kube-system get daemonset kube-proxy -o 'jsonpath={.metadata.generation} {.status.observedGeneration} {.status.desiredNumberScheduled} {.status.updatedNumberScheduled} {.status.numberAvailable}') || exit 1
-echo "generation, observed, wanted, updated, available: $have"
-set -- $have; test "$1" = "$2" && test "\${4:-0}" -ge $(($3 - ${off})) && test "\${5:-0}" -ge $(($3 - ${off}))`,
-        ],
-        everySeconds: 1,
-        deadlineSeconds: 600,
-        hint: `${kubectl} -n kube-system logs -l k8s-app=kube-proxy --tail 5; correct spec.kubernetes.kubeadm.kubeProxyConfiguration and run trivet up again`,
-      },
-    },
-  ];
 }
 
 function hasAnnotation(configMap: string, text: string): readonly string[] {

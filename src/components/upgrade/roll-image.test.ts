@@ -1,42 +1,47 @@
-/** Runs roll-image.sh with a fake kubectl. */
+/** Runs roll-image.sh and rollout.sh with a fake kubectl, whose DaemonSet replaces only the pods that are deleted. */
 
-import { describe, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { runProgram } from '../../../test/fake-host/run-program.ts';
 import { shellProgram } from '../shell-program.ts';
 
-const commands = (calls: readonly string[]) =>
-  calls.map((call) => call.replace(/^kubectl .*?(?= (?:get|patch|drain|set|rollout) )/, '').trim());
-
-describe('roll-image.sh', () => {
-  const run = (args: readonly string[], fails = '') =>
-    runProgram(
-      shellProgram('components/upgrade/roll-image.sh', {
-        ...{ target: 'daemonset/kube-proxy', container: 'kube-proxy', seconds: 60 },
-        ...{ image: 'k/kube-proxy:v1.35.12', former: 'k/kube-proxy:v1.34.4' },
-      }),
-      args,
-      {
-        kubectl: `case "$*" in
-  *' set image '*) for last; do :; done; echo "\${last#*=}" > "$state" ;;
-  *' rollout status '*) ! grep -q '${fails || 'nothing'}' "$state" ;;
-  *jsonpath*) cat "$state" 2> /dev/null || echo k/kube-proxy:v1.34.4 ;;
-  *'get pods'*) printf 'kube-proxy-a 0/1 CrashLoopBackOff\\nkube-proxy-b 1/1 Running 0\\ncoredns-c 0/1 Pending\\n' ;;
-esac`,
-        sleep: '',
-      },
-    );
-
-  test('waits until the pods run with the new image; restores the former one if they do not', () => {
-    expect(run([])).toMatchObject({ status: 0, stdout: '' });
-    expect(run(['--check']).status).toBe(1);
-    const failed = run([], 'v1.35.12');
-    expect(failed).toMatchObject({
-      status: 1,
-      stdout: 'kube-proxy-a 0/1 CrashLoopBackOff\ndaemonset/kube-proxy runs with k/kube-proxy:v1.34.4 again\n',
-    });
-    expect(commands(failed.calls).filter((call) => call.startsWith('set'))).toEqual([
-      'set image daemonset/kube-proxy kube-proxy=k/kube-proxy:v1.35.12',
-      'set image daemonset/kube-proxy kube-proxy=k/kube-proxy:v1.34.4',
-    ]);
+/** Each sleep takes 5 s. The pod of each node is a file with its revision; `off` is NotReady, and pods of `broken` never become ready. */
+function run(args: readonly string[], broken = 'nothing') {
+  const program = shellProgram('components/upgrade/roll-image.sh', {
+    ...{ target: 'daemonset/kube-proxy', container: 'kube-proxy', stall: 15 },
+    ...{ image: 'new', former: 'old' },
   });
+  const prepared = `cd "\${PATH%%:*}"; clock=clock; echo 0 0 > clock; for name in image a b c off; do echo old > $name; done
+sleep() { echo "$(deadline 5) 0" > clock; }`;
+  const kubectl = `read -r image < image
+case "$*" in
+  *' set image '*) for last; do :; done; echo "\${last#*=}" > image ;;
+  *' delete pods '*) for name; do case $name in [abc]) echo $image > $name ;; esac; done ;;
+  *containers*) echo $image ;;
+  *observedGeneration*) echo 2 2 4 uid 0 ;;
+  *controllerrevisions*) printf 'other 9 x x x\\nuid 1 first x x\\nuid 2 %s x x\\n' $image ;;
+  *'get nodes'*) printf 'node,%s,True\\n' a b c; echo node,off,Unknown ;;
+  *'-o wide'*) printf 'kube-proxy-c 0/1 CrashLoopBackOff\\nkube-proxy-b 1/1 Running 0\\n' ;;
+  *'get pods'*) for name in a b c off; do read -r hash < $name; [ $hash = ${broken} ] && ready=False || ready=True; echo "pod,$name,$ready,uid,$hash,,$name,$name,Running"; done ;;
+esac`;
+  const { status, stdout, calls } = runProgram(`${prepared}\n${program}`, args, { kubectl });
+  const changes = calls.flatMap((call) => / ((?:set image|delete pods|patch) .*?)(?: --wait.*)?$/.exec(call)?.[1] ?? []);
+  return { status, stdout, changes: changes.map((change) => change.replace('daemonset/kube-proxy kube-proxy=', '')) };
+}
+
+test('roll-image.sh: replaces the pods one by one with OnDelete, beside a node that is down, and for longer than its limit', () => {
+  const { status, changes } = run([]);
+  expect(status).toBe(0);
+  expect(changes.map((change) => change.replace(' off', ''))).toEqual([
+    'set image new',
+    ...['c', 'b', 'a'].map((name) => `delete pods ${name}`),
+    'delete pods',
+  ]);
+  expect(run(['--check']).status).toBe(1);
+});
+
+test('roll-image.sh: stops at the first pod that does not become ready, and restores the former image', () => {
+  const { status, stdout, changes } = run([], 'new');
+  expect(status).toBe(1);
+  expect(stdout).toMatch(/kube-proxy-c 0\/1 CrashLoopBackOff\n.*daemonset\/kube-proxy runs with old again\n$/s);
+  expect(changes.join()).not.toMatch(/ [ab]\b/);
 });

@@ -1,11 +1,12 @@
 /** Phases: kube-proxy and CoreDNS get the images of the next version. Their settings stay: kubeadm has not changed its own since 1.34. */
 
-import { masters, nodes } from '../../model/cluster.ts';
+import { type Cluster, masters } from '../../model/cluster.ts';
 import type { Phase, PlanInput } from '../../model/phase.ts';
 import type { Step } from '../../model/step.ts';
 import { isOlder } from '../../versions/upgrade-path.ts';
 import { versionsOfMinor } from '../../versions/versions.ts';
 import { type AddonWorkload, addonWorkloads } from '../addons/addon-workloads.ts';
+import { rolloutSeconds, stall } from '../addons/restart-kube-proxy.ts';
 import { completedMaster } from '../kubeadm/joining.ts';
 import { asList, asObject } from '../settings/apply-difference.ts';
 import { shellProgram } from '../shell-program.ts';
@@ -43,7 +44,20 @@ export const upgradeDns: Phase = {
   },
 };
 
-/** None if users have replaced the addon, its image, or have a newer one. */
+/** `isOwn`: it is the image that kubeadm chooses: from the cluster's registry, by a version alone. */
+export function addonImage({ kubernetes: { kubeadm } }: Cluster, target: string, { spec }: AddonWorkload) {
+  const name = target.slice(target.indexOf('/') + 1);
+  const containers = asList(asObject(asObject(spec.template).spec).containers).map(asObject);
+  const container = containers.find((one) => one.name === name);
+  const image = String((container ?? containers[0])?.image);
+  const [, repository = '', version, rest] = /^([^@]*):(v\d+\.\d+\.\d+)(.*)$/.exec(image) ?? [];
+  const dns = name === 'coredns' ? asObject(kubeadm.cluster.dns) : {};
+  const registry = dns.imageRepository ?? kubeadm.cluster.imageRepository ?? 'registry.k8s.io';
+  const isOwn = container !== undefined && rest === '' && [`${registry}/${name}`, `${registry}/coredns/${name}`].includes(repository);
+  return { name, image, repository, version, isOwn: isOwn && dns.imageTag === undefined };
+}
+
+/** None if users have replaced the addon, its image, or have a newer one. addonProblems reports that. */
 function rollSteps(
   { cluster, host }: PlanInput,
   id: string,
@@ -51,20 +65,17 @@ function rollSteps(
   workload: AddonWorkload | undefined,
   { former, next }: { readonly former: string | undefined; readonly next: string },
 ): readonly Step[] {
-  const name = target.slice(target.indexOf('/') + 1);
-  const containers = asList(asObject(asObject(workload?.spec.template).spec).containers).map(asObject);
-  const { image } = containers.find((one) => one.name === name) ?? {};
-  const [, repository, tag] = /^(.*\/(?:kube-proxy|coredns)):(v\d+\.\d+\.\d+)$/.exec(String(image)) ?? [];
+  if (workload === undefined) return [];
+  const { name, repository, version: tag, isOwn } = addonImage(cluster, target, workload);
   // A user may have a newer one. On the way back, it is the one that the upgrade has brought.
-  if (repository === undefined || tag === undefined || (isOlder(next, tag) && tag !== former)) return [];
-  const seconds = 180 + 10 * nodes(cluster).length;
+  if (!isOwn || tag === undefined || (isOlder(next, tag) && tag !== former)) return [];
   const program = shellProgram('components/upgrade/roll-image.sh', {
     target,
     container: name,
     image: `${repository}:${next}`,
     // After an interruption, the addon has the new image already. A rollback must not fall back on a version that the addon never had.
     former: `${repository}:${tag === next && former !== undefined && isOlder(former, next) ? former : tag}`,
-    seconds,
+    stall,
   });
   const argv = ['sh', '-c', program, 'roll-image'];
   return [
@@ -76,7 +87,7 @@ function rollSteps(
         kind: 'command',
         argv,
         check: [...argv, '--check'],
-        timeoutSeconds: 2 * seconds + 60,
+        timeoutSeconds: 2 * rolloutSeconds(cluster),
         hint: `it has its former image again. kubectl -n kube-system get events shows why the new one did not start; then run trivet upgrade again`,
       },
     },

@@ -11,6 +11,7 @@ import { addons, joinTokens } from './addons.ts';
 import { addressRanges, defaultRoute } from './addresses.ts';
 import { balancerFiles } from './balancer-files.ts';
 import { certificateNames, keyFiles } from './certificates.ts';
+import { drift } from './drift.ts';
 import { endpointAgreement } from './endpoint-agreement.ts';
 import { etcdDisk, etcdState } from './etcd-state.ts';
 import { firewallReload, forwarding, vrrpFilter } from './firewall.ts';
@@ -54,6 +55,7 @@ export const subjects: Readonly<Record<string, Subject>> = {
   versions,
   'node-state': nodeState,
   addons,
+  drift,
   'name-servers': nameServers,
   forwarding,
   ports,

@@ -10,6 +10,7 @@ import { type Guarded, guarded } from '../guard.ts';
 import { planRemoval } from '../plan-removal.ts';
 import { tracesOf } from '../preflight/run-preflight.ts';
 import { remove, removeWhileMoving, withBackup } from '../remove.ts';
+import { reportKept } from '../reset/phases.ts';
 
 export interface RemoveRequest {
   readonly names: readonly string[];
@@ -33,6 +34,11 @@ export async function proposeRemove(site: Site, request: RemoveRequest, read: Re
   const { cluster, leaving, quorum, moving } = await planRemoval(site.cluster, request, read);
   const remaining = site.cluster.hosts.filter(({ name }) => !request.names.includes(name));
   const hosts = leaving.map(({ host }) => host);
+  await reportKept(
+    site,
+    leaving.flatMap(({ host, state }) => (state === 'serving' ? [host] : [])),
+    read,
+  );
   const needed = 'it needs every host, so a dead one must be able to leave';
   return {
     operation: withBackup(moving ? removeWhileMoving : remove, hosts),

@@ -14,6 +14,7 @@ import { type Guarded, guarded } from '../guard.ts';
 import { planRemoval } from '../plan-removal.ts';
 import { runPreflight } from '../preflight/run-preflight.ts';
 import { replace, withBackup } from '../remove.ts';
+import { reportKept } from '../reset/phases.ts';
 import { stateOf } from '../skipped-hosts.ts';
 import { up } from '../up.ts';
 import { keepingHosts, proposeRemove } from './decide-remove.ts';
@@ -89,6 +90,11 @@ async function leaveFirst(site: Site, request: ReplaceRequest, joining: Replacin
   });
   const checked = await runPreflight({ ...site, cluster: { ...site.cluster, hosts: target, leaving } }, replace, read);
   refuseSkipped(checked.cluster, host);
+  await reportKept(
+    site,
+    leaving.flatMap(({ host, state }) => (state === 'serving' ? [host] : [])),
+    read,
+  );
   const gone = leaving.map((each) => each.host);
   return {
     ...checked,

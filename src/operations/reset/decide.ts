@@ -6,6 +6,7 @@ import { parallel } from '../../model/operation.ts';
 import { everyCheck, type Guarded, guarded } from '../guard.ts';
 import { resetWith } from '../reset.ts';
 import { refuseAdopted } from './adopted-cluster.ts';
+import { reportKept } from './phases.ts';
 import { unlistedHosts } from './unlisted-hosts.ts';
 
 export interface ResetOutcome {
@@ -18,6 +19,7 @@ export const decideReset = guarded(
     const { moving, balancers, warnings } = await unlistedHosts(cluster, read);
     refuseAdopted(cluster, { moving });
     for (const message of warnings) emit({ kind: 'warning', message });
+    await reportKept({ cluster, emit }, cluster.hosts, read);
     const operation = resetWith(balancers);
     return {
       operation: deleteBackups ? { ...operation, stages: [...operation.stages, parallel(deletedBackups)] } : operation,

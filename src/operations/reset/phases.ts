@@ -5,13 +5,13 @@ import { joinMasters } from '../../components/kubeadm/join-masters.ts';
 import { joinWorkers } from '../../components/kubeadm/join-workers.ts';
 import { hostReceipt } from '../../engine/receipt.ts';
 import { forgetHostSteps, undoSteps } from '../../engine/undo.ts';
-import type { Cluster } from '../../model/cluster.ts';
 import type { ReadFact } from '../../model/fact.ts';
 import { Failure, unlessUnreadable } from '../../model/failure.ts';
 import type { Host } from '../../model/host.ts';
 import type { Phase, PlanInput } from '../../model/phase.ts';
 import type { ReceiptEntry } from '../../model/receipt.ts';
 import type { Step } from '../../model/step.ts';
+import type { Site } from '../decision.ts';
 import { removeDrillLeftovers } from './drill-leftovers.ts';
 import { withOldUndo } from './old-receipts.ts';
 import { notOwned, ownEntries } from './own-entries.ts';
@@ -49,15 +49,15 @@ async function undoAll(input: PlanInput, phase: string): Promise<readonly Step[]
   return undoSteps({ host: input.host.name, phase, entries: (await recorded(input)) ?? [] });
 }
 
-/** Returns a warning for each host where files of others are among trivet's, or others use what it has installed. */
-export async function keptOnHosts(cluster: Cluster, hosts: readonly Host[], read: ReadFact): Promise<readonly string[]> {
+/** Warns for each host where files of others are among trivet's, or others use what it has installed. */
+export async function reportKept({ cluster, emit }: Pick<Site, 'cluster' | 'emit'>, hosts: readonly Host[], read: ReadFact): Promise<void> {
   const keptOn = async (host: Host) => notOwned(withOldUndo((await read(host, hostReceipt)).entries, cluster), host, read);
-  const warnings = hosts.map(async (host) => {
-    const kept = (await unlessUnreadable(keptOn(host))) ?? [];
+  const all = await Promise.all(hosts.map((host) => unlessUnreadable(keptOn(host))));
+  for (const [index, kept = []] of all.entries()) {
     const more = kept.length > 10 ? ` and ${kept.length - 10} more` : '';
-    return kept.length === 0 ? [] : [`${host.name} keeps what is not trivet’s: ${kept.slice(0, 10).join(', ')}${more}`];
-  });
-  return (await Promise.all(warnings)).flat();
+    const message = `${hosts[index]?.name} keeps what is not trivet’s: ${kept.slice(0, 10).join(', ')}${more}`;
+    if (kept.length > 0) emit({ kind: 'warning', message });
+  }
 }
 
 /** Returns undefined for a host without a receipt: trivet removes only what it installed. */

@@ -69,7 +69,7 @@ describe('DNS', () => {
     const { fake, run } = bare(withKeys('  dns: {on: all, as: daemonset}\n'));
     const planned = await run('plan');
     const { steps } = await run();
-    expect(addonSteps(steps('changed'))).toEqual(['m1 addons/kube-proxy', 'm1 addons/dns', 'm1 addons/dns-other']);
+    expect(addonSteps(steps('changed'))).toEqual(['m1 addons/kube-proxy', 'm1 addons/dns-record', 'm1 addons/dns', 'm1 addons/dns-other']);
     expect(addonSteps(planned.steps('planned'))).toEqual(expect.arrayContaining(addonSteps(steps('changed'))));
     expect([...fake.workloads.keys()].sort()).toEqual(['daemonset/coredns', 'daemonset/kube-proxy']);
     expect((await run()).result?.changed).toBe(0);
@@ -89,7 +89,7 @@ describe('DNS', () => {
     expect((await back.run()).result?.changed).toBe(0);
   });
 
-  test('moves when the cluster file changes, or after kubeadm upgrade has restored its own Deployment', async () => {
+  test('moves when the cluster file changes, or if a first run has left kubeadm’s Deployment', async () => {
     const first = await created(clusterFile(size));
     const moved = first.with(withKeys('  dns: {on: workers}\n'));
     expect(addonSteps((await moved.run()).steps('changed'))).toEqual(['m1 addons/dns']);
@@ -135,10 +135,14 @@ describe('roles, labels and taints', () => {
 
   test('a control-plane node loses the taint when it becomes a worker, too, and gets it back afterwards', async () => {
     const first = await created(clusterFile(size));
-    expect((await first.with(both).run()).steps('changed')).toEqual(['m1 finish/label-workers', `m1 finish/untaint-m2-${taint}`]);
+    expect((await first.with(both).run()).steps('changed')).toEqual([
+      `m1 finish/untaint-m2-${taint}`,
+      'm1 finish/label-workers',
+      'm1 finish/record-m2',
+    ]);
     expect(first.fake.nodes.get('m2')?.taints).toEqual([]);
     expect((await first.with(both).run()).result?.changed).toBe(0);
-    expect((await first.run()).steps('changed')).toEqual([`m1 finish/taint-m2-${taint}`]);
+    expect((await first.run()).steps('changed')).toEqual([`m1 finish/taint-m2-${taint}`, 'm1 finish/record-m2']);
   });
 
   test('taints in the user’s kubeadm configuration are left to kubeadm', async () => {

@@ -11,6 +11,7 @@ import { finish } from '../../../src/components/nodes/finish.ts';
 import { podNetwork } from '../../../src/components/pod-network/pod-network.ts';
 import type { ReadFact } from '../../../src/model/fact.ts';
 import type { Phase } from '../../../src/model/phase.ts';
+import { quote } from '../../../src/model/quote.ts';
 import { bind, clusterFile, specOf } from '../../fake-host/rehearsal.ts';
 import { runProgram } from '../../fake-host/run-program.ts';
 
@@ -68,8 +69,11 @@ test('NetworkManager keeps its other unmanaged devices, and the bridge of an ear
 test('a manifest is applied by the server, and again until its own kinds are known', async () => {
   const { 'pod-network/apply': apply } = await planned(podNetwork, `${plain}  network: { cni: { manifest: ./calico.yaml } }\n`);
   const script = apply?.kind === 'command' ? (apply.argv[2] ?? '') : '';
-  const { status, calls } = runProgram(script, [], { kubectl: '[ -e $state ] || { : > $state; exit 1; }', sleep: '' });
-  expect([status, calls.filter((call) => call.includes('apply --server-side')).length]).toEqual([0, 2]);
+  const { status, calls } = runProgram(`echo kind: Pool | sh -c ${quote([script])}`, [], {
+    kubectl: '[ -e $state ] || { : > $state; exit 1; }',
+    sleep: '',
+  });
+  expect([status, calls.filter((call) => call.includes('apply --server-side')).length]).toEqual([0, 3]);
 });
 
 test('the proxies of systemd and of ~/.curlrc do not apply within the cluster', async () => {

@@ -9,7 +9,7 @@ import { parseReceipt } from '../../../src/engine/receipt.ts';
 import type { Bundle } from '../../../src/model/bundle.ts';
 import type { Connection } from '../../../src/model/connection.ts';
 import { receiptPath } from '../../../src/model/receipt.ts';
-import { keptOnHosts } from '../../../src/operations/reset/phases.ts';
+import { reportKept } from '../../../src/operations/reset/phases.ts';
 import { reset } from '../../../src/operations/reset.ts';
 import { up } from '../../../src/operations/up.ts';
 import { containerRuntime } from '../../../src/versions/container-runtime.ts';
@@ -139,8 +139,9 @@ describe('reset beside other programs', () => {
       signal: new AbortController().signal,
       mode: 'apply',
     });
-    const [warning] = await keptOnHosts(cluster, cluster.hosts, read);
-    expect(warning).toMatch(/^m1 keeps .*\/etc\/kubernetes\/manifests\/agent.yaml.*\/var\/lib\/etcd\/default/);
+    const events: unknown[] = [];
+    await reportKept({ cluster, emit: (event) => events.push(event) }, cluster.hosts, read);
+    expect(JSON.stringify(events[0])).toMatch(/m1 keeps .*\/etc\/kubernetes\/manifests\/agent.yaml.*\/var\/lib\/etcd\/default/);
     expect((await tearDown()).error).toBeUndefined();
     for (const [index, machine] of machines.entries()) {
       const paths = wanted[index] ?? [];

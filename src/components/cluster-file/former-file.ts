@@ -1,0 +1,33 @@
+/** The cluster file of the last complete run. It tells what was applied to objects that earlier releases have left without a record. */
+
+import { parse } from 'yaml';
+import type { Cluster, DnsOptions } from '../../model/cluster.ts';
+import { type Fact, parseOnce, type ReadFact } from '../../model/fact.ts';
+import type { Host } from '../../model/host.ts';
+import { clusterFilePath } from './cluster-file.ts';
+
+export interface FormerFile extends Cluster {
+  readonly hadManifest: boolean;
+}
+
+/** `cluster` with the former DNS options, and the former hosts' names, roles, labels and taints. undefined: no run has completed. */
+export async function formerFile(cluster: Cluster, master: Host, read: ReadFact): Promise<FormerFile | undefined> {
+  const spec = await read(master, keptSpec);
+  if (spec?.hosts === undefined) return undefined;
+  const hosts = spec.hosts.map(({ name, roles, labels = {}, taints = [] }) => ({ ...master, name, roles, labels, taints }));
+  return { ...cluster, hosts, dns: spec.dns ?? cluster.dns, hadManifest: typeof spec.network?.cni === 'object' };
+}
+
+interface KeptSpec {
+  readonly hosts?: readonly (Pick<Host, 'name' | 'roles'> & Partial<Host>)[];
+  readonly dns?: DnsOptions;
+  readonly network?: { readonly cni?: unknown };
+}
+
+const keptSpec: Fact<KeptSpec | undefined> = {
+  name: 'former-file',
+  lasting: true,
+  argv: ['cat', clusterFilePath],
+  secret: true,
+  parse: parseOnce(({ code, stdout }) => (code === 0 ? parse(stdout)?.spec : undefined)),
+};
