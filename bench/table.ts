@@ -20,6 +20,7 @@ import { failoverTable } from './parts/failover-table.ts';
 import { idleSchema, idleTable } from './parts/idle-result.ts';
 import { membersSchema, membersTable } from './parts/members-result.ts';
 import { operationsSchema, operationsTable } from './parts/operations-result.ts';
+import { planningSchema, planningTable } from './parts/planning-result.ts';
 import { restoreSchema, restoreTable } from './parts/restore-result.ts';
 import { loadResult, resultsDirectory } from './parts/results.ts';
 import { upgradeSchema, upgradeTable } from './parts/upgrade-result.ts';
@@ -32,6 +33,7 @@ const tables = {
   'bring-up': (result: unknown) => bringUpTable(bringUpSchema.parse(result)),
   demo: (result: unknown) => demoTable(demoSchema.parse(result)),
   idle: (result: unknown) => idleTable(idleSchema.parse(result)),
+  planning: (result: unknown) => planningTable(planningSchema.parse(result)),
   'care-start': (result: unknown) => careStartTable(careStartSchema.parse(result)),
   'care-idle': (result: unknown) => careIdleTable(careIdleSchema.parse(result)),
   care: (result: unknown) => careTable(careSchema.parse(result)),

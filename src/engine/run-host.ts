@@ -14,11 +14,15 @@ import { patiently } from './patience.ts';
 /** How long a phase waits for the API before it fails. */
 const planningSeconds = 90;
 const stepsCheckedAgain = 24;
+const nodeUnits = ['kubelet.service', 'containerd.service'];
 
 export interface HostResult {
   readonly changed: number;
   /** In plan mode: the steps that apply mode would execute. */
   readonly planned: readonly Step[];
+  /** The host, if its kubelet or container runtime was started or restarted. */
+  readonly restarted?: string | undefined;
+  readonly leavesOut: NonNullable<Step['leavesOut']>;
 }
 
 /**
@@ -42,6 +46,7 @@ export async function runHost(
   // A change can outdate earlier checks: a package installs a file, a new configuration makes a check fail.
   let checkedUpTo = steps.length;
   let changed = 0;
+  let restarted: string | undefined;
   for (let index = 0; index < steps.length; ) {
     session.signal.throwIfAborted();
     const group = nextGroup(steps, index, done);
@@ -61,9 +66,10 @@ export async function runHost(
       const made = await applyGroup(session, group, report);
       changed += made;
       if (made > 0) checkedUpTo = 0;
+      if (made > 0 && step.action.kind === 'service' && nodeUnits.includes(step.action.unit)) restarted = step.host;
     }
   }
-  return { changed, planned: [] };
+  return { changed, planned: [], restarted, leavesOut: steps.flatMap(({ leavesOut = [] }) => leavesOut) };
 }
 
 /** Reports the steps of a phase on a host that executes none of them. */
@@ -73,7 +79,7 @@ export function reportPlan(
 ): HostResult {
   const report = reporter(emit, phase);
   for (const step of steps) report(step, done.has(step) ? 'unchanged' : 'planned');
-  return { changed: 0, planned: steps.filter((step) => !done.has(step)) };
+  return { changed: 0, planned: steps.filter((step) => !done.has(step)), leavesOut: steps.flatMap(({ leavesOut = [] }) => leavesOut) };
 }
 
 /** Throws INTERNAL for steps with the same id. */

@@ -1,6 +1,7 @@
 /** Runs an operation, stage by stage. */
 
 import pLimit from 'p-limit';
+import type { Check } from '../model/check.ts';
 import { type Cluster, reachableHosts } from '../model/cluster.ts';
 import type { Connect } from '../model/connection.ts';
 import type { Emit } from '../model/event.ts';
@@ -63,11 +64,13 @@ export async function runOperation(input: RunOperationInput): Promise<RunOperati
     limit: pLimit(input.limit ?? 16),
     receipt: receipts(input.connect, input.signal),
     shared: { results: undefined },
+    restarted: new Set(),
   };
   const skipped = (cluster.skipped ?? []).map((host) => host.name);
   const common = { kind: 'run', sequence: operation.name, cluster: cluster.name, ...(skipped.length === 0 ? {} : { skipped }) } as const;
   const start = clock.now();
   const planned: Step[] = [];
+  const leftOut = new Set<string | undefined>();
   let changed = 0;
   emit({ ...common, state: 'started' });
   const stopAt = (failure: Error | undefined) => {
@@ -83,12 +86,20 @@ export async function runOperation(input: RunOperationInput): Promise<RunOperati
     for (const host of hosts) {
       changed += host.changed;
       planned.push(...host.planned);
+      if (host.restarted !== undefined) run.restarted.add(host.restarted);
+      for (const { host: name, warning } of host.leavesOut) {
+        leftOut.add(name);
+        emit({ kind: 'warning', host: name, message: warning });
+      }
     }
     stopAt(combineFailures(failures));
   }
   if (changed > 0 && input.only === undefined && operation.settled !== undefined) {
     stopAt(
-      await settle(run, operation.settled).then(
+      await settle(
+        run,
+        operation.settled.map((check) => without(leftOut, check)),
+      ).then(
         () => undefined,
         (error: unknown) => asFailure(error, input.signal, ''),
       ),
@@ -99,6 +110,10 @@ export async function runOperation(input: RunOperationInput): Promise<RunOperati
   // Waiting alone is no change: a node or an apiserver may only have answered late.
   const changes = planned.some(({ action }) => action.kind !== 'wait' || action.attempt !== undefined) ? planned : [];
   return { changed, planned: changes, seconds, skipped };
+}
+
+function without(hosts: ReadonlySet<string | undefined>, check: Check): Check {
+  return { ...check, run: async (input) => (await check.run(input)).filter(({ host }) => !hosts.has(host)) };
 }
 
 /** An operation that needs every host must not start while one of them is unreachable. */

@@ -128,7 +128,7 @@ async function visit(run: Run, phase: Phase, input: PlanInput, beforeChange: () 
   const result = await runHost(
     session,
     acting,
-    { ...input, host: delegate ?? host },
+    { ...input, host: delegate ?? host, restarted: run.restarted },
     run.mode,
     () => factReader(run),
     async () => {

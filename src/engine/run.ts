@@ -20,4 +20,6 @@ export interface Run {
   readonly operator: string;
   readonly clock: Clock;
   readonly shared: SharedFacts;
+  /** As in PlanInput. */
+  readonly restarted: Set<string>;
 }

@@ -11,6 +11,8 @@ export interface PlanInput {
   readonly host: Host;
   /** Reads a fact from this or another host; each fact is read once per phase. */
   readonly read: ReadFact;
+  /** Names of the hosts whose kubelet or container runtime the earlier stages of this run have started or restarted. */
+  readonly restarted?: ReadonlySet<string>;
   /** The host of the steps, for a phase that names a delegate. */
   readonly delegate?: Host;
 }

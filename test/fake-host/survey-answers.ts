@@ -18,6 +18,7 @@ export const surveyAnswers: Answer = ([program, , script, , file], { files, host
   const text = (path: string) => files.get(path)?.content ?? '';
   const existing = (...paths: readonly string[]) => paths.filter((path) => files.has(path)).join('\n');
   if (program === 'grep' && script === '1') return { stdout: /.*image:.*/.exec(text(file ?? ''))?.[0] ?? '' };
+  if (script === 'kubelet --version') return { code: 127 };
   if (script === hostIdentity.argv[2]) {
     const release = `ID=debian\nVERSION_ID=13\nVERSION_CODENAME=${fakeRelease}`;
     return sections({
@@ -55,14 +56,15 @@ export function sections(texts: Readonly<Record<string, string>>) {
   return { stdout: Object.entries(texts).reduce((all, [name, text]) => `${all}\n==section ${name}\n${text}`, '') };
 }
 
-/** For apiserver.cluster.local and 192.0.2.100. The private key was deleted. */
+/** For apiserver.cluster.local, 192.0.2.100, m1, m2 and m3. The private key was deleted. */
 const certificate = `-----BEGIN CERTIFICATE-----
-MIIBczCCASWgAwIBAgIUcFfjEpZHFCBgqTAHvYeCkHJ3UicwBQYDK2VwMBkxFzAV
-BgNVBAMMDmt1YmUtYXBpc2VydmVyMCAXDTI2MTIyNjEyMzA1MVoYDzIxMjYxMjAy
-MTIzMDUxWjAZMRcwFQYDVQQDDA5rdWJlLWFwaXNlcnZlcjAqMAUGAytlcAMhAMe0
-fCHju2mzURMSDX4wi3V4+PmnF0A2juuUbmBVy3C8o30wezAdBgNVHQ4EFgQUcGaz
-VY6nA0SRIZ1hHBOypKS+h2QwHwYDVR0jBBgwFoAUcGazVY6nA0SRIZ1hHBOypKS+
-h2QwDwYDVR0TAQH/BAUwAwEB/zAoBgNVHREEITAfghdhcGlzZXJ2ZXIuY2x1c3Rl
-ci5sb2NhbIcEwAACZDAFBgMrZXADQQA5c/2TdIjdKQ27s9PeWHyavIa/znfMTSFi
-uL5gUNjfOofqaAR+HLpFg3FYs6dGDEGcsIT/z31W3IauMHPwjegL
+MIIBgTCCATOgAwIBAgIUUlgkxDCebNPGV8CLztjqlDxRThIwBQYDK2VwMBkxFzAV
+BgNVBAMMDmt1YmUtYXBpc2VydmVyMCAXDTI2MTIyNjEyNDYxMVoYDzIxMjYxMjAy
+MTI0NjExWjAZMRcwFQYDVQQDDA5rdWJlLWFwaXNlcnZlcjAqMAUGAytlcAMhAGCU
+P3/B3bUS9OQo83hnqI0nMXEvH9hmrSBE8rgdu/8Yo4GKMIGHMB0GA1UdDgQWBBQi
+4nDmPO5enlyO8hXKBC8TsOABLjAfBgNVHSMEGDAWgBQi4nDmPO5enlyO8hXKBC8T
+sOABLjAPBgNVHRMBAf8EBTADAQH/MDQGA1UdEQQtMCuCF2FwaXNlcnZlci5jbHVz
+dGVyLmxvY2FshwTAAAJkggJtMYICbTKCAm0zMAUGAytlcANBAHyLXbESZxPUtkU7
+G7e4OonouDMc0l6qF7oSHCyxQmotF59C7ArYXPXWIC76z9v3eepFeZTdjYiOMDrX
+Jdo9dgg=
 -----END CERTIFICATE-----`;

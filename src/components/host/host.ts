@@ -97,8 +97,15 @@ export function hostsBlock({ endpoint, hosts }: ClusterSpec, { adopted }: Pick<H
   // The endpoint of an adopted cluster may have no name.
   const named = endpoint.domain === endpoint.address ? '' : `${endpoint.address} ${endpoint.domain}\n`;
   if (adopted) return named;
-  return `${named}${hosts.map(({ internalAddress, name }) => `${internalAddress} ${name}\n`).join('')}`;
+  let block = blocks.get(hosts);
+  if (block?.named !== named)
+    block = { named, text: `${named}${hosts.map(({ internalAddress, name }) => `${internalAddress} ${name}\n`).join('')}` };
+  blocks.set(hosts, block);
+  return block.text;
 }
+
+/** All hosts share one text: a copy for each would grow with the square of their number. */
+const blocks = new WeakMap<readonly Host[], { readonly named: string; readonly text: string }>();
 
 const forwarding = ['net.ipv4.ip_forward', '1'] as const;
 

@@ -45,10 +45,15 @@ export async function hostsSteps({ host, read, phase, title, content }: HostsInp
   ];
 }
 
+/** The last text, which all hosts share. */
+let marked = { content: '', lines: '' };
+
 /** Configuration management and container runtimes may rewrite /etc/hosts at any time. */
 function keptCopy(host: Host, phase: string, content: string): readonly Step[] {
-  const [, endpoint = ''] = content.split(/\s/);
-  const lines = `# BEGIN trivet ${name}\n${content.replace(/\n+$/, '')}\n# END trivet ${name}\n`;
+  const [, endpoint = ''] = content.split(/\s/, 2);
+  if (marked.content !== content)
+    marked = { content, lines: `# BEGIN trivet ${name}\n${content.replace(/\n+$/, '')}\n# END trivet ${name}\n` };
+  const { lines } = marked;
   return [
     {
       id: `${phase}/hosts-copy`,

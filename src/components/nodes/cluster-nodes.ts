@@ -18,6 +18,8 @@ export interface ClusterNode {
   /** Its pod range; undefined until the controller manager has assigned one. */
   readonly podCidr: string | undefined;
   readonly ready: boolean;
+  /** It has not been Ready since it was registered. */
+  readonly neverReady?: boolean;
   readonly labels: Readonly<Record<string, string>>;
   readonly annotations: Readonly<Record<string, string>>;
   /** key=value:Effect or key:Effect. */
@@ -125,15 +127,24 @@ export function nodeOf(node: NodeObject): ClusterNode {
     providerId: node.spec?.providerID,
     podCidr: node.spec?.podCIDR,
     ready: node.status?.conditions?.some((condition) => condition.type === 'Ready' && condition.status === 'True') ?? false,
+    ...(wasNeverReady(node) ? { neverReady: true } : {}),
     labels: node.metadata.labels ?? {},
     annotations: node.metadata.annotations ?? {},
     taints: (node.spec?.taints ?? []).map((taint) => `${taint.key}${taint.value ? `=${taint.value}` : ''}:${taint.effect}`),
   };
 }
 
+/** The first status follows the registration within a minute. A kubelet that stops later makes it Unknown. */
+function wasNeverReady({ metadata, status }: NodeObject): boolean {
+  const ready = status?.conditions?.find(({ type }) => type === 'Ready');
+  if (ready === undefined || ready.reason === 'NodeStatusNeverUpdated') return true;
+  return ready.status === 'False' && Date.parse(ready.lastTransitionTime ?? '') - Date.parse(metadata.creationTimestamp ?? '') < 60_000;
+}
+
 export interface NodeObject {
   readonly metadata: {
     readonly name: string;
+    readonly creationTimestamp?: string;
     readonly labels?: Readonly<Record<string, string>>;
     readonly annotations?: Readonly<Record<string, string>>;
   };
@@ -145,6 +156,11 @@ export interface NodeObject {
   readonly status?: {
     readonly nodeInfo?: { readonly machineID?: string };
     readonly addresses?: readonly { readonly type: string; readonly address: string }[];
-    readonly conditions?: readonly { readonly type: string; readonly status: string }[];
+    readonly conditions?: readonly {
+      readonly type: string;
+      readonly status: string;
+      readonly reason?: string;
+      readonly lastTransitionTime?: string;
+    }[];
   };
 }

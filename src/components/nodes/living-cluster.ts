@@ -26,8 +26,12 @@ export async function livingCluster(cluster: Cluster, read: ReadFact): Promise<L
   const control = reachableHosts(cluster, masters(cluster)).filter(({ name }) => !leaving.has(name));
   const states = await Promise.all(control.map((host) => read(host, kubernetesState)));
   const complete = control.filter((_, index) => states[index]?.completed && states[index].hasAdminKubeconfig);
+  const membersAt = async (master: Host) =>
+    cluster.etcd.name === 'foreign' ? [] : read(master, etcdMembers(membershipAccess(cluster, master)));
+  // In the same round trip as the first list of nodes.
+  void Promise.allSettled(complete.slice(0, 1).map(membersAt));
   for await (const [master, nodes] of nodeLists(complete, read)) {
-    const members = cluster.etcd.name === 'foreign' ? [] : await read(master, etcdMembers(membershipAccess(cluster, master)));
+    const members = await membersAt(master);
     if (cluster.etcd.name === 'foreign' || members.length > 0) return { master, nodes, members };
   }
   return undefined;

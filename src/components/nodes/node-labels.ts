@@ -1,5 +1,6 @@
 /** Labels and taints of the nodes as declared in the cluster file. */
 
+import { chunks } from '../../model/chunks.ts';
 import { type Cluster, nodes, reachableHosts } from '../../model/cluster.ts';
 import type { Host, Taint } from '../../model/host.ts';
 import type { Step } from '../../model/step.ts';
@@ -35,7 +36,10 @@ export function labelSteps(on: Host, cluster: Cluster, known: readonly ClusterNo
       labels: [`${controlPlaneLabel}=`],
     },
   ];
-  return [...roles, ...declared].flatMap(({ id, title, names, labels }): readonly Step[] =>
+  const parts = roles.flatMap((role) =>
+    chunks(role.names, 100).map((names, index) => ({ ...role, id: index === 0 ? role.id : `${role.id}-part-${index + 1}`, names })),
+  );
+  return [...parts, ...declared].flatMap(({ id, title, names, labels }): readonly Step[] =>
     names.length === 0 || labels.length === 0
       ? []
       : [

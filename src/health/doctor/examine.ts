@@ -58,8 +58,8 @@ async function examineHost(
     argv: sections(reads, [domain, address, host.internalAddress]),
     parse: ({ stdout }) => readSections(stdout),
   };
-  const [text, ports] = await Promise.all([read(host, report), read(host, portsBetweenHosts(cluster, host))]);
-  const find = (name: string) => (name === 'ports' ? ports : text(name));
+  const [text, ...ports] = await Promise.all([read(host, report), ...portsBetweenHosts(cluster, host).map((fact) => read(host, fact))]);
+  const find = (name: string) => (name === 'ports' ? ports.join('\n') : text(name));
   return {
     host,
     isMaster: host.roles.includes('master'),

@@ -1,5 +1,6 @@
 /** Subject: the ports that the hosts need of each other. */
 
+import { chunks } from '../../model/chunks.ts';
 import { type Cluster, masters, nodes } from '../../model/cluster.ts';
 import type { Fact } from '../../model/fact.ts';
 import type { Host } from '../../model/host.ts';
@@ -24,8 +25,8 @@ export const ports: Subject = {
       const silent = lines('ports').flatMap((line) => {
         const [, address = '', port = ''] = /^https:\/\/([\d.]+):(\d+)\/ 28 0[.,]0+$/.exec(line) ?? [];
         const expected = port === '6443' ? serving : up;
-        const target = cluster.hosts.find((other) => other.internalAddress === address);
-        return target === undefined || !expected.has(address) ? [] : [{ target, port }];
+        const target = expected.has(address) ? cluster.hosts.find((other) => other.internalAddress === address) : undefined;
+        return target === undefined ? [] : [{ target, port }];
       });
       return [...Map.groupBy(silent, ({ target }) => target)].map(([target, blocked]) => {
         const named = blocked.map(({ port }) => `${port} (${uses[port]})`).join(', ');
@@ -39,8 +40,8 @@ export const ports: Subject = {
   },
 };
 
-/** Connects to each port once; prints `URL EXIT-STATUS SECONDS-UNTIL-CONNECTED`. */
-export function portsBetweenHosts(cluster: Cluster, host: Host): Fact<string> {
+/** Connect to each port once, and print `URL EXIT-STATUS SECONDS-UNTIL-CONNECTED`. */
+export function portsBetweenHosts(cluster: Cluster, host: Host): readonly Fact<string>[] {
   const isMaster = host.roles.includes('master');
   const others = (among: readonly Host[], port: number) =>
     among.filter((other) => other !== host).map(({ internalAddress }) => `https://${internalAddress}:${port}/`);
@@ -49,15 +50,12 @@ export function portsBetweenHosts(cluster: Cluster, host: Host): Fact<string> {
     ...(isMaster ? others(nodes(cluster), 10250) : []),
     ...(isMaster && cluster.etcd.name === 'stacked' ? [...others(masters(cluster), 2379), ...others(masters(cluster), 2380)] : []),
   ];
-  return {
-    name: `ports ${urls.join(' ')}`,
-    argv:
-      urls.length === 0
-        ? ['true']
-        : [
-            ...['curl', '-Zsk', '--noproxy', '*', '--connect-timeout', '4', '--max-time', '5'],
-            ...['-w', '%{url} %{exitcode} %{time_connect}\n', ...urls.flatMap((url) => ['-o', '/dev/null', url])],
-          ],
+  return chunks(urls, 200).map((some) => ({
+    name: `ports ${some.join(' ')}`,
+    argv: [
+      ...['curl', '-Zsk', '--noproxy', '*', '--connect-timeout', '4', '--max-time', '5'],
+      ...['-w', '%{url} %{exitcode} %{time_connect}\n', ...some.flatMap((url) => ['-o', '/dev/null', url])],
+    ],
     parse: ({ stdout }) => stdout,
-  };
+  }));
 }

@@ -9,8 +9,15 @@ export interface NeededPort {
   readonly port: number;
 }
 
+/** Each port takes a process on the host. */
+const mostWorkers = 100;
+
+/** In a large cluster, a control-plane node probes only a sample of the workers, and each one another. Workers need no ports of each other. */
 export function neededPorts(cluster: Cluster, host: Host): readonly NeededPort[] {
+  const every = Math.ceil(cluster.hosts.length / mostWorkers);
+  const turn = isMaster(host) ? cluster.hosts.indexOf(host) % every : undefined;
   return cluster.hosts
+    .filter(({ roles }, index) => index % every === turn || roles.some((role) => role !== 'worker'))
     .filter(({ name }) => name !== host.name)
     .flatMap((other) => portsOf(cluster, host, other).map((port) => ({ address: other.internalAddress, port })));
 }

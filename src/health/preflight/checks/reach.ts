@@ -5,20 +5,21 @@ import type { Cluster } from '../../../model/cluster.ts';
 import { belongs, hasVip, isNode, type Survey, type SurveyedHost } from '../survey.ts';
 
 /** Nothing listens on the ports of a new host. A refused connection proves that packets pass, and silence that something drops them. */
-export const reach: Judge<Survey> = ({ cluster, hosts }) =>
-  hosts.flatMap((target) => blockedPorts(cluster, hosts, target) ?? rejectedPods(cluster, target));
+export const reach: Judge<Survey> = ({ cluster, hosts }) => {
+  const silent = new Set(
+    hosts.flatMap(({ reach = [] }) => reach.flatMap(({ address, outcome }) => (outcome === 'silent' ? [address] : []))),
+  );
+  return hosts.flatMap((target) =>
+    silent.has(target.host.internalAddress) ? blockedPorts(cluster, hosts, target) : rejectedPods(cluster, target),
+  );
+};
 
-function blockedPorts(
-  cluster: Cluster,
-  hosts: readonly SurveyedHost[],
-  { host, settings, traces }: SurveyedHost,
-): readonly Problem[] | undefined {
+function blockedPorts(cluster: Cluster, hosts: readonly SurveyedHost[], { host, settings, traces }: SurveyedHost): readonly Problem[] {
   const tried = hosts.map((from) => ({
     from: from.host.name,
     results: (from.reach ?? []).filter(({ address }) => address === host.internalAddress),
   }));
   const silent = tried.filter(({ results }) => results.some(({ outcome }) => outcome === 'silent'));
-  if (silent.length === 0) return undefined;
   const everybody = silent.length === tried.filter(({ results }) => results.length > 0).length;
   const ports = new Set(silent.flatMap(({ results }) => results.flatMap(({ outcome, port }) => (outcome === 'silent' ? [port] : []))));
   const sorted = [...ports].sort((one, other) => one - other).join(', ');
