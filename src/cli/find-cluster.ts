@@ -1,6 +1,6 @@
 /** Finds a cluster by the address of a control-plane node: `trivet status --master IP` needs no cluster file. */
 
-import { type FoundCluster, foundCluster } from '../components/cluster-file/found-cluster.ts';
+import { type FoundCluster, foundCluster } from '../components/nodes/found-cluster.ts';
 import { type ClusterSpec, masters } from '../model/cluster.ts';
 import type { Connect } from '../model/connection.ts';
 import { Failure } from '../model/failure.ts';

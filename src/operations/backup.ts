@@ -12,6 +12,7 @@ import { Failure } from '../model/failure.ts';
 import type { Host } from '../model/host.ts';
 import { type Operation, parallel, type Stage } from '../model/operation.ts';
 import type { Site } from './decision.ts';
+import { refuseOtherCluster } from './guard/file-fits.ts';
 import { fromControlPlane, withoutOthers } from './restore/reachable.ts';
 import { saveDisk } from './restore/save-disk.ts';
 import { compareStates, diskToSave, type ReadableDisk, survivingDisks } from './restore/surviving-disks.ts';
@@ -29,6 +30,7 @@ export async function backUpNow(site: Site, operator: string): Promise<NewBackup
   const before = await fromControlPlane(site, storedBackups);
   const cluster = withoutOthers(site.cluster, before);
   const read = factReader({ connect, signal, mode: 'apply' });
+  await refuseOtherCluster({ ...cluster, hosts: [...before.keys()] }, read);
   const disk = diskToSave(await survivingDisks(cluster, read, emit), undefined);
   const keeper = disk && (await keeperOf(disk.host, [...before.keys()], read));
   if (disk === undefined || keeper === undefined) {

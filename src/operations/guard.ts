@@ -2,6 +2,7 @@
 
 import { joiningNodes } from '../components/admission/accepts-writes.ts';
 import { removalEffects } from '../components/drain/drain-effects.ts';
+import { etcdAlarms } from '../components/etcd/etcd-alarms.ts';
 import { lostLabels } from '../components/kept-labels/kept-labels.ts';
 import { batchingFactReader } from '../engine/fact-reader.ts';
 import type { Problem } from '../model/check.ts';
@@ -14,8 +15,8 @@ import { refuseLivingNodes } from './guard/dead-hosts.ts';
 import { type FileCheck, fileChecks, fileProblems, refuseOtherCluster } from './guard/file-fits.ts';
 import { refuse, warn } from './preflight/run-preflight.ts';
 
-/** For each check that is left out, the reason. */
-export type Exemptions = Readonly<Partial<Record<FileCheck | 'writes', string>>>;
+/** For each check that is left out, the reason. `writes` includes `alarms`. */
+export type Exemptions = Readonly<Partial<Record<FileCheck | 'writes' | 'alarms', string>>>;
 
 export interface Guarded<Outcome> extends Proposal<Outcome> {
   readonly exempt?: Exemptions;
@@ -55,12 +56,15 @@ export function guarded<Request, Outcome>(
     await refuseLivingNodes(site, cluster, leaving, read);
     // 3. Will the cluster let us finish? 4. What is destroyed?
     const joinedBefore = leavingNext.length === 0 ? [] : await joiningNodes(cluster, read);
-    const [writes, drain, labels] = await Promise.all([
-      'writes' in exempt || proposal.operation === undefined ? [] : writeProblems(cluster, leaving, read),
+    const needsWrites = !('writes' in exempt) && proposal.operation !== undefined;
+    const [alarms, writes, drain, labels] = await Promise.all([
+      // A dry run never reaches etcd.
+      needsWrites && !('alarms' in exempt) ? etcdAlarms.run({ cluster, hosts: [], read }) : [],
+      needsWrites ? writeProblems(cluster, leaving, read) : [],
       removalEffects(cluster, leaving, read, joinedBefore),
       lostLabels(cluster, leaving, read),
     ]);
-    report(site, [...writes, ...drain.problems], 'the cluster would not let this operation finish');
+    report(site, [...alarms, ...writes, ...drain.problems], 'the cluster would not let this operation finish');
     return { ...proposal, destroys: [...destroys, ...drain.destroys, ...labels] };
   };
 }

@@ -20,7 +20,7 @@ import { releaseVip } from '../components/keepalived/release-vip.ts';
 import { keepLabels } from '../components/kept-labels/kept-labels.ts';
 import { kernelState, restoredKernelState } from '../components/kernel-state/kernel-state.ts';
 import { kubeadmReset } from '../components/kubeadm/kubeadm-reset.ts';
-import { finish } from '../components/nodes/finish.ts';
+import { finishRemoval } from '../components/nodes/finish.ts';
 import { leaveEtcd } from '../components/nodes/leave-etcd.ts';
 import { cordon, deleteNodes, detachVolumes, drain } from '../components/nodes/leaving-nodes.ts';
 import { registeredNodes } from '../components/nodes/registered-nodes.ts';
@@ -72,7 +72,7 @@ export const remove: Operation = {
     ...settings,
     parallel(podNetwork, fencing, certificateRenewal, backups),
     parallel(restoredKernelState, fencedBalancers),
-    parallel(finish, clusterFile),
+    parallel(finishRemoval, clusterFile),
   ],
 };
 

@@ -7,7 +7,6 @@ import { certificateRenewal } from '../components/certificates/certificate-renew
 import { clusterFile } from '../components/cluster-file/cluster-file.ts';
 import { replacedRuntime, runtime } from '../components/containerd/containerd.ts';
 import { foundersImages, images } from '../components/containerd/images.ts';
-import { clearAlarm, etcdQuota } from '../components/etcd/clear-alarm.ts';
 import { etcdAccess, etcdAuthority, etcdCertificates, etcdMembers } from '../components/etcd/etcd-phases.ts';
 import { etcdRedundancy } from '../components/etcd/etcd-redundancy.ts';
 import { fencedBalancers } from '../components/fencing/balancer-fencing.ts';
@@ -23,6 +22,7 @@ import { staleLearners } from '../components/nodes/leave-etcd.ts';
 import { registeredNodes } from '../components/nodes/registered-nodes.ts';
 import { packages } from '../components/packages/packages.ts';
 import { podNetwork } from '../components/pod-network/pod-network.ts';
+import { clearAlarm, etcdQuota } from '../components/settings/clear-alarm.ts';
 import { controlPlaneSettings, etcdSettings, kubeletSettings, workerSettings } from '../components/settings/phases.ts';
 import { publishSettings } from '../components/settings/publish-settings.ts';
 import { servingChecks, settledChecks } from '../health/checks.ts';

@@ -2,7 +2,7 @@
 
 import { addonWorkloads } from '../../src/components/addons/addon-workloads.ts';
 import { isPatched, patchedObject } from '../../src/components/addons/strategic-patch.ts';
-import { asObject } from '../../src/components/settings/apply-difference.ts';
+import { asObject } from '../../src/components/apply-difference.ts';
 import type { JsonObject } from '../../src/model/cluster.ts';
 import type { RunResult } from '../../src/model/connection.ts';
 import { appliedManifest, type FakeCluster, readyNodes, serves } from './fake-cluster.ts';

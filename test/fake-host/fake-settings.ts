@@ -1,7 +1,7 @@
 /** Simulates how kubeadm renders settings: static pods with arguments, variables and volumes, the kubelet's and kube-proxy's configuration. */
 
 import { parseAllDocuments, stringify } from 'yaml';
-import { asList, asObject } from '../../src/components/settings/apply-difference.ts';
+import { asList, asObject } from '../../src/components/apply-difference.ts';
 import type { Json, JsonObject } from '../../src/model/cluster.ts';
 import type { FakeCluster } from './fake-cluster.ts';
 

@@ -49,11 +49,15 @@ export function largeBundle(directory: string, version: string): Promise<Bundle>
   return fakeBundle(join(directory, version), version, { containerd: '2.2.0', runc: '1.3.0' });
 }
 
-/** Bare hosts. `bundles`: the first one is that of the cluster file. `around`: observes each command. */
-export function largeCluster(bundles: readonly Bundle[], around: <T>(argv: readonly string[], run: () => T) => T) {
+/** Bare hosts. `bundles`: the first one is that of the cluster file. `around`: observes each command. `first`: asked first. */
+export function largeCluster(
+  bundles: readonly Bundle[],
+  around: <T>(argv: readonly string[], run: () => T) => T = (_, run) => run(),
+  first: readonly Answer[] = [],
+) {
   const fake = fakeCluster();
   const off = new Set<string>();
-  const answers = [running(fake), surveyAnswers];
+  const answers = [...first, running(fake), surveyAnswers];
   const bundleOf = (version: string) => bundles.find(({ manifest }) => manifest.kubernetesVersion === version);
   const machineOf = (host: Host) => {
     const files = { '/etc/machine-id': `${machineIdOf(host.name)}\n`, '/proc/net/addresses': host.internalAddress };
@@ -67,14 +71,15 @@ export function largeCluster(bundles: readonly Bundle[], around: <T>(argv: reado
     const machine = machineOf(host);
     return { ...machine, run: (argv, options) => around(argv, () => machine.run(argv, options)) };
   };
-  /** The cluster file lists so many hosts. */
-  const site = (hosts: number, version = bundles[0]?.manifest.kubernetesVersion): Site & { readonly warnings: readonly string[] } => {
-    const spec = specOf(largeClusterFile(hosts, version));
+  const siteOfFile = (text: string): Site & { readonly warnings: readonly string[] } => {
+    const spec = specOf(text);
     const bound = (given: typeof spec): Cluster => bind(given, bundleOf(given.kubernetes.version));
     const usual = siteOf(bound(spec), connect);
     const openBundle = async (_: string, wanted: string) => bundleOf(wanted) ?? Promise.reject(new Error(`no bundle of ${wanted}`));
     return { ...usual, files: { ...usual.files, bind: async (given) => bound(given), openBundle } };
   };
+  /** The cluster file lists so many hosts. */
+  const site = (hosts: number, version = bundles[0]?.manifest.kubernetesVersion) => siteOfFile(largeClusterFile(hosts, version));
   const powerOff = (name: string) => {
     off.add(name);
     Object.assign(fake.machines.get(name)?.units.get('kubelet.service') ?? {}, { active: false });
@@ -89,7 +94,7 @@ export function largeCluster(bundles: readonly Bundle[], around: <T>(argv: reado
       register(fake, machine);
     }
   };
-  return { fake, site, powerOff, copyWorker };
+  return { fake, site, siteOfFile, powerOff, copyWorker };
 }
 
 export async function carryOut(
@@ -110,7 +115,7 @@ const viewScript = apiserverView('').argv[2];
 
 /** What status and the gates read. */
 function running(fake: FakeCluster): Answer {
-  return ([, flags, script = ''], machine) => {
+  return ([, flags, script = '', name], machine) => {
     const { host } = machine;
     if (script === hostNetwork.argv[2]) {
       const routes = 'Iface\neth0 000200C0 00000000 0001 0 0 0 00FFFFFF 0 0 0\neth0 000012C6 00000000 0001 0 0 0 0000FEFF 0 0 0';
@@ -122,6 +127,7 @@ function running(fake: FakeCluster): Answer {
       return sections({ requests, units, addresses: host.name === 'm1' ? '192.0.2.100' : '', kernel: 'active' });
     }
     if (script === viewScript) return { stdout: view(fake) };
+    if (name === 'webhooks') return { stdout: 'answered\n' };
     // No client uses an API that the next version removes.
     if (script.includes('6443/metrics')) return {};
     // Of what only doctor reads, nothing is known.

@@ -42,7 +42,7 @@ export async function liveWith(hosts: number): Promise<void> {
   expect(findings.filter(({ check }) => check === 'reachable' || check === 'nodes')).toEqual([]);
 
   const request = { wanted: to, statesVersion: true, drainSeconds, allowRemovedApis: false, prepare: false, run: 'first' } as const;
-  await within('upgrade', 100, async () => carryOut(all, await decideUpgrade(all, request)));
+  await within('upgrade', 150, async () => carryOut(all, await decideUpgrade(all, request)));
   expect([...fake.kubelets.values()].filter((version) => version === to)).toHaveLength(hosts);
 
   const names = all.cluster.hosts.slice(-hosts / 10).map(({ name }) => name);

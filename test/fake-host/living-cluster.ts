@@ -18,7 +18,7 @@ import { reveal } from '../../src/model/secret.ts';
 import { planRemoval } from '../../src/operations/plan-removal.ts';
 import { up } from '../../src/operations/up.ts';
 import { copyCluster, type FakeCluster, fakeCluster, memberData, memberLog } from './fake-cluster.ts';
-import { batchCommands, type FakeMachine } from './fake-machine.ts';
+import { type Answer, batchCommands, type FakeMachine } from './fake-machine.ts';
 import { kubernetesMachine } from './kubernetes-answers.ts';
 import { bind, rehearse, specOf, visible } from './rehearsal.ts';
 import { inSandbox } from './sandbox.ts';
@@ -40,8 +40,8 @@ function withoutServing(operation: Operation): Operation {
 /** By cluster file: many tests begin with the same cluster. */
 const created = new Map<string, FakeCluster>();
 
-/** Returns fake hosts on which `up` has run, with the fake bundle. `text`: of the cluster file. */
-export async function livingCluster(text: string, bundle: Bundle) {
+/** Returns fake hosts on which `up` has run, with the fake bundle. `text`: of the cluster file. `answers`: asked first. */
+export async function livingCluster(text: string, bundle: Bundle, answers: readonly Answer[] = []) {
   const fake = fakeCluster();
   const cluster = bind(specOf(text), bundle);
   /** Hosts that are being cleaned. `real`: by the real scripts, in a sandbox, which takes seconds. */
@@ -56,6 +56,7 @@ export async function livingCluster(text: string, bundle: Bundle) {
       host,
       files: { '/etc/machine-id': `${machineIdOf(host.name)}\n` },
       answers: [
+        ...answers,
         (argv, self, stdin) =>
           (real.scripts && cleaned.has(self.host.name)) || readsTraces(argv) ? inSandbox(argv, self, stdin) : undefined,
       ],

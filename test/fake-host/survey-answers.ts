@@ -57,7 +57,7 @@ export function sections(texts: Readonly<Record<string, string>>) {
 }
 
 /** For apiserver.cluster.local, 192.0.2.100, m1, m2 and m3. The private key was deleted. */
-const certificate = `-----BEGIN CERTIFICATE-----
+export const certificate = `-----BEGIN CERTIFICATE-----
 MIIBgTCCATOgAwIBAgIUUlgkxDCebNPGV8CLztjqlDxRThIwBQYDK2VwMBkxFzAV
 BgNVBAMMDmt1YmUtYXBpc2VydmVyMCAXDTI2MTIyNjEyNDYxMVoYDzIxMjYxMjAy
 MTI0NjExWjAZMRcwFQYDVQQDDA5rdWJlLWFwaXNlcnZlcjAqMAUGAytlcAMhAGCU

@@ -1,7 +1,7 @@
 /** Simulates the scripts of an upgrade, and tells which versions run where. */
 
+import { asList, asObject } from '../../src/components/apply-difference.ts';
 import { apiserverVersion, etcdImage } from '../../src/components/kubeadm/running-version.ts';
-import { asList, asObject } from '../../src/components/settings/apply-difference.ts';
 import { controllerVersions } from '../../src/components/upgrade/controller-versions.ts';
 import { installedBy } from '../../src/components/upgrade/installed-by.ts';
 import type { JsonObject } from '../../src/model/cluster.ts';

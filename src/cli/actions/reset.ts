@@ -36,7 +36,7 @@ export async function reset(options: ResetOptions): Promise<void> {
       const backups = await keptBackups(session);
       const kept =
         backups.length === 0 ? '' : `  kept the backups in ${backupDirectory} on ${backups.join(', ')}: trivet reset --delete-backups\n`;
-      const left = backups.length === 0 ? 'nothing is left' : 'only its backups are left';
+      const left = backups.length === 0 ? 'nothing of it is left' : 'only its backups are left';
       return {
         text: `${cluster.name}: ${changed === 0 ? 'there was nothing to remove' : `removed, and ${left}`} (${seconds.toFixed(1)} s)\n${access}${kept}`,
         json: { cluster: cluster.name, changed, seconds, backups },

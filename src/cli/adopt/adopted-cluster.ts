@@ -3,8 +3,8 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { defaultBundlePath } from '../../bundle/bundle-paths.ts';
+import { asList, asObject } from '../../components/apply-difference.ts';
 import type { EndpointAsBuilt } from '../../components/host/endpoint-as-built.ts';
-import { asList, asObject } from '../../components/settings/apply-difference.ts';
 import type { StoredSettings } from '../../components/settings/cluster-settings.ts';
 import { type OwnSettings, ownSettings } from '../../components/settings/own-settings.ts';
 import type { Cluster, ClusterSpec, EtcdOptions } from '../../model/cluster.ts';

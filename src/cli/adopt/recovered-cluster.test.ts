@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { bind, clusterFile, specOf } from '../../../test/fake-host/rehearsal.ts';
-import { foundCluster } from '../../components/cluster-file/found-cluster.ts';
 import { type MoveRecord, moveRecord } from '../../components/endpoint-move/move-record.ts';
+import { foundCluster } from '../../components/nodes/found-cluster.ts';
 import type { Connect } from '../../model/connection.ts';
 import { Failure } from '../../model/failure.ts';
 import { completedMarker } from '../../model/receipt.ts';

@@ -1,8 +1,8 @@
 /** The cluster file that trivet keeps in a cluster, for an operator who has lost theirs: also while the endpoint moves. */
 
-import { foundCluster } from '../../components/cluster-file/found-cluster.ts';
 import { moveCommand } from '../../components/endpoint-move/move-obstacle.ts';
 import { endsOf, type MoveRecord, moveRecord } from '../../components/endpoint-move/move-record.ts';
+import { foundCluster } from '../../components/nodes/found-cluster.ts';
 import { factReader } from '../../engine/fact-reader.ts';
 import { enteredVariable } from '../../lab/run-in-lab.ts';
 import { type ClusterSpec, masters } from '../../model/cluster.ts';

@@ -3,6 +3,7 @@
 /** Those that doctor runs too are in src/health/doctor/explanations.ts. */
 export const changeChecks: Readonly<Record<string, string>> = {
   'address-in-use': 'Another host or device has the new address of a host.',
+  admission: 'A webhook, policy, quota or finalizer would refuse a write that the operation needs after its point of no return.',
   adopted: 'The host is a node that trivet did not set up. Whether trivet may change it depends on adopted: true in the cluster file.',
   'apiserver-address': 'An apiserver listens on one address only, and would not answer at the new endpoint.',
   architecture: 'The bundle has programs for another processor architecture, or trivet does not support that of the host.',
@@ -66,6 +67,7 @@ export const changeChecks: Readonly<Record<string, string>> = {
   'single-replicas': 'Applications with one replica are interrupted while their node is drained.',
   support: 'This version of Kubernetes has reached its end of life, or will soon.',
   systemd: 'The host is not booted with systemd, which trivet requires.',
+  'upgrade-addons': 'kube-proxy or CoreDNS was changed by hand in a way that keeps an upgrade from replacing its pods.',
   'upgrade-apis': 'Clients use an API that the new version of Kubernetes no longer has.',
   'upgrade-bare-pods': 'A pod without a controller is not evicted: it stays on its node while the kubelet restarts.',
   'upgrade-cgroup-v1': 'A host uses cgroup v1, which the kubelet of the new version refuses.',

@@ -3,8 +3,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import { type ClusterSpec, type DnsOptions, type Json, type JsonObject, masters, nodes, workers } from '../../model/cluster.ts';
 import type { Host } from '../../model/host.ts';
+import { asList, asObject } from '../apply-difference.ts';
 import { clientGoTimeouts } from '../kubelet/client-go-timeouts.ts';
-import { asList, asObject } from '../settings/apply-difference.ts';
 import { isPatched, patchedObject } from './strategic-patch.ts';
 
 /** kubectl shows a node's roles by these labels. */

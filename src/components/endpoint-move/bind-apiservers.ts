@@ -6,8 +6,8 @@ import type { Fact } from '../../model/fact.ts';
 import type { Host } from '../../model/host.ts';
 import type { Phase } from '../../model/phase.ts';
 import { asGoReads, yamlStyle } from '../../model/yaml-style.ts';
+import { asList, asObject } from '../apply-difference.ts';
 import { kubernetesState } from '../kubeadm/kubernetes-state.ts';
-import { asList, asObject } from '../settings/apply-difference.ts';
 import { replaceFileStep } from '../settings/replace-file.ts';
 
 const path = '/etc/kubernetes/manifests/kube-apiserver.yaml';

@@ -1,15 +1,16 @@
 /** Phase: sets labels and taints, waits for the nodes, DNS and the endpoint. */
 
-import { isAdopted, masters, nodes, reachableHosts } from '../../model/cluster.ts';
+import { isAdopted, masters } from '../../model/cluster.ts';
 import type { Phase } from '../../model/phase.ts';
 import type { Step } from '../../model/step.ts';
 import { dnsHandover } from '../addons/addons.ts';
 import { founder } from '../kubeadm/first-master.ts';
 import { completedMaster } from '../kubeadm/joining.ts';
-import { dnsServes, joinedNodes, nodesReady } from './cluster-nodes.ts';
+import { readySteps } from './awaited-nodes.ts';
+import { dnsServes, joinedNodes } from './cluster-nodes.ts';
 import { labelsAndTaints } from './removed-labels.ts';
 
-export const finish: Phase = {
+const finishing = (joins: boolean): Phase => ({
   name: 'finish',
   summary: 'labels and taints; wait for nodes and endpoint',
   usualSeconds: 10,
@@ -23,7 +24,6 @@ export const finish: Phase = {
       master === undefined ? [] : joinedNodes(cluster, master, read),
       dnsHandover(input, master),
     ]);
-    const waitedFor = reachableHosts(cluster, nodes(cluster));
     const wait = (id: string, title: string, argv: readonly string[], deadlineSeconds: number, hint: string): Step => ({
       id: `finish/${id}`,
       host: host.name,
@@ -32,13 +32,7 @@ export const finish: Phase = {
     });
     return [
       ...(await labelsAndTaints(input, known)),
-      wait(
-        'ready',
-        `wait until ${waitedFor.length} nodes are Ready`,
-        nodesReady(waitedFor.map((node) => node.name)),
-        600,
-        'kubectl describe node NAME shows what a node lacks; journalctl -u kubelet on that host shows why',
-      ),
+      ...readySteps(input, known, joins),
       ...handover,
       ...(isAdopted(cluster)
         ? []
@@ -72,4 +66,9 @@ export const finish: Phase = {
       ),
     ];
   },
-};
+});
+
+export const finish = finishing(true);
+
+/** Does not wait for a node that has never been Ready: a removal has joined none. */
+export const finishRemoval = finishing(false);

@@ -3,7 +3,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Json } from '../../model/cluster.ts';
 import { isObject } from '../../model/json.ts';
-import { asList, asObject, isKeyedList, keyOf } from './apply-difference.ts';
+import { asList, asObject, isKeyedList, keyOf } from '../apply-difference.ts';
 
 /**
  * For example `--profiling=false`, `no --v`, `mount /etc/kubernetes/audit.yaml`, `maxPods: 200`. Empty if nothing differs. Environment

@@ -6,12 +6,12 @@ import { argumentOf } from '../../model/component-argument.ts';
 import type { ReadFact } from '../../model/fact.ts';
 import { Failure } from '../../model/failure.ts';
 import type { Host } from '../../model/host.ts';
+import { asObject } from '../apply-difference.ts';
 import { stackedDataDirectory, usualDataDirectory } from '../etcd/stacked/data-directory.ts';
 import { endpointAsBuilt } from '../host/endpoint-as-built.ts';
 import { completedMaster } from '../kubeadm/joining.ts';
 import type { ClusterSettings } from '../kubeadm/kubeadm-config.ts';
 import { kubernetesState } from '../kubeadm/kubernetes-state.ts';
-import { asObject } from './apply-difference.ts';
 import { currentSettings } from './cluster-settings.ts';
 import { sameSettings, wantedSettings } from './settings.ts';
 

@@ -3,9 +3,9 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Json, JsonObject } from '../../model/cluster.ts';
 import { isObject } from '../../model/json.ts';
+import { asObject } from '../apply-difference.ts';
 import { subnetAddress } from '../host/subnet.ts';
 import type { ClusterSettings } from '../kubeadm/kubeadm-config.ts';
-import { asObject } from './apply-difference.ts';
 
 export function withoutDefaults({ cluster, kubelet, kubeProxy }: ClusterSettings): ClusterSettings {
   const { podSubnet = '', serviceSubnet = '10.96.0.0/12', dnsDomain = 'cluster.local' } = asObject(cluster.networking);

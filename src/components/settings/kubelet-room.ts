@@ -3,12 +3,12 @@
 import type { Check, Problem } from '../../model/check.ts';
 import { type JsonObject, masters, nodes } from '../../model/cluster.ts';
 import { Failure } from '../../model/failure.ts';
+import { asObject } from '../apply-difference.ts';
 import { apiFor, list } from '../drain/cluster-objects.ts';
 import { type KubeNode, milli } from '../drain/objects.ts';
 import { type Pod, podsOn, requested } from '../drain/pods.ts';
 import { hostCapacity } from '../host/capacity.ts';
 import { completedMaster } from '../kubeadm/joining.ts';
-import { asObject } from './apply-difference.ts';
 import { currentSettings } from './cluster-settings.ts';
 import { sameSettings, wantedSettings } from './settings.ts';
 

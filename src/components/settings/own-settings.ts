@@ -2,8 +2,8 @@
 
 import type { Cluster, Json, JsonObject, KubeadmPassthrough } from '../../model/cluster.ts';
 import { isObject } from '../../model/json.ts';
+import { asObject } from '../apply-difference.ts';
 import type { ClusterSettings } from '../kubeadm/kubeadm-config.ts';
-import { asObject } from './apply-difference.ts';
 import { describeDifference } from './describe-difference.ts';
 import { sameSettings, wantedSettings, withoutEmpty } from './settings.ts';
 

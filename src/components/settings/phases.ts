@@ -4,10 +4,10 @@ import type { Cluster } from '../../model/cluster.ts';
 import { masters, nodes } from '../../model/cluster.ts';
 import type { Host } from '../../model/host.ts';
 import type { Phase } from '../../model/phase.ts';
+import { asObject } from '../apply-difference.ts';
 import { fileSteps } from '../control-plane-files/control-plane-files.ts';
 import { keptPods } from '../drain/kept-pods.ts';
 import { kubernetesState } from '../kubeadm/kubernetes-state.ts';
-import { asObject } from './apply-difference.ts';
 import { certificateSteps } from './certificate-names.ts';
 import { type SettingsPart, settingsSteps } from './settings-steps.ts';
 

@@ -7,13 +7,14 @@ import { type Json, type JsonObject, nodes, reachableHosts } from '../../model/c
 import type { Host } from '../../model/host.ts';
 import type { Phase, PlanInput } from '../../model/phase.ts';
 import type { Step } from '../../model/step.ts';
+import { asGoReads, yamlStyle } from '../../model/yaml-style.ts';
 import { addonWorkloads } from '../addons/addon-workloads.ts';
 import { restartSteps } from '../addons/restart-kube-proxy.ts';
+import { applyDifference, asObject } from '../apply-difference.ts';
 import { completedMaster } from '../kubeadm/joining.ts';
 import { type ClusterSettings, settingsDocuments } from '../kubeadm/kubeadm-config.ts';
 import { kubectl } from '../kubeadm/kubectl.ts';
 import { shellProgram } from '../shell-program.ts';
-import { applyDifference, asObject } from './apply-difference.ts';
 import { currentSettings, type StoredKubeProxy, settingsAnnotation, storedSettings } from './cluster-settings.ts';
 import { describeDifference } from './describe-difference.ts';
 import { renderedSettings } from './rendered-settings.ts';
@@ -86,7 +87,7 @@ function changeStep(host: Host, record: string, config: string, text: string): S
   return {
     id: 'publish-settings/kube-proxy',
     host: host.name,
-    title: `change kube-proxy: ${describeDifference(parse(config), parse(text)).join(', ')}`,
+    title: `change kube-proxy: ${describeDifference(parse(config, asGoReads), parse(text)).join(', ')}`,
     action: {
       kind: 'command',
       argv: ['sh', '-c', `${kubectl} -n kube-system patch configmap kube-proxy --type merge --patch-file /dev/stdin`],
@@ -108,11 +109,11 @@ async function newConfig(
   const renderings = await read(host, renderedSettings(host, 'addon kube-proxy --print-manifest', [before, after]));
   const [former, next] = renderings.map((file): Json => {
     const map = file('output').find(({ kind, metadata }) => kind === 'ConfigMap' && asObject(metadata).name === 'kube-proxy');
-    return parse(String(asObject(map?.data)['config.conf']));
+    return parse(String(asObject(map?.data)['config.conf']), asGoReads);
   });
-  const live: JsonObject = parse(config);
+  const live: JsonObject = parse(config, asGoReads);
   const wanted = applyDifference(live, former, next);
-  return isDeepStrictEqual(live, wanted) ? undefined : stringify(wanted, { lineWidth: 0 });
+  return isDeepStrictEqual(live, wanted) ? undefined : stringify(wanted, yamlStyle);
 }
 
 function hasAnnotation(configMap: string, text: string): readonly string[] {

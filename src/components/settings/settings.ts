@@ -3,8 +3,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import { type Cluster, isAdopted, type Json, type JsonObject, masters } from '../../model/cluster.ts';
 import { isObject } from '../../model/json.ts';
+import { asList, asObject } from '../apply-difference.ts';
 import { type ClusterSettings, clusterSettings, ownEntries } from '../kubeadm/kubeadm-config.ts';
-import { asList, asObject } from './apply-difference.ts';
 
 /**
  * An update of trivet alone must not restart a control plane: what trivet would add to a new cluster today is left out where the cluster

@@ -7,8 +7,8 @@ import { isOlder } from '../../versions/upgrade-path.ts';
 import { versionsOfMinor } from '../../versions/versions.ts';
 import { type AddonWorkload, addonWorkloads } from '../addons/addon-workloads.ts';
 import { rolloutSeconds, stall } from '../addons/restart-kube-proxy.ts';
+import { asList, asObject } from '../apply-difference.ts';
 import { completedMaster } from '../kubeadm/joining.ts';
-import { asList, asObject } from '../settings/apply-difference.ts';
 import { shellProgram } from '../shell-program.ts';
 
 /** After the apiservers, which it must not be newer than. */

@@ -1,6 +1,6 @@
 /** The cluster as it was before its cluster file was changed, for a move of the endpoint. */
 
-import { foundCluster } from '../../components/cluster-file/found-cluster.ts';
+import { foundCluster } from '../../components/nodes/found-cluster.ts';
 import { type Cluster, masters } from '../../model/cluster.ts';
 import type { ReadFact } from '../../model/fact.ts';
 import { schemeOf } from '../../schemes/schemes.ts';

@@ -1,6 +1,5 @@
 /** Checks before a move begins what would stop it halfway: the new address, its port, the key of the CA, kubeadm's configuration. */
 
-import { foundCluster } from '../../components/cluster-file/found-cluster.ts';
 import type { EndpointMove } from '../../components/endpoint-move/endpoint-move.ts';
 import { ownAddressFirst } from '../../components/endpoint-move/move-obstacle.ts';
 import { answersOnLink } from '../../components/host/answers-on-link.ts';
@@ -9,6 +8,7 @@ import { hostListeners } from '../../components/host/listeners.ts';
 import { hostNetwork, subnetOf } from '../../components/host/network.ts';
 import { keepalivedFound } from '../../components/keepalived/keepalived-found.ts';
 import { hasAuthorityWithoutKey } from '../../components/kubeadm/authority-key.ts';
+import { foundCluster } from '../../components/nodes/found-cluster.ts';
 import type { Problem } from '../../model/check.ts';
 import { type Cluster, masters } from '../../model/cluster.ts';
 import type { ReadFact } from '../../model/fact.ts';

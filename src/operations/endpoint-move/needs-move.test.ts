@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { bind, clusterFile, specOf } from '../../../test/fake-host/rehearsal.ts';
-import { foundCluster } from '../../components/cluster-file/found-cluster.ts';
 import { leftEndpoint, moveRecord, recorded } from '../../components/endpoint-move/move-record.ts';
+import { foundCluster } from '../../components/nodes/found-cluster.ts';
 import type { ReadFact } from '../../model/fact.ts';
 import { needsMove } from './needs-move.ts';
 

@@ -11,8 +11,8 @@ import { list, type RestoreRequest, refused } from './restore-request.ts';
 import type { HostFacts } from './survey-restore.ts';
 import { newestDisk } from './surviving-disks.ts';
 
-export function refuseUnknownLosses({ survey: { cluster, hosts }, lost }: RestoreRequest): void {
-  for (const name of lost) {
+export function refuseUnknownLosses({ survey: { cluster, hosts, unlistedMajority = [] }, lost }: RestoreRequest): void {
+  for (const name of lost.filter((one) => !unlistedMajority.includes(one))) {
     const control = cluster.hosts.filter((one) => one.roles.includes('master') || dataDirectory(cluster, one) !== undefined);
     const host = control.find((one) => one.name === name);
     if (host === undefined) {
@@ -28,8 +28,16 @@ export function refuseUnknownLosses({ survey: { cluster, hosts }, lost }: Restor
 }
 
 /** After the restore, only the control-plane nodes of the cluster file stay in service. */
-export function refuseUnlisted({ survey: { unlisted }, unfinished }: RestoreRequest): void {
-  if (unlisted.length === 0 || unfinished !== undefined) return;
+export function refuseUnlisted({ survey: { unlisted, unlistedMajority = [] }, unfinished, lost }: RestoreRequest): void {
+  if (unfinished !== undefined) return;
+  const forgotten = unlistedMajority.filter((name) => !lost.includes(name));
+  if (forgotten.length > 0) {
+    throw refused(
+      `the cluster file lacks the etcd members ${forgotten.join(', ')}: their disks may have newer data, and they would start the old cluster again`,
+      `add their lines, with their roles, to the cluster file; or, if they are gone for good, run the same command with ${lostFlags(forgotten).join(' ')}`,
+    );
+  }
+  if (unlisted.length === 0) return;
   const [are, lines] = unlisted.length === 1 ? ['is a control-plane node', 'its line'] : ['are control-plane nodes', 'their lines'];
   throw refused(
     `${unlisted.join(', ')} ${are} of this cluster, but not in the cluster file: the restore would take them out of service`,

@@ -7,6 +7,7 @@ import { otherRuntime } from '../../components/backup/other-runtime.ts';
 import { dataDirectory, readEtcdManifest } from '../../components/backup/restore-program.ts';
 import { type RestoreState, restoreState } from '../../components/backup/restore-record.ts';
 import { type StoredBackup, storedBackups } from '../../components/backup/stored-backups.ts';
+import { formerFile } from '../../components/cluster-file/former-file.ts';
 import { etcdConfigPath } from '../../components/etcd/etcd-paths.ts';
 import { membersSeenBy } from '../../components/etcd/members-seen-by.ts';
 import { type ClusterTraces, clusterTraces } from '../../components/host/cluster-traces.ts';
@@ -18,7 +19,7 @@ import { type Cluster, masters } from '../../model/cluster.ts';
 import type { Fact, ReadFact } from '../../model/fact.ts';
 import { isUnreachable } from '../../model/failure.ts';
 import type { Host } from '../../model/host.ts';
-import { quorumOf } from '../../model/quorum.ts';
+import { majority, quorumOf } from '../../model/quorum.ts';
 
 /** The file system of a directory that may not exist yet. */
 export interface Disk {
@@ -53,6 +54,8 @@ export interface RestoreSurvey {
   readonly hasQuorum: boolean;
   /** Control-plane nodes of the running cluster that the cluster file lacks: `m4 (192.0.2.14)`. */
   readonly unlisted: readonly string[];
+  /** Without a quorum: names of the members that the last complete run knew and the cluster file lacks, if they are a majority. */
+  readonly unlistedMajority?: readonly string[];
 }
 
 /** Throws if a host refuses the login. */
@@ -65,11 +68,23 @@ export async function surveyRestore(cluster: Cluster, read: ReadFact): Promise<R
     .filter((host) => hosts.get(host)?.etcd.answers === true)
     .toSorted((one, other) => revision(other) - revision(one));
   const { holds } = quorumOf(await membersSeenBy(cluster, answering, read));
-  return { cluster, hosts, hasQuorum: holds, unlisted: holds ? await unlistedMasters(cluster, hosts, read) : [] };
+  const complete = masters(cluster).filter((host) => hosts.get(host)?.kubernetes.completed === true);
+  if (holds) return { cluster, hosts, hasQuorum: true, unlisted: await unlistedMasters(cluster, complete, read) };
+  return { cluster, hosts, hasQuorum: false, unlisted: [], unlistedMajority: await unlistedMajority(cluster, complete, read) };
 }
 
-async function unlistedMasters(cluster: Cluster, hosts: RestoreSurvey['hosts'], read: ReadFact): Promise<readonly string[]> {
-  const complete = masters(cluster).filter((host) => hosts.get(host)?.kubernetes.completed === true);
+async function unlistedMajority(cluster: Cluster, complete: readonly Host[], read: ReadFact): Promise<readonly string[]> {
+  const isMember = ({ roles }: Host) => roles.includes(cluster.etcd.name === 'hosted' ? 'etcd' : 'master');
+  const listed = new Set(cluster.hosts.filter(isMember).map(({ name }) => name));
+  for (const master of complete) {
+    const former = (await formerFile(cluster, master, read))?.hosts.filter(isMember) ?? [];
+    const unlisted = former.map(({ name }) => name).filter((name) => !listed.has(name));
+    if (unlisted.length >= majority(former.length)) return unlisted;
+  }
+  return [];
+}
+
+async function unlistedMasters(cluster: Cluster, complete: readonly Host[], read: ReadFact): Promise<readonly string[]> {
   const answers = await Promise.all(complete.map((host) => read(host, nodesAt(host.internalAddress))));
   return (answers.find((nodes) => nodes !== undefined) ?? [])
     .filter(({ name, labels }) => controlPlaneLabel in labels && !cluster.hosts.some((host) => host.name === name))

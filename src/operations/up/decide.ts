@@ -61,7 +61,8 @@ async function proposeUp(given: Site, request: UpRequest, read: ReadFact): Promi
     // Preflight has skipped it: the host has gone since the first check.
     await refuseUnreachable(given, checked.cluster.skipped ?? [], request.joining);
     const quorum = membershipAfterUp(checked.cluster, returning.members, []);
-    return { ...checked, operation: up, ahead: checked.complete, outcome: { ...outcome, quorum } };
+    const exempt = { alarms: 'preflight has found room, and the run clears the alarm before it writes' };
+    return { ...checked, exempt, operation: up, ahead: checked.complete, outcome: { ...outcome, quorum } };
   } catch (error) {
     if (!request.mayMoveEndpoint || !(error instanceof Failure) || error.code !== 'PREFLIGHT') throw error;
     // If the hosts cannot be read, preflight has named the reason.

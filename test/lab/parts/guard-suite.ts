@@ -38,7 +38,14 @@ export function guardSuite({ step, cluster }: GuardSuite): void {
   step('replace names a webhook that is down and a finalizer, and their remedies work', async () => {
     const rules = [{ apiGroups: [''], apiVersions: ['v1'], operations: ['CREATE'], resources: ['secrets'] }];
     const clientConfig = { service: { namespace: 'default', name: 'absent' } };
-    const hook = { name: 'down.example.com', failurePolicy: 'Fail', sideEffects: 'None', admissionReviewVersions: ['v1'], clientConfig, rules };
+    const hook = {
+      name: 'down.example.com',
+      failurePolicy: 'Fail',
+      sideEffects: 'None',
+      admissionReviewVersions: ['v1'],
+      clientConfig,
+      rules,
+    };
     const kind = 'ValidatingWebhookConfiguration';
     await create({ apiVersion: 'admissionregistration.k8s.io/v1', kind, metadata: { name: 'down' }, webhooks: [hook] });
     await kubectl(`patch node w1 --type=merge -p '{"metadata":{"finalizers":["example.com/hold"]}}'`);

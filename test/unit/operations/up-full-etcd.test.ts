@@ -41,7 +41,9 @@ async function living(topology: 'stacked' | 'external') {
     fake.disarm = () => {
       fake.disarm = undefined;
       etcd.alarm = '';
-      etcd.quotasAtDisarm = machines.filter(({ files }) => /quota-backend-bytes(=|: )4294967296/.test(files.get(path)?.content ?? '')).length;
+      etcd.quotasAtDisarm = machines.filter(({ files }) =>
+        /quota-backend-bytes(=|: )4294967296/.test(files.get(path)?.content ?? ''),
+      ).length;
     };
   };
   const state = () =>

@@ -3,11 +3,11 @@
 import { parse } from 'yaml';
 import type { Fact } from '../../model/fact.ts';
 import { fieldsOf } from '../../model/json.ts';
+import { clusterFilePath, clusterSecret } from '../cluster-file/cluster-file.ts';
 import { lines, readSections, sections } from '../host/sections.ts';
 import { apiCurl, jsonLines } from '../kubeadm/api-curl.ts';
 import { briefListFunction, itemsOf, listSeconds, parseList } from '../kubeadm/api-list.ts';
-import { type ClusterNode, type NodeObject, nodeOf } from '../nodes/cluster-nodes.ts';
-import { clusterFilePath, clusterSecret } from './cluster-file.ts';
+import { type ClusterNode, type NodeObject, nodeOf } from './cluster-nodes.ts';
 
 export interface FoundCluster {
   /** A Kubernetes that kubeadm did not set up: k3s. undefined: none. */

@@ -2,10 +2,10 @@
 
 import { masters } from '../../model/cluster.ts';
 import type { Phase, PlanInput } from '../../model/phase.ts';
+import { alarmed, runningMembers } from '../etcd/etcd-alarms.ts';
+import { etcdctl } from '../etcd/etcd-members.ts';
 import { completedMaster } from '../kubeadm/joining.ts';
-import { etcdSettings } from '../settings/phases.ts';
-import { alarmed, runningMembers } from './etcd-alarms.ts';
-import { etcdctl } from './etcd-members.ts';
+import { etcdSettings } from './phases.ts';
 
 /** For a rolling stage whose gate needs no leaders: they cannot renew their leases. External members get theirs with their configuration. */
 export const etcdQuota: Phase = {

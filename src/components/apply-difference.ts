@@ -1,8 +1,8 @@
 /** Applies what differs between two configurations to a third one, which others may have changed too. */
 
 import { isDeepStrictEqual } from 'node:util';
-import type { Json, JsonObject } from '../../model/cluster.ts';
-import { isObject } from '../../model/json.ts';
+import type { Json, JsonObject } from '../model/cluster.ts';
+import { isObject } from '../model/json.ts';
 
 /**
  * Returns `live` with the differences between `before` and `after`; the rest of it stays, such as changes made by hand. Compares objects by

@@ -1,0 +1,145 @@
+/** Every command that changes a cluster, with every kind of wrong cluster file, on fake hosts. */
+
+import { globSync } from 'node:fs';
+import { mkdtemp, readFile, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { storedBackups } from '../../../src/components/backup/stored-backups.ts';
+import { clusterFilePath } from '../../../src/components/cluster-file/cluster-file.ts';
+import { moveRecordPath } from '../../../src/components/host/endpoint-as-built.ts';
+import { upgradeRecordPath } from '../../../src/components/kubeadm/upgrade-record.ts';
+import { foundCluster } from '../../../src/components/nodes/found-cluster.ts';
+import { addEndpointName } from '../../../src/health/doctor/fixes.ts';
+import { packageRoot } from '../../../src/local/package-root.ts';
+import { Failure } from '../../../src/model/failure.ts';
+import { decideRenewal } from '../../../src/operations/certificates/decide.ts';
+import type { Site } from '../../../src/operations/decision.ts';
+import { decideMove } from '../../../src/operations/endpoint-move/decide.ts';
+import { decideFix } from '../../../src/operations/fix/decide.ts';
+import { decideRemove } from '../../../src/operations/members/decide-remove.ts';
+import { decideReplace } from '../../../src/operations/members/decide-replace.ts';
+import { decideReset } from '../../../src/operations/reset/decide.ts';
+import { decideDeleteOldData, decideRestore } from '../../../src/operations/restore/decide.ts';
+import { decideUp } from '../../../src/operations/up/decide.ts';
+import { decideRollback, decideUpgrade } from '../../../src/operations/upgrade/decide.ts';
+import { versionsToBuild } from '../../../src/versions/versions.ts';
+import { expectGolden } from '../../contract/golden-file.ts';
+import type { Answer } from '../../fake-host/fake-machine.ts';
+import { carryOut, largeBundle, largeCluster, largeClusterFile } from '../../fake-host/large-cluster.ts';
+import { specOf } from '../../fake-host/rehearsal.ts';
+import { certificate, sections } from '../../fake-host/survey-answers.ts';
+
+const [older = '', running = '', newer = ''] = ['1.34', '1.35', '1.36'].map((minor) => versionsToBuild(minor).kubernetes);
+const right = largeClusterFile(5, running);
+const drainSeconds = 60;
+
+/** What only a move, a renewal and a restore read. The disk of m1 has the newest state. */
+const answers: Answer = ([program, , script = '', name, ...args], { host }) => {
+  if (script === foundCluster.argv[2]) return sections({ file: right });
+  if (script.includes(' reach; {')) return sections({ reach: 'open' });
+  if (script.includes('apiserver-loopback-client')) return sections({ now: String(Date.now()), served: certificate });
+  if (program === 'stat' && [script, name, ...args].some((word) => word?.endsWith('/snap/db'))) return { stdout: '20480' };
+  if (name === 'backup')
+    return { stdout: args.includes('lost-objects') ? 'complete\n' : `state 1001 801 20480 a 2 ${host.name === 'm1' ? 9 : 8}\n` };
+  const known = ['free-space', 'recorded-servers', 'services-on-one-node'].includes(name ?? '');
+  return known || script === storedBackups.argv[2] || /answers=|trivet-backup\/restored/.test(script) ? {} : undefined;
+};
+
+let directory = '';
+let living: ReturnType<typeof largeCluster>;
+
+const controlPlane = () => [...living.fake.machines.values()].filter(({ host }) => host.roles.includes('master'));
+
+beforeAll(async () => {
+  directory = await mkdtemp(join(tmpdir(), 'trivet-wrong-'));
+  living = largeCluster(await Promise.all([running, older, newer].map((version) => largeBundle(directory, version))), undefined, [answers]);
+  const site = living.siteOfFile(right);
+  await carryOut(site, await decideUp(site, { drainSeconds }));
+  for (const machine of controlPlane()) machine.put(clusterFilePath, { content: right });
+});
+afterAll(() => rm(directory, { recursive: true }));
+
+const upgrade = { wanted: newer, statesVersion: true, drainSeconds, allowRemovedApis: false, prepare: false, run: 'first' } as const;
+
+const fixes = ({ cluster }: Site) =>
+  cluster.hosts.map((host) => {
+    const fix = addEndpointName(cluster, host);
+    return { severity: 'error', check: 'name-resolution', host: host.name, message: '', remedy: '', fix } as const;
+  });
+
+const commands: Record<string, (site: Site) => Promise<unknown>> = {
+  up: (site) => decideUp(site, { drainSeconds }),
+  remove: (site) => decideRemove(site, { names: ['worker-4'], drainSeconds }),
+  replace: (site) => decideReplace(site, { old: 'worker-4', by: undefined, drainSeconds }),
+  upgrade: (site) => decideUpgrade(site, upgrade),
+  'upgrade --rollback': (site) => withRecord(upgrading, () => decideRollback(site, { drainSeconds })),
+  'endpoint move': (site) => decideMove(site, {}),
+  restore: (site) => decideRestore(site, { name: undefined, lost: [], discardChanges: false }),
+  'restore --delete-old-data': (site) => decideDeleteOldData(site, undefined),
+  'certs renew': (site) => decideRenewal(site, undefined),
+  'doctor --fix': (site) => decideFix(site, fixes(site)),
+  reset: (site) => decideReset(site, { deleteBackups: false }),
+};
+
+const files = {
+  'the right file': right,
+  'another name': right.replace('large', 'other'),
+  'another etcd topology': right.replace('  hosts:', '  etcd: external\n  hosts:').replaceAll('[master]', '[master, etcd]'),
+  'another scheme': right.replace('  hosts:', '  scheme: external\n  hosts:'),
+  'another address': right.replace('192.0.2.100', '192.0.2.101'),
+  'another pod subnet': right.replace('100.64.0.0/10', '10.200.0.0/16'),
+  'an older version': right.replace(running, older),
+  'two control-plane nodes less': right.replace(/.*name: m[23].*\n/g, ''),
+  'a worker less': right.replace(/.*name: worker-5.*\n/, ''),
+  'other roles': right.replace(/(1[23], roles: )\[master/g, '$1[worker'),
+};
+
+const layout = (text: string) => {
+  const { schemeOptions, endpoint } = specOf(text);
+  return { schemeOptions, endpoint, server: `${endpoint.domain}:${endpoint.port}` };
+};
+const upgrading = { path: upgradeRecordPath, record: { from: running, to: newer } };
+const moving = { path: moveRecordPath, record: { former: layout(files['another address']), next: layout(right), balancers: [] } };
+
+async function withRecord<T>({ path, record }: { path: string; record: object }, work: () => Promise<T>): Promise<T> {
+  for (const machine of controlPlane()) machine.put(path, { content: JSON.stringify(record) });
+  return work().finally(() => {
+    for (const machine of controlPlane()) machine.files.delete(path);
+  });
+}
+
+/** `runs`, or the checks that refuse, or else the code of the refusal. */
+async function verdict(decide: (site: Site) => Promise<unknown>, file: string): Promise<string> {
+  try {
+    await decide(living.siteOfFile(file));
+    return 'runs';
+  } catch (error) {
+    if (!(error instanceof Failure)) throw error;
+    expect(`${error.remedy ?? ''}${error.findings.join()}`, error.message).not.toBe('');
+    return `refused: ${[...new Set(error.findings.flatMap((line) => /^([a-z-]+): /.exec(line)?.[1] ?? []))].join(', ') || error.code}`;
+  }
+}
+
+// Where a command runs with a wrong file, its decision names an exemption and the reason.
+test('every changing command with every kind of wrong cluster file', async () => {
+  const changes = () => [...living.fake.machines.values()].flatMap((machine) => machine.changes);
+  const before = changes();
+  const lines: string[] = [];
+  for (const [name, decide] of Object.entries(commands)) {
+    lines.push(name);
+    const add = (what: string, result: string) => lines.push(`  ${what.padEnd(30)}${result}`);
+    for (const [what, file] of Object.entries(files)) add(what, await verdict(decide, file));
+    add('during an upgrade', await withRecord(upgrading, () => verdict(decide, right)));
+    add('during a move', await withRecord(moving, () => verdict(decide, right)));
+  }
+  expect(changes()).toEqual(before);
+  expectGolden('guard/wrong-files.txt', `${lines.join('\n')}\n`);
+});
+
+test('the table has every decision', async () => {
+  const sources = await Promise.all(globSync(join(packageRoot(), 'src/operations/**/*.ts')).map((path) => readFile(path, 'utf8')));
+  const decisions = sources.flatMap((text) => [...text.matchAll(/const (\w+) = guarded\(/g)].map(([, name]) => name));
+  const tried = Object.values(commands).map((command) => /decide\w+/.exec(String(command))?.[0]);
+  expect(tried.toSorted()).toEqual(decisions.toSorted());
+});
