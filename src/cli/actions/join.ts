@@ -2,6 +2,7 @@
 
 import { factReader } from '../../engine/fact-reader.ts';
 import { Failure } from '../../model/failure.ts';
+import { refuseOtherCluster } from '../../operations/guard/file-fits.ts';
 import { withNewHosts } from '../../spec/edit-hosts.ts';
 import type { RunOptions } from '../change-cluster.ts';
 import { readClusterSpec } from '../cluster-options.ts';
@@ -35,7 +36,9 @@ export async function join({ master, node, print, ...options }: JoinOptions): Pr
 async function printCommand(options: RunOptions, role: 'worker' | 'master'): Promise<void> {
   await withCluster(options, { bundle: false }, async ({ cluster, connect, signal }) => {
     const master = await findControlPlaneNode(cluster, connect);
-    const { command, notes } = await printedJoin(cluster, master, role, factReader({ connect, signal, mode: 'apply' }));
+    const read = factReader({ connect, signal, mode: 'apply' });
+    await refuseOtherCluster({ ...cluster, hosts: [master] }, read);
+    const { command, notes } = await printedJoin(cluster, master, role, read);
     process.stderr.write(notes);
     await printResult(options.output, { data: { command }, text: () => `${command}\n` });
   });

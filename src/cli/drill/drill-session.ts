@@ -3,6 +3,7 @@
 import { join } from 'node:path';
 import { careExecutable } from '../../bundle/care-executable.ts';
 import type { DrillContext } from '../../drill/run/context.ts';
+import { batchingFactReader } from '../../engine/fact-reader.ts';
 import type { ClusterStatus } from '../../health/cluster-status.ts';
 import { kubernetesClient } from '../../kubernetes/client.ts';
 import { type KubernetesAccess, readKubeconfig } from '../../kubernetes/kubeconfig.ts';
@@ -10,6 +11,7 @@ import { labPower } from '../../lab/drill-power.ts';
 import { stateDirectory } from '../../local/directories.ts';
 import { type Cluster, masters, tlsServerName } from '../../model/cluster.ts';
 import { Failure } from '../../model/failure.ts';
+import { refuseOtherCluster } from '../../operations/guard/file-fits.ts';
 import { findApiserver } from '../find-apiserver.ts';
 import { findControlPlaneNode } from '../find-control-plane-node.ts';
 import { readStatus } from '../read-status.ts';
@@ -38,6 +40,7 @@ export function withoutKnown(status: ClusterStatus, known: readonly string[]): C
 /** Throws DRILL_REFUSED without admin access to the API. */
 export async function drillContext(session: Session, knownProblems: readonly string[]): Promise<DrillContext> {
   const { emit, signal, tunnel } = session;
+  await refuseOtherCluster(session.cluster, batchingFactReader(session));
   const [access, program] = [await adminAccess(session), await careExecutable({ emit, signal })];
   return {
     ...drillEnvironment(session, knownProblems),
