@@ -3,12 +3,12 @@
 import { parseArgs } from 'node:util';
 import { labWithCluster, removeLab } from './parts/bench-lab.ts';
 import { etcdctl } from './parts/cluster-state.ts';
-import { markdownTable, measuredSeconds, median, seconds, worst } from './parts/figures.ts';
+import { alarmTable } from './parts/in-use-results.ts';
 import { interruptible } from './parts/interruptible.ts';
 import { onMachine } from './parts/on-machine.ts';
 import { raiseAlarm } from './parts/raise-alarm.ts';
 import { resultsDirectory, saveResult } from './parts/results.ts';
-import { describeEnvironment, surroundings } from './parts/surroundings.ts';
+import { surroundings } from './parts/surroundings.ts';
 import { trivetSucceeds } from './parts/timed-run.ts';
 
 const { values } = parseArgs({
@@ -36,14 +36,7 @@ await interruptible(Number(values['limit-minutes']), async (signal) => {
     }
     const on = await surroundings();
     await saveResult('backup-alarm', { on, without, alarm }, values.results);
-    const row = (what: string, times: readonly number[]) => [
-      what,
-      String(times.length),
-      seconds(median(times), 1),
-      measuredSeconds(worst(times)),
-    ];
-    console.log(markdownTable(['`trivet backup now`', 'runs', 'median', 'worst'], [row('no alarm', without), row('NOSPACE', alarm)]));
-    console.log(`\nRatio of the medians: ${((median(alarm) ?? 0) / (median(without) ?? 0)).toFixed(2)}\n\n${describeEnvironment(on)}`);
+    console.log(alarmTable({ on, without, alarm }));
   } finally {
     await removeLab(benchLab, values.keep);
   }

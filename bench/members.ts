@@ -68,6 +68,11 @@ await interruptible(Number(values['limit-minutes']), async (signal) => {
     const named = (hosts: readonly LabHost[]) => hosts.map(({ name, address }) => `${name}=${address}`).join(',');
 
     await off('m1');
+    await onMachine(
+      lab,
+      survivor,
+      'kubectl --kubeconfig /etc/kubernetes/admin.conf wait node/m1 --for=condition=Ready=Unknown --timeout=120s',
+    );
     result.replacement.trivet = await measure('trivet replace', [forTrivet], () => trivet('replace', 'm1', named([forTrivet])));
     await save();
     result.worker.trivet = await measure('trivet join, one worker', [worker], () => trivet('join', '--node', named([worker])));

@@ -18,6 +18,7 @@ import { endpointMoveSchema, endpointMoveTable } from './parts/endpoint-move-res
 import { failoverSchema } from './parts/failover-result.ts';
 import { failoverTable } from './parts/failover-table.ts';
 import { idleSchema, idleTable } from './parts/idle-result.ts';
+import { alarmSchema, alarmTable, guardSchema, guardTable, storySchema, storyTable } from './parts/in-use-results.ts';
 import { membersSchema, membersTable } from './parts/members-result.ts';
 import { operationsSchema, operationsTable } from './parts/operations-result.ts';
 import { planningSchema, planningTable } from './parts/planning-result.ts';
@@ -34,6 +35,9 @@ const tables = {
   demo: (result: unknown) => demoTable(demoSchema.parse(result)),
   idle: (result: unknown) => idleTable(idleSchema.parse(result)),
   planning: (result: unknown) => planningTable(planningSchema.parse(result)),
+  guard: (result: unknown) => guardTable(guardSchema.parse(result)),
+  'backup-alarm': (result: unknown) => alarmTable(alarmSchema.parse(result)),
+  'in-use': (result: unknown) => storyTable(storySchema.parse(result)),
   'care-start': (result: unknown) => careStartTable(careStartSchema.parse(result)),
   'care-idle': (result: unknown) => careIdleTable(careIdleSchema.parse(result)),
   care: (result: unknown) => careTable(careSchema.parse(result)),

@@ -38,7 +38,9 @@ export interface ReplaceOutcome extends ReplacingHost {
   readonly quorum: MembershipChange | undefined;
 }
 
-export const decideReplace = guarded(async (site, request: ReplaceRequest, read): Promise<Guarded<ReplaceOutcome>> => {
+export const decideReplace = guarded(proposeReplace);
+
+export async function proposeReplace(site: Site, request: ReplaceRequest, read: ReadFact): Promise<Guarded<ReplaceOutcome>> {
   const { cluster } = site;
   const { old, by } = request;
   const joining = replacingHost(cluster.hosts, old, by);
@@ -49,7 +51,7 @@ export const decideReplace = guarded(async (site, request: ReplaceRequest, read)
   if (host.name === old || !(await works(cluster, old, read))) return leaveFirst(site, request, joining, read);
   if (address !== undefined && host.address === former?.address) throw stillThere(former, host);
   return joinFirst(site, request, joining, read);
-});
+}
 
 /** What would keep the old host from leaving is found before anything is changed. */
 async function joinFirst(site: Site, request: ReplaceRequest, joining: ReplacingHost, read: ReadFact): Promise<Guarded<ReplaceOutcome>> {

@@ -40,7 +40,7 @@ export interface UpOutcome {
 
 export const decideUp = guarded(proposeUp, { preflight: true });
 
-async function proposeUp(given: Site, request: UpRequest, read: ReadFact): Promise<Guarded<UpOutcome | MoveOutcome>> {
+export async function proposeUp(given: Site, request: UpRequest, read: ReadFact): Promise<Guarded<UpOutcome | MoveOutcome>> {
   await refuseUnreachable(given, given.cluster.hosts, request.joining);
   requestSurvey({ hosts: given.cluster.hosts, read });
   const { cluster, later, twofold, ...renumbered } = await renumberedHosts(given.cluster, request.drainSeconds, read);
