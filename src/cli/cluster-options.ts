@@ -7,7 +7,7 @@ import type { ClusterSpec } from '../model/cluster.ts';
 import { Failure } from '../model/failure.ts';
 import { firstUser } from '../spec/host-addresses.ts';
 import { problemsFailure, type SpecResult } from '../spec/problem.ts';
-import type { SpecFlags } from '../spec/spec-flags.ts';
+import type { Naming, SpecFlags } from '../spec/spec-flags.ts';
 import { defaultKubernetesVersion, versionsToBuild } from '../versions/versions.ts';
 import { addParagraph } from './help/help-text.ts';
 import { addKeptClusterOption } from './kept-cluster-option.ts';
@@ -16,6 +16,8 @@ export interface ClusterOptions {
   readonly file?: string;
   /** Not a flag: takes the place of the file's content in a dry run of a command that would change it. */
   readonly fileText?: string;
+  /** Not a flag. */
+  readonly naming?: Naming;
   /** Name of a cluster that `up` has kept on this computer. */
   readonly cluster?: string;
   readonly allowEven?: boolean;
@@ -154,9 +156,11 @@ async function read(given: ClusterOptions, warn: (message: string) => void): Pro
   }
   const result = await readFile(file, allowEven, options.fileText);
   if (result.kind === 'problems') return result;
-  const { overrideSpec } = await import('../spec/override-spec.ts');
-  const { masters: _, nodes: __, ...flags } = await specFlags(options, warn);
-  return { ...result, spec: overrideSpec(result.spec, flags, nameOf(file), { directory, home: homedir() }) };
+  const { overrideSpec, refuseOtherValues } = await import('../spec/override-spec.ts');
+  const { masters: _, nodes: __, ...flags } = await specFlags(given, warn);
+  const context = { directory, home: homedir() };
+  await refuseOtherValues(result.spec, flags, nameOf(file), context);
+  return { ...result, spec: overrideSpec(result.spec, flags, context) };
 }
 
 async function readFile(file: string, allowEven: boolean, text: string | undefined): Promise<SpecResult> {
@@ -185,7 +189,7 @@ export async function connectionFlags(spec: ClusterSpec, options: ClusterOptions
   const { overrideSpec } = await import('../spec/override-spec.ts');
   const { user, port, pk, passwdFile, passwdEnv, passwdPrompt } = await specFlags({ ...options, pkg: '' }, () => undefined);
   const flags = { user, port, pk, passwdFile, passwdEnv, passwdPrompt };
-  return overrideSpec(spec, flags, '', { directory: process.cwd(), home: homedir() });
+  return overrideSpec(spec, flags, { directory: process.cwd(), home: homedir() });
 }
 
 async function specFlags(options: ClusterOptions, warn: (message: string) => void): Promise<SpecFlags> {

@@ -37,7 +37,7 @@ export const subcommandSuggestions: Readonly<Record<string, string>> = {
 };
 
 /** In other tools these delete a cluster, or remove one host. They get an explanation, as a wrong suggestion loses data. */
-export const deletingWords = ['delete', 'destroy', 'uninstall', 'clean', 'rm', 'del-node', 'del-master', 'teardown', 'down'];
+export const deletingWords = ['delete', 'destroy', 'uninstall', 'rm', 'del-node', 'del-master', 'teardown', 'down'];
 
 /** Flags that are accepted as the one beside them, where a command has it and not its own of this name. */
 export const flagAliases: Readonly<Record<string, readonly string[]>> = {

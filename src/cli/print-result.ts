@@ -14,16 +14,21 @@ export interface Result {
   readonly wide?: () => string;
   /** For name. Only for commands that offer it. */
   readonly names?: () => readonly string[];
+  /** For json. */
+  readonly oneLine?: boolean;
 }
 
 export function isForPrograms(format: string | undefined): format is 'json' | 'yaml' {
   return format === 'json' || format === 'yaml';
 }
 
-export async function printResult(format: OutputFormat | undefined, { data, text, wide = text, names = () => [] }: Result): Promise<void> {
+export async function printResult(
+  format: OutputFormat | undefined,
+  { data, text, wide = text, names = () => [], oneLine }: Result,
+): Promise<void> {
   process.stdout.write(
     isForPrograms(format)
-      ? await formatted(format, data)
+      ? await formatted(format, data, oneLine)
       : format === 'name'
         ? names()
             .map((name) => `${name}\n`)
@@ -33,8 +38,8 @@ export async function printResult(format: OutputFormat | undefined, { data, text
 }
 
 /** A document of its own: a command that works in several runs prints one for each. */
-export async function formatted(format: 'json' | 'yaml', data: object): Promise<string> {
-  const json = JSON.stringify({ formatVersion, ...data }, null, 2);
+export async function formatted(format: 'json' | 'yaml', data: object, oneLine = false): Promise<string> {
+  const json = JSON.stringify({ formatVersion, ...data }, null, oneLine ? 0 : 2);
   if (format === 'json') return `${json}\n`;
   const { yamlDocument } = await import('./yaml-document.ts');
   // From JSON, which drops keys without a value and hides secrets.

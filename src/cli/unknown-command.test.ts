@@ -17,8 +17,8 @@ test.each(['rest', 'reste', 'resett', 'recreate', 'set', 'remote', 'move'])(
   (given) => expect(unknownCommand(given, commands).remedy).not.toMatch(/reset|remove/),
 );
 
-test('unknownCommand: explains remove and reset for clean, which removed a single node in sealos 3', () =>
-  expect(unknownCommand('clean', commands).remedy).toMatch(/remove HOST takes one host out.*reset deletes the whole cluster/));
+test('unknownCommand: explains remove and reset for a word that deletes elsewhere', () =>
+  expect(unknownCommand('delete', commands).remedy).toMatch(/remove HOST takes one host out.*reset deletes the whole cluster/));
 
 test('no alias or suggestion hides a command', () => {
   const names = commandTree().commands.map((command) => command.name());

@@ -32,6 +32,8 @@ export interface SessionNeeds {
    * kept on this computer. Default: the flags describe the cluster.
    */
   readonly finds?: boolean;
+  /** With --master: does not ask the hosts for their names. */
+  readonly asGiven?: boolean;
   /** Called before a question, so that a live screen can pause. */
   readonly beforeAsking?: () => void;
   /** Whether this process itself connects to the hosts, as drills do. Default: only ssh does. */
@@ -68,16 +70,22 @@ export async function withCluster<T>(options: ClusterOptions, needs: SessionNeed
   const connections = openConnections({ emit, ...access, ask });
   try {
     if (needs.everyHost && !finds) await connections.begin(given.hosts, interrupt.signal);
-    const spec = finds ? await findCluster({ given, options, connect: connections.connect }) : given;
+    const { connect } = connections;
+    const byFlags = !finds && !needs.asGiven && options.master !== undefined;
+    const running = byFlags
+      ? await (await import('./running-defaults.ts')).withRunningDefaults(chosen, given, connect, interrupt.signal)
+      : chosen;
+    const readAgain = () => readClusterSpec(running, () => undefined);
+    const spec = finds ? await findCluster({ given, options, connect }) : running === chosen ? given : await readAgain();
     const cluster = await bindCluster(needs.bundle ? spec : { ...spec, bundle: undefined }, emit, { plans: needs.bundle, files: !finds });
     return await work({
       cluster,
-      connect: connections.connect,
+      connect,
       tunnel: connections.tunnel,
       emit,
       signal: interrupt.signal,
       clock: realClock,
-      files: localFiles(() => readClusterSpec(chosen, () => undefined), emit, interrupt.signal),
+      files: localFiles(readAgain, emit, interrupt.signal),
       abort: (why) => interrupt.abort(why),
       logFile,
     });

@@ -10,7 +10,7 @@ import { flagProblem, givenByFlag, problemOfFlag } from './flag-problem.ts';
 import { type FlagHost, hostAddresses } from './host-addresses.ts';
 import type { KubeadmConfigFile } from './kubeadm-config-file.ts';
 import type { Problem, SpecResult } from './problem.ts';
-import type { SpecFlags } from './spec-flags.ts';
+import type { Naming, SpecFlags } from './spec-flags.ts';
 import { dockerReason, isDocker } from './unsupported.ts';
 
 export interface FlagOptions {
@@ -30,10 +30,11 @@ export async function specFromFlags(flags: SpecFlags, options: FlagOptions): Pro
   const context = { directory: resolve(options.directory), home, allowEven, sshDefaults };
   const problems: Problem[] = [...contradictions(flags)];
   if (flags.masters.length === 0) problems.push(problemOfFlag('--master', 'missing', 'the IP address of a control-plane node'));
+  const { known, long } = flags.naming ?? { known: new Map<string, string>(), long: false };
   const hosts = [
-    ...hostsOf('--master', flags.masters, 'm', 'master', problems),
-    ...hostsOf('--node', flags.nodes, 'w', 'worker', problems),
-    ...hostsOf('--lb', flags.lbs ?? [], 'l', 'lb', problems),
+    ...hostsOf('--master', flags.masters, long ? 'master-' : 'm', 'master', known, problems),
+    ...hostsOf('--node', flags.nodes, long ? 'node-' : 'w', 'worker', known, problems),
+    ...hostsOf('--lb', flags.lbs ?? [], long ? 'lb-' : 'l', 'lb', known, problems),
   ];
   const kubeadm = flags.kubeadmConfig === undefined ? undefined : await readKubeadm(flags.kubeadmConfig, context, problems);
   const { validate } = await import('./validate.ts');
@@ -64,17 +65,32 @@ interface NamedHost extends FlagHost {
   readonly role: string;
 }
 
-function hostsOf(flag: string, texts: readonly string[], letter: string, role: string, problems: Problem[]): readonly NamedHost[] {
+function hostsOf(
+  flag: string,
+  texts: readonly string[],
+  prefix: string,
+  role: string,
+  known: Naming['known'],
+  problems: Problem[],
+): readonly NamedHost[] {
   const hosts = texts.flatMap((text) => {
     const addresses = hostAddresses(text);
     if (addresses.kind === 'ok') return addresses.hosts;
     problems.push(problemOfFlag(`${flag} ${addresses.typed}`, addresses.message, addresses.expected));
     return [];
   });
-  return hosts.map((host, index) => ({ ...host, flag, name: host.name ?? `${letter}${index + 1}`, role }));
+  const taken = new Set(known.values());
+  let number = 0;
+  return hosts.map((host, index) => {
+    const name = host.name ?? known.get(host.address);
+    if (name !== undefined) return { ...host, flag, name, role };
+    number = Math.max(number, index) + 1;
+    while (taken.has(`${prefix}${number}`)) number += 1;
+    return { ...host, flag, name: `${prefix}${number}`, role };
+  });
 }
 
-async function readKubeadm(
+export async function readKubeadm(
   path: string,
   context: { readonly directory: string; readonly home: string },
   problems: Problem[],

@@ -7,6 +7,7 @@ import type { Host } from '../../model/host.ts';
 import { quote } from '../../model/quote.ts';
 import { withoutBundleWarning } from '../../versions/versions.ts';
 import { type ClusterOptions, readClusterSpec } from '../cluster-options.ts';
+import { ownRedirection } from '../own-redirection.ts';
 import { writeNewFile } from '../write-new-file.ts';
 
 export interface InitOptions extends ClusterOptions {
@@ -20,7 +21,8 @@ export interface InitOptions extends ClusterOptions {
 const usual = 'cluster.yaml';
 
 /** `addresses`: more control-plane nodes, beside those of --master. */
-export async function init(addresses: readonly string[], { output, full = false, from, ...given }: InitOptions): Promise<void> {
+export async function init(addresses: readonly string[], { output: named, full = false, from, ...given }: InitOptions): Promise<void> {
+  const output = named ?? (onlyPrints(given.file) ? '-' : undefined);
   const options = addresses.length === 0 ? given : { ...given, master: [...addresses, ...(given.master ?? [])] };
   if (from !== undefined) {
     const { initFrom } = await import('./init-from.ts');
@@ -57,16 +59,29 @@ export async function init(addresses: readonly string[], { output, full = false,
   const hosts = spec.hosts.map(
     (host): Host => (hasWorkers || !host.roles.includes('master') ? host : { ...host, roles: [...host.roles, 'worker'] }),
   );
-  await write(renderClusterFile({ ...spec, hosts }, { full, sshDefaults: sshDefaults() }), output ?? usual);
+  const withDefaults = full || (options.file !== undefined && named === undefined && output === '-');
+  await write(renderClusterFile({ ...spec, hosts }, { full: withDefaults, sshDefaults: sshDefaults() }), output ?? usual);
   printIfRedirected(output);
+}
+
+/** `> other.yaml` names the file itself. Beside a cluster.yaml, `-f FILE` and a pipe only want the text. */
+function onlyPrints(file: string | undefined): boolean {
+  const redirected = ownRedirection();
+  if (redirected?.to === 'file' && /\.ya?ml$/.test(redirected.path ?? '.yaml') && !isStandardOutput(usual)) return true;
+  const wantsText = file !== undefined || redirected?.to === 'file' || redirected?.byShell === true;
+  return wantsText && (statSync(usual, { throwIfNoEntry: false })?.size ?? 0) > 0;
+}
+
+function isStandardOutput(path: string): boolean {
+  const [stdout, file] = [fstatSync(1), statSync(path, { throwIfNoEntry: false })];
+  return stdout.dev === file?.dev && stdout.ino === file.ino;
 }
 
 /** The next program in a pipe may expect the file; in CI, where the output is a pipe too, the next command expects cluster.yaml. */
 function printIfRedirected(output: string | undefined): void {
   if (output !== undefined || process.stdout.isTTY) return;
-  const [stdout, file] = [fstatSync(1), statSync(usual)];
   // With `>> cluster.yaml`, the file would have its text twice.
-  if (stdout.dev !== file.dev || stdout.ino !== file.ino) process.stdout.write(readFileSync(usual, 'utf8'));
+  if (!isStandardOutput(usual)) process.stdout.write(readFileSync(usual, 'utf8'));
 }
 
 async function write(text: string, target: string): Promise<void> {

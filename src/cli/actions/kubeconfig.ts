@@ -10,6 +10,7 @@ import { adminKubeconfig } from '../kubeconfig/admin-kubeconfig.ts';
 import { type Access, adminConfPath, clusterAccess } from '../kubeconfig/cluster-access.ts';
 import { changeKubeconfig, kubeconfigPath, kubeconfigPaths, readKubeconfigFile } from '../kubeconfig/kubeconfig-file.ts';
 import { freeContextName, kubeconfigContents, mergeKubeconfig } from '../kubeconfig/merge-kubeconfig.ts';
+import { ownRedirection } from '../own-redirection.ts';
 import { isForPrograms } from '../print-result.ts';
 import { withCluster } from '../with-cluster.ts';
 
@@ -34,10 +35,10 @@ export async function kubeconfig(options: KubeconfigOptions): Promise<void> {
     const access = await clusterAccess(cluster, adminConf, signal);
     const make = (context: string) => adminKubeconfig({ adminConf, context, ...access });
     const wanted = options.context ?? cluster.name;
-    if (options.output === '-') {
-      process.stdout.write(stringify(make(wanted), yamlStyle));
-      return;
-    }
+    const redirected = options.output === undefined ? ownRedirection() : undefined;
+    if (options.output === '-' || redirected !== undefined) process.stdout.write(stringify(make(wanted), yamlStyle));
+    // A program that collects the output may still expect kubectl to work.
+    if (options.output === '-' || redirected?.to === 'file' || redirected?.byShell) return;
     const path = options.output ?? kubeconfigPath(process.env);
     const read = options.output === undefined ? kubeconfigPaths(process.env) : [];
     const others = await Promise.all(read.filter((other) => other !== path).map(readKubeconfigFile));

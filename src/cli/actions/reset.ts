@@ -3,7 +3,7 @@
 import { backupDirectory } from '../../components/backup/backup-paths.ts';
 import { storedBackups } from '../../components/backup/stored-backups.ts';
 import { isAdopted } from '../../model/cluster.ts';
-import { decideReset } from '../../operations/reset/decide.ts';
+import { decideReset, onlySomeHosts } from '../../operations/reset/decide.ts';
 import { fromControlPlane } from '../../operations/restore/reachable.ts';
 import { changeCluster, type RunOptions } from '../change-cluster.ts';
 import { forgetOnThisComputer } from '../kept-clusters.ts';
@@ -12,6 +12,13 @@ import type { Session } from '../with-cluster.ts';
 
 export interface ResetOptions extends RunOptions {
   readonly deleteBackups?: boolean;
+  /** Not a flag. As in ResetRequest. */
+  readonly onlyWhole?: boolean;
+}
+
+export async function clean(hosts: readonly string[], options: ResetOptions): Promise<void> {
+  if (hosts.length > 0 || (options.node !== undefined && options.master === undefined)) throw onlySomeHosts(hosts);
+  await reset({ ...options, onlyWhole: options.master !== undefined });
 }
 
 export async function reset(options: ResetOptions): Promise<void> {
@@ -19,7 +26,7 @@ export async function reset(options: ResetOptions): Promise<void> {
     command: 'reset',
     bundle: false,
     decide: async (session) => {
-      const decision = await decideReset(session, { deleteBackups: options.deleteBackups ?? false });
+      const decision = await decideReset(session, { deleteBackups: options.deleteBackups ?? false, onlyWhole: options.onlyWhole });
       // Afterwards, the hosts no longer have the CA by which the contexts are recognised.
       return { ...decision, outcome: { ...decision.outcome, contexts: await ownContexts(session, process.env) } };
     },

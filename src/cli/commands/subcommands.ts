@@ -5,6 +5,7 @@ import { backup } from './backup.ts';
 import { bundle } from './bundle.ts';
 import { care } from './care.ts';
 import { certs } from './certs.ts';
+import { clean } from './clean.ts';
 import { complete, completion } from './completion.ts';
 import { dashboard } from './dashboard.ts';
 import { doctor } from './doctor.ts';
@@ -38,4 +39,4 @@ export const subcommandGroups: Readonly<Record<string, readonly Subcommand[]>> =
   More: [schemes, explain, versions, support, render, bundle, care, completion],
 };
 
-export const subcommands: readonly Subcommand[] = [...Object.values(subcommandGroups).flat(), complete];
+export const subcommands: readonly Subcommand[] = [...Object.values(subcommandGroups).flat(), clean, complete];

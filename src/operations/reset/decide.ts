@@ -1,21 +1,29 @@
 /** Decides what `trivet reset` does. */
 
 import { deletedBackups } from '../../components/backup/backups.ts';
+import { Failure } from '../../model/failure.ts';
 import type { Host } from '../../model/host.ts';
 import { parallel } from '../../model/operation.ts';
 import { everyCheck, type Guarded, guarded } from '../guard.ts';
 import { resetWith } from '../reset.ts';
 import { refuseAdopted } from './adopted-cluster.ts';
 import { reportKept } from './phases.ts';
-import { unlistedHosts } from './unlisted-hosts.ts';
+import { hasMoreHosts, unlistedHosts } from './unlisted-hosts.ts';
 
 export interface ResetOutcome {
   /** Also the load balancers that only a former endpoint uses. */
   readonly hosts: readonly Host[];
 }
 
+export interface ResetRequest {
+  readonly deleteBackups: boolean;
+  /** Refuses if the cluster has more hosts: the operator may mean to remove these from it. Default: warns of the others. */
+  readonly onlyWhole?: boolean | undefined;
+}
+
 export const decideReset = guarded(
-  async ({ cluster, emit }, { deleteBackups }: { readonly deleteBackups: boolean }, read): Promise<Guarded<ResetOutcome>> => {
+  async ({ cluster, emit }, { deleteBackups, onlyWhole }: ResetRequest, read): Promise<Guarded<ResetOutcome>> => {
+    if (onlyWhole && (await hasMoreHosts(cluster, read))) throw onlySomeHosts(cluster.hosts.map(({ name }) => name));
     const { moving, balancers, warnings } = await unlistedHosts(cluster, read);
     refuseAdopted(cluster, { moving });
     for (const message of warnings) emit({ kind: 'warning', message });
@@ -30,3 +38,9 @@ export const decideReset = guarded(
   },
   { anyTopology: true },
 );
+
+export function onlySomeHosts(names: readonly string[]): Failure {
+  return new Failure('USAGE', 'clean deletes a whole cluster, and this names only some of its hosts; nothing was changed', {
+    remedy: `trivet remove ${names.join(' ') || 'HOST'} takes hosts out of the cluster; trivet reset deletes the whole cluster and its data`,
+  });
+}

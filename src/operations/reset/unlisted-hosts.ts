@@ -1,6 +1,7 @@
 /** Finds hosts that the cluster has and the cluster file does not list: reset would leave them as they are. */
 
 import { moveRecord, recordedBalancers } from '../../components/endpoint-move/move-record.ts';
+import { hostsFile } from '../../components/host/hosts-file.ts';
 import { vrrpPeers } from '../../components/keepalived/vrrp-peers.ts';
 import { nodesAt } from '../../components/nodes/cluster-nodes.ts';
 import { hostReceipt } from '../../engine/receipt.ts';
@@ -41,6 +42,13 @@ export async function unlistedHosts(cluster: Cluster, read: ReadFact): Promise<U
       ...others.flat(),
     ],
   };
+}
+
+/** By what the hosts have in /etc/hosts, which needs no API. */
+export async function hasMoreHosts({ hosts, endpoint }: Cluster, read: ReadFact): Promise<boolean> {
+  const listed = new Set([endpoint.address, ...hosts.map(({ internalAddress }) => internalAddress)]);
+  const entries = (await Promise.all(hosts.map((host) => unlessUnreadable(read(host, hostsFile))))).flatMap((found) => found ?? []);
+  return entries.some(({ ours, address, names }) => ours && !listed.has(address) && !names.includes(endpoint.domain));
 }
 
 async function unlistedNodes(

@@ -43,7 +43,6 @@ const words = [
   ['explain', 'trivet explain spec.scheme'],
   ['completion', 'trivet completion bash'],
   // These delete a cluster or a host elsewhere. They are explained, never run.
-  ['clean', 'trivet reset deletes the whole cluster'],
   ['delete', 'trivet reset deletes the whole cluster'],
   ['destroy', 'trivet reset deletes the whole cluster'],
   ['uninstall', 'trivet reset deletes the whole cluster'],

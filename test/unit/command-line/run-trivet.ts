@@ -25,7 +25,7 @@ export interface TrivetRunner {
   readonly remove: () => void;
 }
 
-const silentSsh = '#!/bin/sh\necho "ssh: connect to host 192.0.2.11 port 22: Connection timed out" >&2\nexit 255\n';
+export const silentSsh = '#!/bin/sh\necho "ssh: connect to host 192.0.2.11 port 22: Connection timed out" >&2\nexit 255\n';
 
 /** Builds unless a build is newer than all sources, also than the directories from which one was deleted. */
 const buildOnce = `[ -e "$1/.stamp" ] && [ -z "$(find src build build.mjs package-lock.json -newer "$1/.stamp" -print -quit)" ] || {

@@ -1,0 +1,52 @@
+/** A script that was written for a release works in this one. test/releases has what each release offered. */
+
+import { existsSync, readFileSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
+import { commandTree } from '../../../src/cli/run-cli.ts';
+import { packageRoot } from '../../../src/local/package-root.ts';
+import { brokenPromises, commandLines, nameLines, resultLines, withoutHosts } from '../../releases/interface.ts';
+import { type TrivetRunner, trivetRunner } from './run-trivet.ts';
+
+const hosts = '--master 192.0.2.11 --master 192.0.2.12 --master 192.0.2.13 --node 192.0.2.21';
+let trivet: TrivetRunner;
+
+beforeAll(async () => {
+  trivet = await trivetRunner();
+});
+beforeEach(() => rmSync(join(trivet.directory, 'cluster.yaml'), { force: true }));
+afterAll(() => trivet.remove());
+
+const script = (text: string) => trivet.run([], { shell: `set -e; ${text.replaceAll('trivet ', '"$@" ').replaceAll('HOSTS', hosts)}` });
+const written = (name: string) => readFileSync(join(trivet.directory, name), 'utf8');
+
+test('every command, flag, key, code, metric, exit code and JSON key of each release is still there', async () => {
+  const present = [...commandLines(commandTree()), ...nameLines(packageRoot()), ...(await resultLines(withoutHosts, trivet.run))];
+  expect(brokenPromises('interface', present)).toEqual({ '0.1.0/interface.txt': [], '0.2.0/interface.txt': [] });
+});
+
+test('init > FILE writes only that file, any number of times', async () => {
+  expect(await script('trivet init HOSTS --name a > a.yaml; trivet init HOSTS --name b > b.yml')).toMatchObject({ code: 0 });
+  expect([written('a.yaml'), written('b.yml')]).toEqual([expect.stringContaining('name: a'), expect.stringContaining('name: b')]);
+  expect(existsSync(join(trivet.directory, 'cluster.yaml'))).toBe(false);
+});
+
+test('beside a cluster.yaml, init -f and init | PROGRAM only print; init alone still refuses', async () => {
+  await script('trivet init HOSTS --name a > cluster.yaml');
+  const before = written('cluster.yaml');
+  expect(await trivet.run(['init', '-f', 'cluster.yaml'])).toMatchObject({ code: 0, stdout: expect.stringContaining('podSubnet') });
+  expect(await script('trivet init HOSTS --name b | grep "name: b"')).toMatchObject({ code: 0 });
+  expect(await script('trivet init HOSTS --name b; true')).toMatchObject({ code: 2, stdout: '' });
+  expect(written('cluster.yaml')).toBe(before);
+});
+
+test('flags that agree with the cluster file are accepted', async () => {
+  const flags = '--name a --vip 192.0.2.100 --version v1.34.4 --scheme vip-on-masters/haproxy --interface eth1 --runtime containerd';
+  await script(`printf 'apiVersion: kubeadm.k8s.io/v1beta4\\nkind: ClusterConfiguration\\nclusterName: x\\n' > k.yaml`);
+  const both = `${flags} --kubeadm-config k.yaml`;
+  expect(await script(`trivet init HOSTS ${both} > cluster.yaml; trivet render m1 --offline ${both}`)).toMatchObject({ code: 0 });
+});
+
+test.each(['clean w1', 'clean --node 192.0.2.21 -y'])('%s points to remove', async (command) => {
+  expect(await trivet.run(command.split(' '))).toMatchObject({ code: 2, stderr: expect.stringContaining('trivet remove') });
+});
