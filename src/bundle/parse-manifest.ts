@@ -55,6 +55,8 @@ export function parseManifest(text: string): { readonly contents: BundleContents
   } catch (error) {
     return { problems: [`${manifestName}: not JSON: ${messageOf(error)}`] };
   }
+  if (Object(json).formatVersion > 2)
+    return { problems: [`${manifestName}: a newer trivet has made this bundle; use that one, or a later one`] };
   const parsed = manifest.safeParse(json);
   if (!parsed.success) {
     return { problems: parsed.error.issues.map((issue) => `${manifestName}: ${issue.path.join('.') || 'root'}: ${issue.message}`) };

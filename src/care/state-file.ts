@@ -100,6 +100,7 @@ function readContent(text: string, service: string): SavedMembers | string {
   } catch {
     return 'it is not JSON';
   }
+  if (isRecord(content) && Number(content.version) > 1) return 'a newer trivet has written it';
   if (!isRecord(content) || content.kind !== kind || content.version !== 1) return 'it is not a member list of a supported version';
   if (content.service !== service) return `it does not belong to the virtual server ${service}`;
   const { members: texts, savedAt } = content;

@@ -1,7 +1,8 @@
 /** Reads receipts: what trivet changed on a host and has not undone. */
 
 import type { Fact } from '../model/fact.ts';
-import { type ReceiptEntry, receiptDirectory, receiptPath } from '../model/receipt.ts';
+import { type ReceiptEntry, receiptDirectory, receiptFormat, receiptPath } from '../model/receipt.ts';
+import { refuseNewerFormat } from '../model/stored-format.ts';
 
 export interface HostReceipt {
   /** Name of the cluster that the host belongs to; undefined if trivet never changed the host. */
@@ -19,18 +20,23 @@ export const hostReceipt: Fact<HostReceipt> = {
   },
 };
 
-/** Parses a receipt. Ignores a line that a crash truncated: its change was not made either. */
+/** Parses a receipt. Ignores a line that a crash truncated: its change was not made either. Throws NEWER_FORMAT. */
 export function parseReceipt(text: string): readonly ReceiptEntry[] {
   return text.split('\n').flatMap((line) => {
     // An exception takes longer than the rest.
     if (line === '') return [];
-    try {
-      const entry: ReceiptEntry = JSON.parse(line);
-      return typeof entry === 'object' && entry !== null && 'kind' in entry ? [entry] : [];
-    } catch {
-      return [];
-    }
+    const { formatVersion, ...entry } = parseLine(line);
+    refuseNewerFormat(receiptPath, formatVersion, receiptFormat);
+    return 'kind' in entry ? [entry] : [];
   });
+}
+
+function parseLine(line: string): (ReceiptEntry | object) & { readonly formatVersion?: unknown } {
+  try {
+    return Object(JSON.parse(line));
+  } catch {
+    return {};
+  }
 }
 
 /** Maps things to their latest entries; a key looks like `file /etc/thing.conf`. */

@@ -2,7 +2,7 @@
 
 import { hash } from 'node:crypto';
 import type { Connection } from '../model/connection.ts';
-import { type Change, type ReceiptEntry, receiptDirectory, receiptPath } from '../model/receipt.ts';
+import { type Change, type ReceiptEntry, receiptDirectory, receiptFormat, receiptPath } from '../model/receipt.ts';
 import { version } from '../model/version.ts';
 import { RECORD } from './host-scripts.ts';
 import { runScript } from './must-run.ts';
@@ -49,7 +49,8 @@ export function receiptOf(connection: Connection, signal: AbortSignal, now = () 
   };
   const append = async (component: string | undefined, groups: readonly Group[]) => {
     if (groups.length === 0) return;
-    const text = (entry: Change | undefined) => (entry === undefined ? '' : JSON.stringify({ ...entry, component, at: now(), version }));
+    const text = (entry: Change | undefined) =>
+      entry === undefined ? '' : JSON.stringify({ ...entry, component, at: now(), version, formatVersion: receiptFormat });
     const stdin = groups
       .map(({ path, keepAt, restarts, kept, fresh }) => `${[path, keepAt, restarts, text(kept), text(fresh)].join('\n')}\n`)
       .join('');

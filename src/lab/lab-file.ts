@@ -3,6 +3,7 @@
 import { readFile, rename, writeFile } from 'node:fs/promises';
 import * as z from 'zod';
 import { Failure } from '../model/failure.ts';
+import { storedValue } from '../model/stored-format.ts';
 import { releases } from './image-recipe.ts';
 import { labDirectories } from './lab-directories.ts';
 import { checkLabName } from './lab-names.ts';
@@ -46,15 +47,10 @@ const schema = z.object({
 
 export type Lab = Readonly<z.infer<typeof schema>>;
 
-/** Returns undefined if the file does not exist or is invalid. */
+/** Returns undefined if the file does not exist or is invalid. Throws NEWER_FORMAT. */
 export async function readLabFile(name: string): Promise<Lab | undefined> {
-  const text = await readFile(labDirectories(name).labFile, 'utf8').catch(() => undefined);
-  if (text === undefined) return undefined;
-  try {
-    return schema.parse(JSON.parse(text));
-  } catch {
-    return undefined;
-  }
+  const { labFile } = labDirectories(name);
+  return schema.safeParse(storedValue(labFile, await readFile(labFile, 'utf8').catch(() => ''))).data;
 }
 
 export async function writeLabFile(lab: Lab): Promise<void> {

@@ -5,6 +5,8 @@ import type { Undo } from './step.ts';
 /** Directory of the receipt and of the originals on each host. */
 export const receiptDirectory = '/var/lib/trivet';
 export const receiptPath = `${receiptDirectory}/receipt.ndjson`;
+/** In each change. Lines without it have the first format, or the second if they have a Provenance. */
+export const receiptFormat = 2;
 /** Holds the name of the cluster that trivet added the host to; written before anything else. */
 export const clusterNamePath = `${receiptDirectory}/cluster`;
 /** Written after kubeadm's last step: distinguishes a complete host from an interrupted one. */

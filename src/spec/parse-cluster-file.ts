@@ -40,6 +40,13 @@ export function parseClusterFile(text: string, options: ParseOptions): SpecResul
   }
   const tool = otherTool(document.value);
   if (tool !== undefined) return ofOtherTool(document.locate(['apiVersion'], 'value'), `a file of ${tool}`);
+  if (/^trivet\.dev\/v(?!1alpha1$)[1-9]\d*((alpha|beta)[1-9]\d*)?$/.test(String(Object(document.value).apiVersion))) {
+    const expected = 'trivet.dev/v1alpha1; or use the trivet that wrote the file';
+    return {
+      kind: 'problems',
+      problems: [toProblem(document.locate(['apiVersion'], 'value'), 'apiVersion', 'the format of a newer trivet', expected)],
+    };
+  }
   if (second !== undefined) {
     problems.push(toProblem({ start: second.start, end: second.start }, '', 'a second document', 'one cluster in each file'));
   }

@@ -1,6 +1,7 @@
 /** The description at the start of every backup. */
 
 import * as z from 'zod';
+import { storedValue } from '../../model/stored-format.ts';
 
 const schema = z.object({
   formatVersion: z.literal(1),
@@ -35,11 +36,7 @@ const schema = z.object({
 
 export type BackupManifest = Readonly<z.infer<typeof schema>>;
 
-/** Returns undefined for anything else. */
-export function parseManifest(text: string): BackupManifest | undefined {
-  try {
-    return schema.safeParse(JSON.parse(text)).data;
-  } catch {
-    return undefined;
-  }
+/** Returns undefined for anything else. Throws NEWER_FORMAT. `backup`: its name or path. */
+export function parseManifest(text: string, backup: string): BackupManifest | undefined {
+  return schema.safeParse(storedValue(`the backup ${backup}`, text)).data;
 }

@@ -35,6 +35,7 @@ export async function readBackup(path: string): Promise<LocalBackup> {
     bytes += chunk.length;
   });
   const { manifest, ...content } = await contentOf(source, 'all').catch((cause: unknown) => {
+    if (cause instanceof Failure) throw cause;
     if (path.endsWith('.cms')) {
       const remedy = `openssl cms -decrypt -binary -inform DER -inkey backup.key -in ${quote([path])} -out backup.tar.gz`;
       throw new Failure('BACKUP', `${path} is an encrypted copy: decrypt it first, with the key of spec.backup.copies`, { remedy, cause });
@@ -50,7 +51,9 @@ export async function readBackup(path: string): Promise<LocalBackup> {
 
 /** Reads only the beginning of the file. Returns undefined if that is damaged, or not a backup. */
 export async function describeBackup(path: string): Promise<BackupManifest | undefined> {
-  const content = await contentOf(createReadStream(path), 'first').catch(() => undefined);
+  const content = await contentOf(createReadStream(path), 'first').catch((error: unknown) => {
+    if (error instanceof Failure) throw error;
+  });
   return content?.manifest;
 }
 
@@ -64,7 +67,7 @@ async function contentOf(source: ReadStream, entries: 'first' | 'all'): Promise<
   try {
     for await (const entry of tar) {
       if (entry.header.name === 'manifest.json') {
-        manifest = parseManifest((await contentOfEntry(entry)).toString());
+        manifest = parseManifest((await contentOfEntry(entry)).toString(), String(source.path));
       }
       if (entries === 'first') break;
       if (entry.header.name === 'encryption') encryptionPath = (await contentOfEntry(entry)).toString().trim();

@@ -1,6 +1,7 @@
 /** What an unfinished restore has recorded on a host, so that it can continue after an interruption. */
 
 import type { Fact } from '../../model/fact.ts';
+import { parseRecord, storedValue } from '../../model/stored-format.ts';
 import { lines, readSections, sections } from '../host/sections.ts';
 import { restoreDirectory, restoredMarker } from './backup-paths.ts';
 import type { Removals } from './keep-fenced.ts';
@@ -41,16 +42,12 @@ export function restoreState(data: string | undefined): Fact<RestoreState> {
     }),
     parse: ({ stdout }) => {
       const section = readSections(stdout);
-      return { record: parseRecord(section('record')), restored: section('restored') || undefined, kept: lines(section('kept')) };
+      return { record: recordOf(section('record')), restored: section('restored') || undefined, kept: lines(section('kept')) };
     },
   };
 }
 
-function parseRecord(text: string): RestoreRecord | undefined {
-  try {
-    const record: RestoreRecord = JSON.parse(text);
-    return record;
-  } catch {
-    return undefined;
-  }
+/** A damaged record counts as none: the restore then starts from the beginning. */
+function recordOf(text: string): RestoreRecord | undefined {
+  return storedValue(restoreRecordPath, text) === undefined ? undefined : parseRecord(restoreRecordPath, text);
 }

@@ -6,6 +6,7 @@ import type { Host } from '../../model/host.ts';
 import type { PlanInput } from '../../model/phase.ts';
 import { quote } from '../../model/quote.ts';
 import type { Action, Step } from '../../model/step.ts';
+import { recordText } from '../../model/stored-format.ts';
 import { machineId, recordsOf, removalRecord } from '../host/removal-record.ts';
 import { kubectlAt } from '../kubeadm/kubectl.ts';
 import { shellProgram } from '../shell-program.ts';
@@ -82,7 +83,7 @@ export function bringBackup(restore: Restore, host: Host, phase: string): readon
     step('record', 'record the restore', {
       kind: 'file',
       path: restoreRecordPath,
-      content: `${JSON.stringify(record)}\n`,
+      content: recordText(record),
       mode: 0o600,
       owner: 'root:root',
     }),

@@ -28,6 +28,6 @@ done`,
   parse: ({ stdout }) =>
     stdout.split('\n').flatMap((line) => {
       const [, name, bytes, manifest = ''] = /^(\S+) (\d+) (.*)$/.exec(line) ?? [];
-      return name === undefined ? [] : [{ name, fileBytes: Number(bytes), manifest: parseManifest(manifest) }];
+      return name === undefined ? [] : [{ name, fileBytes: Number(bytes), manifest: parseManifest(manifest, name) }];
     }),
 };

@@ -4,6 +4,7 @@ import { type Cluster, masters } from '../../model/cluster.ts';
 import type { Fact, ReadFact } from '../../model/fact.ts';
 import type { Host, Ssh } from '../../model/host.ts';
 import type { Phase } from '../../model/phase.ts';
+import { parseRecord, recordText } from '../../model/stored-format.ts';
 import { leftEndpointPath, moveRecordPath } from '../host/endpoint-as-built.ts';
 import { type EndpointLayout, type EndpointMove, type RecordedLayout, type Route, reversed } from './endpoint-move.ts';
 
@@ -28,14 +29,14 @@ export interface MoveRecord {
 export const moveRecord: Fact<MoveRecord | undefined> = {
   name: 'endpoint-move-record',
   argv: ['cat', moveRecordPath],
-  parse: ({ code, stdout }) => (code === 0 && stdout.trim() !== '' ? JSON.parse(stdout) : undefined),
+  parse: ({ code, stdout }) => (code === 0 ? parseRecord(moveRecordPath, stdout) : undefined),
 };
 
 /** The endpoint that the last move or rollback has left. undefined: there has been none. */
 export const leftEndpoint: Fact<RecordedLayout | undefined> = {
   name: 'left-endpoint',
   argv: ['cat', leftEndpointPath],
-  parse: ({ code, stdout }) => (code === 0 ? JSON.parse(stdout) : undefined),
+  parse: ({ code, stdout }) => (code === 0 ? parseRecord(leftEndpointPath, stdout) : undefined),
 };
 
 /** The record of the first control-plane node that has one. All must answer. */
@@ -100,7 +101,7 @@ function writeRecord(move: EndpointMove, leg: Omit<MoveRecord, 'file' | 'balance
           id: `${name}/file`,
           host: host.name,
           title: `write ${moveRecordPath}`,
-          action: { kind: 'file', path: moveRecordPath, content: `${JSON.stringify(record)}\n`, mode: 0o600, owner: 'root:root' },
+          action: { kind: 'file', path: moveRecordPath, content: recordText(record), mode: 0o600, owner: 'root:root' },
         },
       ];
     },
@@ -128,7 +129,7 @@ function forgetMove(left: RecordedLayout): Phase {
         id: 'forget-move/left',
         host: host.name,
         title: `write ${leftEndpointPath}`,
-        action: { kind: 'file', path: leftEndpointPath, content: `${JSON.stringify(left)}\n`, mode: 0o600, owner: 'root:root' },
+        action: { kind: 'file', path: leftEndpointPath, content: recordText(left), mode: 0o600, owner: 'root:root' },
       },
       {
         id: 'forget-move/file',

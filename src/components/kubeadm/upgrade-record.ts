@@ -4,6 +4,7 @@ import { masters } from '../../model/cluster.ts';
 import type { Fact } from '../../model/fact.ts';
 import type { Phase } from '../../model/phase.ts';
 import { receiptDirectory } from '../../model/receipt.ts';
+import { parseRecord } from '../../model/stored-format.ts';
 
 export const upgradeRecordPath = `${receiptDirectory}/upgrade.json`;
 
@@ -17,7 +18,7 @@ export interface UpgradeRecord {
 export const upgradeRecord: Fact<UpgradeRecord | undefined> = {
   name: 'upgrade-record',
   argv: ['cat', upgradeRecordPath],
-  parse: ({ code, stdout }) => (code === 0 && stdout.trim() !== '' ? JSON.parse(stdout) : undefined),
+  parse: ({ code, stdout }) => (code === 0 ? parseRecord(upgradeRecordPath, stdout) : undefined),
 };
 
 /** Last: from then on `up` and the other commands that change the cluster work again. */

@@ -3,6 +3,7 @@
 import { masters } from '../../model/cluster.ts';
 import { Failure } from '../../model/failure.ts';
 import type { Phase, PlanInput } from '../../model/phase.ts';
+import { recordText } from '../../model/stored-format.ts';
 import { isOlder } from '../../versions/upgrade-path.ts';
 import { apiserverVersion } from '../kubeadm/running-version.ts';
 import { type UpgradeRecord, upgradeRecord, upgradeRecordPath } from '../kubeadm/upgrade-record.ts';
@@ -21,7 +22,7 @@ export const recordUpgrade: Phase = {
         id: 'record-upgrade/file',
         host: host.name,
         title: `write ${upgradeRecordPath}`,
-        action: { kind: 'file', path: upgradeRecordPath, content: `${JSON.stringify(record)}\n`, mode: 0o600, owner: 'root:root' },
+        action: { kind: 'file', path: upgradeRecordPath, content: recordText(record), mode: 0o600, owner: 'root:root' },
       },
     ];
   },

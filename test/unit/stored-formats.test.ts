@@ -1,0 +1,107 @@
+/**
+ * What a release has stored opens whole, and what a later one stores is named as such. The samples in test/releases were written by those
+ * releases, and never change. Those of recordings and of the first receipts are in src/drill/testdata and src/operations/reset/testdata.
+ */
+
+import { globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { gunzipSync, gzipSync } from 'node:zlib';
+import { afterAll, expect, test, vi } from 'vitest';
+import { parse } from 'yaml';
+import { parseManifest } from '../../src/bundle/parse-manifest.ts';
+import { verifyBundle } from '../../src/bundle/verify-bundle.ts';
+import { stateFile } from '../../src/care/state-file.ts';
+import { describeBackup, readBackup } from '../../src/components/backup/read-backup.ts';
+import { leftEndpoint, moveRecord } from '../../src/components/endpoint-move/move-record.ts';
+import { upgradeRecord } from '../../src/components/kubeadm/upgrade-record.ts';
+import { parseReceipt } from '../../src/engine/receipt.ts';
+import { labDirectories } from '../../src/lab/lab-directories.ts';
+import { readLabFile } from '../../src/lab/lab-file.ts';
+import { recordText } from '../../src/model/stored-format.ts';
+import { parseClusterFile } from '../../src/spec/parse-cluster-file.ts';
+import { renderClusterFile } from '../../src/spec/render-cluster-file.ts';
+
+const releases = join(import.meta.dirname, '../releases');
+const scratch = mkdtempSync(join(tmpdir(), 'trivet-stored-'));
+const newer = { code: 'NEWER_FORMAT', message: expect.stringContaining('a newer trivet') };
+
+afterAll(() => {
+  vi.unstubAllEnvs();
+  rmSync(scratch, { recursive: true });
+});
+
+/** Throws if there is none. */
+function samples(pattern: string): readonly string[] {
+  const found = globSync(`*/stored/${pattern}`, { cwd: releases });
+  expect(found, pattern).not.toEqual([]);
+  return found;
+}
+
+const textOf = (sample: string) => readFileSync(join(releases, sample), 'utf8');
+const later = (text: string) => JSON.stringify({ ...JSON.parse(text), formatVersion: 9 });
+
+test.each(samples('*.yaml'))('the cluster file %s', (sample) => {
+  const read = (text: string) => parseClusterFile(text, { path: sample, directory: '/', home: '/root' });
+  const result = read(textOf(sample));
+  if (result.kind !== 'ok') return expect.fail(JSON.stringify(result.problems));
+  const { metadata, spec } = parse(textOf(sample));
+  expect(parse(renderClusterFile(result.spec, { full: true }))).toMatchObject({ metadata, spec: { hosts: spec.hosts } });
+  expect(read(textOf(sample).replace('v1alpha1', 'v1beta1'))).toMatchObject({ problems: [{ message: 'the format of a newer trivet' }] });
+});
+
+test.each(samples('bundle'))('the bundle %s', async (sample) => {
+  const text = textOf(join(sample, 'manifest.json'));
+  const { files, versions = [JSON.parse(text)] } = JSON.parse(text);
+  vi.stubEnv('XDG_CACHE_HOME', scratch);
+  const contents = await verifyBundle(join(releases, sample));
+  expect(contents).toMatchObject({ files, versions: versions.map(({ kubernetesVersion }: never) => ({ kubernetesVersion })) });
+  expect(parseManifest(later(text))).toEqual({ problems: [expect.stringContaining('a newer trivet')] });
+});
+
+test.each([
+  ['upgrade.json', upgradeRecord],
+  ['endpoint-move.json', moveRecord],
+  ['left-endpoint.json', leftEndpoint],
+])('the record %s', (name, fact) => {
+  const read = (stdout: string) => fact.parse({ code: 0, stdout, stderr: '' });
+  for (const text of samples(name).map(textOf)) {
+    expect([read(text), read(recordText(JSON.parse(text)))]).toEqual([JSON.parse(text), JSON.parse(text)]);
+    expect(() => read(later(text))).toThrow(expect.objectContaining(newer));
+  }
+});
+
+test.each(samples('receipt.ndjson'))('the receipt %s', (sample) => {
+  const lines = textOf(sample).trimEnd().split('\n');
+  expect(parseReceipt(textOf(sample))).toEqual(lines.map((line) => JSON.parse(line)));
+  expect(() => parseReceipt(lines.map(later).join('\n'))).toThrow(expect.objectContaining(newer));
+});
+
+test.each(samples('backup.tar.gz'))('the backup %s', async (sample) => {
+  const archive = gunzipSync(readFileSync(join(releases, sample))).toString('latin1');
+  const { manifest, files } = await readBackup(join(releases, sample));
+  expect(manifest).toEqual(JSON.parse(/\{"formatVersion":1.*\}/.exec(archive)?.[0] ?? ''));
+  expect(files).toContain('etc/kubernetes/pki/ca.key');
+  const path = join(scratch, 'later.tar.gz');
+  writeFileSync(path, gzipSync(Buffer.from(archive.replace('"formatVersion":1', '"formatVersion":9'), 'latin1')));
+  for (const read of [readBackup, describeBackup]) await expect(read(path)).rejects.toMatchObject(newer);
+});
+
+test.each(samples('lab.json'))('the lab %s', async (sample) => {
+  vi.stubEnv('XDG_STATE_HOME', scratch);
+  const { labFile } = labDirectories('old');
+  mkdirSync(dirname(labFile), { recursive: true });
+  writeFileSync(labFile, textOf(sample));
+  expect(await readLabFile('old')).toMatchObject(JSON.parse(textOf(sample)));
+  writeFileSync(labFile, later(textOf(sample)));
+  await expect(readLabFile('old')).rejects.toMatchObject(newer);
+});
+
+test.each(samples('members-*.json'))("care's state %s", async (sample) => {
+  const log = vi.fn();
+  const file = stateFile({ directory: scratch, service: { ip: '10.103.97.2', port: 6443, family: 4 }, log, now: Date.now });
+  writeFileSync(file.path, textOf(sample));
+  expect((await file.read())?.members.map(({ ip, port }) => `${ip}:${port}`)).toEqual(JSON.parse(textOf(sample)).members);
+  writeFileSync(file.path, JSON.stringify({ ...JSON.parse(textOf(sample)), version: 9 }));
+  expect([await file.read(), log.mock.lastCall?.[1]]).toEqual([undefined, expect.stringContaining('a newer trivet')]);
+});
