@@ -14,8 +14,8 @@ const common = {
   mainFields: ['module', 'main'],
 };
 
-/** Returns main.js with its chunks, and cli.cjs. `options`: of both, for esbuild. `banner`: for main.js. */
-export async function bundleCli(root, { outdir, banner = requires, ...options }) {
+/** Returns main.js with its chunks, and cli.cjs. `options`: of both, for esbuild. */
+export async function bundleCli(root, { outdir, ...options }) {
   const shared = { ...common, ...options, absWorkingDir: root, outdir };
   const builds = await Promise.all([
     build({
@@ -24,7 +24,7 @@ export async function bundleCli(root, { outdir, banner = requires, ...options })
       format: 'esm',
       splitting: true,
       plugins: [loadCli, embedPage],
-      banner: { js: banner },
+      banner: { js: requires },
     }),
     build({
       ...shared,

@@ -14,26 +14,44 @@ import { run } from './run.ts';
 export async function npmPackage(root, output) {
   const directory = join(output, `.package-${process.pid}`);
   try {
-    await mkdir(directory, { recursive: true });
-    await executableParts(join(directory, 'executable'));
-    await Promise.all([
-      bundleCli(root, { outdir: join(directory, 'dist'), banner: `#!/usr/bin/env node\n${requires}`, minify: true, keepNames: true }),
-      bundleAssembler(root, join(directory, 'executable', 'assemble.mjs')),
-      ...[...filesAtRunTime, 'README.md', 'docs'].map((path) => cp(join(root, path), join(directory, path), { recursive: true })),
-    ]);
-    const { name, version, description, license, type, engines } = JSON.parse(await readFile(join(root, 'package.json'), 'utf8'));
-    const pages = manPages(commandTree());
-    await mkdir(join(directory, 'man'));
-    for (const [page, text] of pages) await writeFile(join(directory, 'man', page), text);
-    await writeFile(join(directory, 'THIRD-PARTY-LICENSES'), await licences(root, await bundledPackages(root)));
-    const man = [...pages.keys()].map((page) => `man/${page}`);
-    const own = { name, version, description, license, type, engines, os: ['linux', 'darwin'], bin: { trivet: 'dist/main.js' }, man };
-    await writeFile(join(directory, 'package.json'), `${JSON.stringify(own, null, 2)}\n`);
+    await packageDirectory(root, directory);
     const packed = await run('npm', ['pack', '--ignore-scripts', '--loglevel=error', '--pack-destination', output], { cwd: directory });
     return join(output, packed.trim().split('\n').at(-1) ?? '');
   } finally {
     await rm(directory, { recursive: true, force: true });
   }
+}
+
+const launcher = ['installed.sh', 'progress.sh', 'node.sh', 'node'].map((name) => `launcher/${name}`);
+
+export async function packageDirectory(root, directory) {
+  await mkdir(directory, { recursive: true });
+  await executableParts(join(directory, 'executable'));
+  await Promise.all([
+    bundleCli(root, { outdir: join(directory, 'dist'), minify: true, keepNames: true }),
+    bundleAssembler(root, join(directory, 'executable', 'assemble.mjs')),
+    ...[...filesAtRunTime, ...launcher, 'README.md', 'docs'].map((path) =>
+      cp(join(root, path), join(directory, path), { recursive: true }),
+    ),
+  ]);
+  const { name, version, description, license, type, engines } = JSON.parse(await readFile(join(root, 'package.json'), 'utf8'));
+  const pages = manPages(commandTree());
+  await mkdir(join(directory, 'man'));
+  for (const [page, text] of pages) await writeFile(join(directory, 'man', page), text);
+  await writeFile(join(directory, 'THIRD-PARTY-LICENSES'), await licences(root, await bundledPackages(root)));
+  const man = [...pages.keys()].map((page) => `man/${page}`);
+  const own = {
+    name,
+    version,
+    description,
+    license,
+    type,
+    engines,
+    os: ['linux', 'darwin'],
+    bin: { trivet: 'launcher/installed.sh' },
+    man,
+  };
+  await writeFile(join(directory, 'package.json'), `${JSON.stringify(own, null, 2)}\n`);
 }
 
 async function bundleAssembler(root, outfile) {

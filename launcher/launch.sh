@@ -1,5 +1,5 @@
 #!/bin/sh
-# Installs what trivet needs to run from a checkout, then runs a task: demo, test, check, build, executable, release, site, bundle (of the CLI) or tools.
+# Installs what trivet needs to run from a checkout, then runs a task: demo, test, check, build, executable, package, release, site, bundle (of the CLI) or tools.
 # Installs only into node_modules/ and $XDG_CACHE_HOME/trivet, except Debian packages. Can be interrupted and repeated.
 # shellcheck source-path=SCRIPTDIR
 set -eu
@@ -17,9 +17,9 @@ mkdir -p "$cache" "$logs"
 task=${1:-}
 [ $# -eq 0 ] || shift
 case $task in
-  demo | test | check | build | executable | release | site | bundle | tools) ;;
+  demo | test | check | build | executable | package | release | site | bundle | tools) ;;
   *)
-    echo "usage: launcher/launch.sh demo|test|check|build|executable|release|site|bundle|tools [ARGS]" >&2
+    echo "usage: launcher/launch.sh demo|test|check|build|executable|package|release|site|bundle|tools [ARGS]" >&2
     exit 2
     ;;
 esac
@@ -41,6 +41,7 @@ case $task in
     bundle_cli
     exec "$node" "$root/build/ship.mjs" "$@"
     ;;
+  package) exec "$node" "$root/build/prepare.mjs" ;;
   release)
     ensure_release_tools
     exec "$node" "$root/build/release.mjs" "$@"

@@ -23,7 +23,7 @@ install_modules() {
   # Not `npm ci`, which fails if a registry has no packages for other platforms. Both use versions and integrity hashes of the lock file.
   timeouts='--fetch-timeout=60000 --fetch-retry-maxtimeout=10000'
   # shellcheck disable=SC2086 # two options
-  (cd "$folder" && "$npm" install --no-save --ignore-scripts --no-audit --no-fund $timeouts < /dev/null > "$log" 2>&1) ||
+  (cd "$folder" && "$npm" install --no-global --include=dev --no-save --ignore-scripts --no-audit --no-fund $timeouts < /dev/null > "$log" 2>&1) ||
     fail "npm could not install the dependencies" "$log"
   echo "$lock_sum" > "$folder/node_modules/.trivet-stamp"
 }

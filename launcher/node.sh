@@ -1,4 +1,4 @@
-# Finds a Node that runs TypeScript directly, or installs one from npm. Sourced by launch.sh; sets $node and puts it first on PATH.
+# Finds a Node that runs TypeScript directly, or installs one from npm. Sourced by launch.sh and installed.sh; sets $node and puts it first on PATH.
 
 node_version=24.21.0
 
@@ -22,7 +22,7 @@ ensure_node() {
     esac
     home=$cache/node/$node_version
     node=$home/node_modules/node-linux-$flavour/bin/node
-    new_enough "$node" || locked node install_node
+    new_enough "$node" || { mkdir -p "$cache" "$logs" && locked node install_node; }
   fi
   PATH=$(dirname "$node"):$PATH
   export PATH
@@ -37,7 +37,7 @@ install_node() {
   new=$home.new.$$
   mkdir -p "$new"
   cp "$here/node/package.json" "$here/node/package-lock.json" "$new/"
-  (cd "$new" && "$npm" ci --ignore-scripts --no-audit --no-fund < /dev/null > "$log" 2>&1) || fail "npm could not install Node $node_version" "$log"
+  (cd "$new" && "$npm" ci --no-global --ignore-scripts --no-audit --no-fund < /dev/null > "$log" 2>&1) || fail "npm could not install Node $node_version" "$log"
   new_enough "$new${node#"$home"}" || fail "the Node $node_version from npm does not run" "$log"
   rm -rf "$home"
   mv "$new" "$home"
