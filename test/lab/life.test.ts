@@ -16,6 +16,7 @@ import { endLabAfterAll } from './parts/end-lab.ts';
 import { fillSuite } from './parts/fill-suite.ts';
 import { fill, harmingNothing, type Losses } from './parts/in-use.ts';
 import { memberSuite } from './parts/member-suite.ts';
+import { expectOldScriptsToWork } from './parts/old-scripts.ts';
 import { settingsSuite } from './parts/settings-suite.ts';
 
 const name = 'lifetest';
@@ -27,10 +28,13 @@ beforeAll(async () => {
   await labDown(name, { emit });
   lab = (await labUp({ name, shape: { masters: 3, workers: 1, etcd: 0, lb: 0 }, bundle, emit })).lab;
   await trivetOk('up', '-f', file, '-y');
-  await fill(name);
 });
 
 endLabAfterAll(name, file);
+
+test('scripts for earlier releases work', () => expectOldScriptsToWork(name));
+
+test('lab fill puts the cluster in use', async () => void (await fill(name)));
 
 const shared = {
   step: (what: string, work: () => Promise<void>, losses?: Losses) =>

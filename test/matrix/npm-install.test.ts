@@ -36,7 +36,10 @@ test.each([
   const directory = mkdtempSync(join(scratch, 'way-'));
   await shell(script, directory);
   expect(await shell('readlink -f "$(command -v trivet)"', directory)).toContain(`${directory}/prefix/`);
-  await shell(`trivet lab down --name ${name}; trivet lab up --name ${name} --masters 1 --workers 0 --bundle ${await testBundle()}`, directory);
+  await shell(
+    `trivet lab down --name ${name}; trivet lab up --name ${name} --masters 1 --workers 0 --bundle ${await testBundle()}`,
+    directory,
+  );
   // local-care, for which the package must assemble an executable.
   await shell(`sed -i '/controlPlaneEndpoint/d; s/^  scheme:.*/  scheme: local-care/' ${file}; trivet up -f ${file} -y`, directory);
   expect(await shell(`trivet status -f ${file}`, directory)).toContain('local-care');

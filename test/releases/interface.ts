@@ -83,7 +83,7 @@ function typeLines(value: unknown, path: string): readonly string[] {
   if (value === null) return [];
   if (Array.isArray(value)) return [`${path} list`, ...value.flatMap((item) => typeLines(item, `${path}[]`))];
   if (typeof value !== 'object') return [`${path} ${typeof value}`];
-  return Object.entries(value).flatMap(([key, below]) => typeLines(below, `${path}.${key}`));
+  return Object.entries(value).flatMap(([key, below]) => typeLines(below, `${path}.${key.replace(/^m\d$/, 'HOST')}`));
 }
 
 /** By release: the lines of its file with this ending that `present` lacks. */
