@@ -30,7 +30,7 @@ export function endpointMoveTable({ on, trivet, byHand }: EndpointMoveResult): s
   const withoutApi = (move: MeasuredMove | undefined) => measuredSeconds(move && move.withoutApiMs / 1000);
   return [
     markdownTable(
-      ['one control-plane node and two workers', '`trivet endpoint move`', 'seed 000', 'goal'],
+      ['one control-plane node and two workers', '`trivet endpoint move`', 'by hand', 'goal'],
       [
         ['time', measuredSeconds(trivet?.seconds), measuredSeconds(byHand?.seconds), goal(trivet?.seconds ?? Number.NaN, 90, ' s')],
         ['longest time without an API', withoutApi(trivet), withoutApi(byHand), ''],

@@ -31,9 +31,9 @@ export const failoverClusters: readonly FailoverCluster[] = [
     variant: { ...vip, proxy: 'none' },
     sets: [
       { name: 'vip-on-masters/none', fault: 'holder', goal: 0.65 },
-      { name: 'seed 000', fault: 'holder', seed: '000' },
-      { name: 'seed 001 preempt', fault: 'holder', seed: '001-preempt' },
-      { name: 'seed 001 nopreempt', fault: 'holder', seed: '001-nopreempt' },
+      { name: 'guide A', fault: 'holder', seed: '000' },
+      { name: 'guide B preempt', fault: 'holder', seed: '001-preempt' },
+      { name: 'guide B nopreempt', fault: 'holder', seed: '001-nopreempt' },
       { name: 'kube-vip', fault: 'holder', seed: 'kube-vip' },
     ],
   },
@@ -58,14 +58,14 @@ export const failoverClusters: readonly FailoverCluster[] = [
     variant: { ...local, proxy: 'haproxy' },
     sets: [
       { name: 'local-proxy/haproxy', fault: 'master', goal: 0.7, cutGoal: 1.2 },
-      { name: 'seed 001 haproxy', fault: 'master', seed: '001-haproxy' },
+      { name: 'guide B haproxy', fault: 'master', seed: '001-haproxy' },
     ],
   },
   {
     variant: { ...local, proxy: 'nginx' },
     sets: [
       { name: 'local-proxy/nginx', fault: 'master', goal: 1.2 },
-      { name: 'seed 001 nginx', fault: 'master', seed: '001-nginx' },
+      { name: 'guide B nginx', fault: 'master', seed: '001-nginx' },
     ],
   },
 ];

@@ -1,7 +1,7 @@
 /** Renders the tables of failover.ts. */
 
 import { gapSeconds } from './clients-schema.ts';
-import type { Failover, SetResult, Trial } from './failover-result.ts';
+import type { Failover, SetResult } from './failover-result.ts';
 import { type FailoverSet, failoverClusters } from './failover-sets.ts';
 import { goal, markdownTable, median, seconds, worst } from './figures.ts';
 import { describeEnvironment } from './surroundings.ts';
@@ -16,6 +16,8 @@ export function failoverTable({ sets }: Failover): string {
   const lost = trials.reduce((sum, trial) => sum + (trial.lost ?? 0), 0);
   const unread = trials.filter((trial) => trial.lost === undefined).length;
   const failures = known.flatMap(({ result }) => result.failures.map(({ trial, error }) => `${result.name} ${trial}: ${error}`));
+  const byDate = run.map(({ result }) => result.on).toSorted((one, other) => one.date.localeCompare(other.date));
+  const ends = byDate.filter((_, index) => index === 0 || index === byDate.length - 1);
   return [
     markdownTable(
       [
@@ -51,35 +53,10 @@ export function failoverTable({ sets }: Failover): string {
     `${trials.reduce((sum, { acknowledged }) => sum + acknowledged, 0)} acknowledged writes, ${lost} lost${unread === 0 ? '' : ` (not read back in ${unread} trials)`}. Trials without figures: ${failures.length}${failures.map((text) => ` (${text})`).join('')}.`,
     ...known.flatMap(({ result }) => (result.skipped === undefined ? [] : [`${result.name}: ${result.skipped}.`])),
     ...known.flatMap(({ result }) => describeTrap(result)),
-    ...known.flatMap(({ result: { name, afterwards } }) =>
-      afterwards === undefined
-        ? []
-        : [
-            `After ${name}, trivet's own files were restored: \`trivet up\` made ${afterwards.changed} changes, and ${afterwards.problems.length} problems were left.`,
-          ],
-    ),
-    '',
-    markdownTable(
-      [
-        'trial',
-        'lost → holder after',
-        'was etcd leader',
-        'etcd election',
-        '/livez',
-        'reads',
-        'writes',
-        'watch',
-        'kubelet',
-        'own delay',
-        'healthy after',
-        'gap on return',
-      ],
-      run.flatMap(({ result }) => result.trials.map((trial) => trialRow(result.name, trial))),
-    ),
     '',
     ...known.flatMap(({ result: { name, mends } }) => (mends.length === 0 ? [] : [`Fixes of ${name}: ${mends.join('; ')}.`])),
     '',
-    ...new Set(run.map(({ result }) => describeEnvironment(result.on))),
+    ...ends.map(describeEnvironment),
   ]
     .join('\n')
     .replaceAll(/\n{3,}/g, '\n\n');
@@ -129,22 +106,6 @@ function describeTrap({ name, trap }: SetResult): readonly string[] {
   ];
 }
 
-function trialRow(name: string, trial: Trial): readonly string[] {
-  const { clients } = trial;
-  return [
-    `${name} ${trial.trial}`,
-    `${trial.victim} → ${trial.newHolder ?? '–'}`,
-    trial.leaderThere ? 'yes' : 'no',
-    trial.termAfter === undefined || trial.termBefore === undefined ? '–' : trial.termAfter > trial.termBefore ? 'yes' : 'no',
-    ...['new connections', 'linearizable reads', 'writes'].map((probe) => seconds(gapSeconds(clients, probe))),
-    clients.watch === undefined ? '–' : seconds(clients.watch.gapMs / 1000),
-    trial.kubeletMs === undefined ? '–' : seconds(trial.kubeletMs / 1000),
-    `${clients.ownDelayMs} ms`,
-    trial.healedSeconds === undefined ? '–' : seconds(trial.healedSeconds, 0),
-    trial.returnGapMs === undefined ? '–' : seconds(trial.returnGapMs / 1000),
-  ];
-}
-
 function bold(name: string): string {
-  return name.startsWith('seed') || name === 'kube-vip' ? name : `**${name}**`;
+  return name.startsWith('guide') || name === 'kube-vip' ? name : `**${name}**`;
 }

@@ -45,7 +45,7 @@ ${markdownTable(
   ]),
 )}
 
-Watches observe an object that changes ten times a second, each on its own connection. The advertised address in the certificate shows which API server a watch was connected to. Recordings before 13:50 UTC on 2026-11-21 used a name that all certificates share; ignore this column for them.
+Watches observe an object that changes ten times a second, each on its own connection. The advertised address in the certificate shows which API server a watch was connected to. It is not valid for results from before commit f2c97ed.
 
 ${markdownTable(
   [
@@ -78,7 +78,7 @@ ${[...new Set(sorted.map(versionsText))].map((text) => `- ${text}`).join('\n')}
 
 const head = `# The matrix of schemes
 
-Every scheme in a lab with three control-plane nodes and a worker, and with load balancer or etcd hosts if the case needs them. Generated from bench/results/matrix by \`npm run matrix:docs\`. \`npm run test:matrix\` records the results, \`npm test\` those of some cases. Each case creates a cluster (some start with one control-plane node and grow to three), runs \`trivet up\` and \`trivet plan\` again, powers hosts off by [drills](drills.md), and resets the cluster.
+Every scheme in a lab with three control-plane nodes and a worker, and with load balancer or etcd hosts if the case needs them. Generated from bench/results/matrix by \`npm run matrix:docs\`. \`npm run test:matrix\` records the results. Each case creates a cluster (some start with one control-plane node and grow to three), runs \`trivet up\` and \`trivet plan\` again, powers hosts off by [drills](drills.md), and resets the cluster.
 
 Clients outside use the endpoint. If it is node-local, they use the control-plane nodes directly, and try the next one after 0.3 s without a connection. Clients on the worker use the same endpoint as its kubelet. New connections are opened every 50 ms, with a timeout of 1 s. Silent connections are closed after 6 s, as trivet configures it for kubelets. The kubelet's watch is measured twice a second, by pods that are bound to its node directly and that it must reject.
 `;

@@ -21,6 +21,7 @@ export interface Words {
   readonly yours: string;
   readonly refuted: string;
   readonly overBudget: string;
+  readonly inconclusive: string;
   /** Below the table. */
   readonly legend: string;
 }
@@ -43,11 +44,12 @@ function measured(variant: string, fault: SurvivableFault, { drills, results, ma
   const tries = drills.filter(({ refutes }) => refutes === fault).map(({ name }) => name);
   const own = results.filter(({ recording: { header } }) => header.scheme === variant && tries.includes(header.drill));
   const worst = own.toSorted((a, b) => severity(b) - severity(a))[0];
-  if (worst !== undefined && outcomeOf(worst) !== 'inconclusive') {
+  if (worst !== undefined) {
     const gapMs = longestNewConnectionsMs(worst);
     const time = gapMs === undefined ? 'ok' : `${(gapMs / 1000).toFixed(2)} s`;
     const outcome = outcomeOf(worst);
-    return outcome === 'survived' ? time : `**${outcome === 'refuted' ? words.refuted : words.overBudget}: ${time}**`;
+    const word = { refuted: words.refuted, 'over budget': words.overBudget, inconclusive: words.inconclusive };
+    return outcome === 'survived' ? time : `**${word[outcome]}: ${time}**`;
   }
   const gapMs = ofMatrix(variant, fault, matrix);
   return gapMs === undefined ? undefined : `${(gapMs / 1000).toFixed(2)} s ᵐ`;
@@ -109,8 +111,9 @@ export const english: Words = {
   yours: 'depends',
   refuted: 'refuted',
   overBudget: 'over budget',
+  inconclusive: 'inconclusive',
   legend:
-    'The longest time in which a client could not open a new connection, measured by `trivet drill`, which also checks that no acknowledged write is lost ([all results](docs/drill-results.md)). "no": the scheme does not claim to survive this. "depends": on your load balancer. "–": not applicable. ᵐ: from [the matrix](docs/matrix.md).',
+    'The longest time in which a client could not open a new connection, measured by `trivet drill`, which also checks that no acknowledged write is lost ([all results](docs/drill-results.md)). "inconclusive": over its budget, while the clients themselves were delayed. "no": the scheme does not claim to survive this. "depends": on your load balancer. "–": not applicable. ᵐ: from [the matrix](docs/matrix.md).',
 };
 
 export const chinese: Words = {
@@ -129,6 +132,7 @@ export const chinese: Words = {
   yours: '视情况',
   refuted: '未通过',
   overBudget: '超出预期',
+  inconclusive: '无法判定',
   legend:
-    '表中为故障期间客户端无法建立新连接的最长时间，由 `trivet drill` 实测；每次演练后还会逐条核对已确认的写入（[全部结果](docs/drill-results.md)）。“不支持”：该方案不保证能承受此故障；“视情况”：取决于您的负载均衡器；“–”：不适用；ᵐ：取自[方案矩阵测试](docs/matrix.md)。',
+    '表中为故障期间客户端无法建立新连接的最长时间，由 `trivet drill` 实测；每次演练后还会逐条核对已确认的写入（[全部结果](docs/drill-results.md)）。“无法判定”：超出预期，但客户端自身也有延迟；“不支持”：该方案不保证能承受此故障；“视情况”：取决于您的负载均衡器；“–”：不适用；ᵐ：取自[方案矩阵测试](docs/matrix.md)。',
 };

@@ -37,7 +37,7 @@ describe('survivedTable', () => {
   it('shows the worst result of each claim’s drills', () => {
     expect(cellOf([])).toBe('not measured');
     expect(cellOf([pass])).toBe('0.60 s');
-    expect(cellOf([cut])).toBe('not measured');
+    expect(cellOf([cut])).toMatch(/^\*\*inconclusive: /);
     expect(cellOf([pass, over])).toBe('**over budget: 1.00 s**');
     expect(cellOf([over, lost, pass])).toBe('**refuted: 0.60 s**');
   });
