@@ -18,12 +18,14 @@ export interface Changes {
   readonly leaving: readonly LeavingHost[];
   /** kubeadm's ConfigMaps change. */
   readonly settings: boolean;
-  /** kube-proxy and CoreDNS change, and nodes are drained. */
+  /** kube-proxy and CoreDNS change. */
   readonly rollout: boolean;
+  /** Nodes are still to be drained. */
+  readonly drains?: boolean;
 }
 
 /** Empty if the run needs none. `node`: the name of any node. */
-export function writesOf({ joining, leaving, settings, rollout }: Changes, node: string): readonly Write[] {
+export function writesOf({ joining, leaving, settings, rollout, drains }: Changes, node: string): readonly Write[] {
   const gone = leaving.filter(({ host }) => host.roles.includes('master') || host.roles.includes('worker'));
   const joins = joining.length > 0;
   const isRecorded = ({ host, state }: LeavingHost) =>
@@ -34,6 +36,7 @@ export function writesOf({ joining, leaving, settings, rollout }: Changes, node:
     ...(gone.some(isRecorded) ? [create('record a host that leaves', `${system}/configmaps`, 'trivet-removed-trial')] : []),
     ...(settings || rollout ? ['kubeadm-config', 'kubelet-config', 'kube-proxy'].map(changeConfigMap) : []),
     ...(rollout ? [changeKubeProxy] : []),
+    ...(drains ? [evictPod] : []),
     // CoreDNS has a replica for each control-plane node.
     ...(rollout || [...joining, ...gone.map(({ host }) => host)].some(({ roles }) => roles.includes('master')) ? [changeDns] : []),
     ...gone.flatMap(({ host: { name } }): readonly Write[] => [
@@ -64,6 +67,15 @@ function joinWrites(name: string): readonly Write[] {
 const startPod: Write = {
   ...create('start pods in kube-system', `${system}/pods`, 'trivet-trial', {
     spec: { priorityClassName: 'system-node-critical', containers: [{ name: 'pause', image: 'registry.k8s.io/pause:3.10' }] },
+  }),
+  sample: true,
+};
+
+/** There is no such pod: webhooks are asked before the API looks for it. */
+const evictPod: Write = {
+  ...create('evict pods', '/api/v1/namespaces/default/pods/trivet-trial/eviction', 'trivet-trial', {
+    apiVersion: 'policy/v1',
+    kind: 'Eviction',
   }),
   sample: true,
 };

@@ -37,10 +37,12 @@ export async function removalEffects(
   const evicted = doomed.filter(({ node }) => drained.has(node));
   const unasked = doomed.filter(({ node, ready: serves }) => serves && ready.has(node) && !drained.has(node));
   const seconds = Math.max(0, ...live.map(({ drainSeconds }) => drainSeconds));
+  const rejoins = cluster.leaving?.filter((one) => one.state === 'serving' && cluster.hosts.some(({ name }) => name === one.host.name));
+  const returning = nodesOf(rejoins?.map((one) => one.host) ?? [], seen.nodes);
   const destroys = [
     doomed.flatMap((pod) => (pod.controller === undefined ? [`the pod ${pod.id} on ${pod.node}: no controller starts it again`] : [])),
     emptyDirs(seen.pods.filter(({ ended, isStatic }) => !ended && !isStatic)),
-    localVolumes(seen, hosts),
+    localVolumes({ ...seen, volumes: seen.volumes.filter((volume) => !staysWith(returning, volume)) }, hosts),
     [...new Set(unasked.flatMap((pod) => seen.budgets.get(pod.namespace)?.filter((budget) => covers(budget, pod)) ?? []))].map(
       ({ metadata }) => `the protection of the disruption budget ${metadata.namespace}/${metadata.name}: its pods stop without an eviction`,
     ),
@@ -169,6 +171,11 @@ function emptyDirs(pods: readonly Pod[]): readonly string[] {
   return pods.flatMap(({ id, node, emptyDirs: names }) =>
     names.length === 0 ? [] : [`the emptyDir data of the pod ${id} on ${node}: ${names.join(', ')}`],
   );
+}
+
+/** Its pod waits for one of these nodes, and finds its files again. */
+function staysWith(returning: readonly KubeNode[], { spec: { nodeAffinity } }: Volume): boolean {
+  return nodeAffinity !== undefined && returning.some((node) => selectsNode(nodeAffinity.required, node));
 }
 
 /** A hostPath volume may name no node: its data are where its pod runs. */

@@ -22,6 +22,7 @@ export async function writeProblems(cluster: Cluster, leaving: readonly LeavingH
     leaving,
     settings: before !== undefined && !sameSettings({ ...before }, { ...wantedSettings(cluster, before) }),
     rollout: cluster.upgradesFrom !== undefined || cluster.movesEndpoint === true,
+    drains: cluster.upgradesFrom !== undefined || leaving.some(({ state, drainSeconds }) => state === 'serving' && drainSeconds > 0),
   };
   const awaited = nodes.filter(({ annotations }) => annotations[awaitFinalizers] === 'true').map(({ name }) => name);
   return refusedWrites(master, writesOf(changes, master.name), new Set(awaited), read);

@@ -98,7 +98,7 @@ export function drainSuite({ step, cluster }: DrainSuite): void {
     const volume = 'kubernetes.io/csi/disk.example.org^gone';
     const isDetached = async () =>
       (await run('components/drain/drain.sh', { address: '192.0.2.11', mark: 'leaving' }, 'detached', volume)).code === 0;
-    await kubectl(`create -f - << 'END'\n${deadNode}\nEND`);
+    await kubectl(`create --validate=false -f - << 'END'\n${deadNode}\nEND`);
     try {
       await until('the volume is requested', 30, async () => (await attachment()) !== '');
       await patch(await attachment(), { attached: true });

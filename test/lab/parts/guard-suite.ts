@@ -36,7 +36,7 @@ export function guardSuite({ step, cluster }: GuardSuite): void {
   });
 
   step('replace names a webhook that is down and a finalizer, and their remedies work', async () => {
-    const rules = [{ apiGroups: [''], apiVersions: ['v1'], operations: ['CREATE'], resources: ['secrets'] }];
+    const rules = [{ apiGroups: [''], apiVersions: ['v1'], operations: ['CREATE'], resources: ['secrets', 'pods/eviction'] }];
     const clientConfig = { service: { namespace: 'default', name: 'absent' } };
     const hook = {
       name: 'down.example.com',
@@ -53,6 +53,7 @@ export function guardSuite({ step, cluster }: GuardSuite): void {
       const message = await refused('replace', 'w1');
       expect(message).toContain('would refuse to create a join token: the webhook down.example.com does not answer');
       expect(message).toContain('would refuse to delete the node w1: it has the finalizers ["example.com/hold"]');
+      expect((await run('remove', 'w2', '--dry-run')).stderr).toContain('would refuse to evict pods: the webhook down.example.com');
       const remedies = [...message.matchAll(/kubectl (patch .*')/g)].map(([, args = '']) => args);
       expect(remedies).toHaveLength(2);
       for (const remedy of remedies) await kubectl(remedy);
@@ -74,6 +75,7 @@ export function guardSuite({ step, cluster }: GuardSuite): void {
     const seen = await on('m1', 'systemctl stop watch-w1; cat /run/watch-w1');
     expect(code, stderr).toBe(0);
     expect(stderr).toMatch(/This destroys:\n(.*\n)*.*the pod shop\/debug-w1/);
+    expect(stderr).not.toContain('PersistentVolume');
     expect(stderr).toContain('virtual-1 is a node of this cluster, but not in the cluster file');
     const states = seen.split('\n').filter((line) => !line.startsWith(before));
     expect(states).not.toEqual([]);
