@@ -81,7 +81,7 @@ describe('stateFile', () => {
     ['cut short', '{"kind":"trivet-care-members","ver', 'it is not JSON'],
     ['empty', '', 'it is not JSON'],
     ['another program’s', '{"kind":"other"}', 'it is not a member list of a supported version'],
-    ['a later version’s', '{"kind":"trivet-care-members","version":2}', 'it is not a member list of a supported version'],
+    ['a later version’s', '{"kind":"trivet-care-members","version":2}', 'a newer trivet has written it'],
     ['without members', content({ members: [] }), 'it lists no members'],
     ['with a host name', content({ members: ['evil.example:6443'] }), 'one of its members is not an address'],
     ['without a time', content({ savedAt: 'then' }), 'its time is not valid'],

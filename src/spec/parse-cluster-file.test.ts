@@ -133,7 +133,7 @@ const cases: readonly (readonly [name: string, from: string, to: string, ...expe
   ['unknown key at the top', 'kind: Cluster', 'kind: Cluster\nkin: 1', '3:1 kin: unknown key'],
   ['key for another place', 'roles: [worker]', 'roles: [worker], user: x', '15:56 spec.hosts[3].user: unknown key; write ssh: {user: …}'],
   ['missing key', 'name: w1, ', '', '15:7 spec.hosts[3].name: missing'],
-  ['wrong API version', 'v1alpha1', 'v2', '1:13 apiVersion: "trivet.dev/v2" is not valid'],
+  ['wrong API version', 'v1alpha1', 'v2', '1:13 apiVersion: the format of a newer trivet'],
   ['version as a number', 'v1.34.4', '1.34', '6:25 spec.kubernetes.version: 1.34 is incomplete: write v1.34.4'],
   ['wrong type for a list', 'roles: [worker]', 'roles: worker', '15:46 spec.hosts[3].roles: "worker" is not valid'],
   ['wrong type for a map', '{name: demo}', 'demo', '3:11 metadata: "demo" is not valid'],

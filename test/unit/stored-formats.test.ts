@@ -45,9 +45,11 @@ test.each(samples('*.yaml'))('the cluster file %s', (sample) => {
   const read = (text: string) => parseClusterFile(text, { path: sample, directory: '/', home: '/root' });
   const result = read(textOf(sample));
   if (result.kind !== 'ok') return expect.fail(JSON.stringify(result.problems));
-  const { metadata, spec } = parse(textOf(sample));
+  const { metadata, spec } = parse(textOf(sample).replaceAll('~/', '/root/'));
   expect(parse(renderClusterFile(result.spec, { full: true }))).toMatchObject({ metadata, spec: { hosts: spec.hosts } });
-  expect(read(textOf(sample).replace('v1alpha1', 'v1beta1'))).toMatchObject({ problems: [{ message: 'the format of a newer trivet' }] });
+  expect(read(textOf(sample).replace('trivet.dev/v1alpha1', 'trivet.dev/v1beta1'))).toMatchObject({
+    problems: [{ message: 'the format of a newer trivet' }],
+  });
 });
 
 test.each(samples('bundle'))('the bundle %s', async (sample) => {
@@ -55,7 +57,13 @@ test.each(samples('bundle'))('the bundle %s', async (sample) => {
   const { files, versions = [JSON.parse(text)] } = JSON.parse(text);
   vi.stubEnv('XDG_CACHE_HOME', scratch);
   const contents = await verifyBundle(join(releases, sample));
-  expect(contents).toMatchObject({ files, versions: versions.map(({ kubernetesVersion }: never) => ({ kubernetesVersion })) });
+  for (const [index, version] of versions.entries()) {
+    const own = files.filter((file: { versions?: string[] }) => file.versions?.includes(version.kubernetesVersion) ?? true);
+    expect(contents.versions[index]).toMatchObject({
+      ...version,
+      files: own.map(({ versions: _, ...file }: { versions?: string[] }) => file),
+    });
+  }
   expect(parseManifest(later(text))).toEqual({ problems: [expect.stringContaining('a newer trivet')] });
 });
 

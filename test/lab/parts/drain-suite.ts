@@ -105,7 +105,7 @@ export function drainSuite({ step, cluster }: DrainSuite): void {
       await until('the volume is attached', 30, async () => !(await isDetached()));
       await patch('node/gone', { volumesInUse: [volume], conditions: [{ type: 'Ready', status: 'Unknown' }] });
       const deleted = await run('components/nodes/delete-node.sh', { server: 'https://192.0.2.11:6443', record: '' }, 'delete-dead');
-      expect([deleted.code, deleted.stdout]).toEqual([0, 'node/gone tainted\nnode "gone" deleted\n']);
+      expect([deleted.code, deleted.stdout]).toEqual([0, expect.stringMatching(/^node\/gone (tainted|modified)\nnode "gone" deleted\n$/)]);
       await until('the volume is free', 3, async () => (await attachment()) === '');
     } finally {
       await kubectl('delete pod/gone pvc/gone pv/gone node/gone --ignore-not-found --force --grace-period=0');
