@@ -12,7 +12,7 @@ import { emit, quick, testBundle, trivetOk } from './on-lab.ts';
 import { backupSuite } from './parts/backup-suite.ts';
 import { certsSuite } from './parts/certs-suite.ts';
 import { doctorSuite } from './parts/doctor-suite.ts';
-import { endLabAfterAll } from './parts/end-lab.ts';
+import { endLabAfterAll, keptLab } from './parts/end-lab.ts';
 import { fillSuite } from './parts/fill-suite.ts';
 import { fill, harmingNothing, type Losses } from './parts/in-use.ts';
 import { memberSuite } from './parts/member-suite.ts';
@@ -24,11 +24,16 @@ const file = labDirectories(name).clusterFile;
 let lab: Lab;
 
 beforeAll(async () => {
+  lab = (await keptLab(name)) ?? (await createCluster());
+});
+
+async function createCluster(): Promise<Lab> {
   const bundle = await testBundle();
   await labDown(name, { emit });
-  lab = (await labUp({ name, shape: { masters: 3, workers: 1, etcd: 0, lb: 0 }, bundle, emit })).lab;
+  const made = await labUp({ name, shape: { masters: 3, workers: 1, etcd: 0, lb: 0 }, bundle, emit });
   await trivetOk('up', '-f', file, '-y');
-});
+  return made.lab;
+}
 
 endLabAfterAll(name, file);
 

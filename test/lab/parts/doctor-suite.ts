@@ -37,7 +37,7 @@ async function findingsOf(file: string): Promise<readonly Finding[]> {
 
 /** What `trivet lab fill` adds may deserve a warning, but never an error. */
 function isAboutFill({ severity, message }: Finding): boolean {
-  return severity !== 'error' && /virtual-1|metrics\.k8s\.io|example-policy|secrets\.example\.com/.test(message);
+  return severity !== 'error' && /virtual-1|metrics\.k8s\.io|example-policy|secrets\.example\.com|: 2 replicas instead of 3$/.test(message);
 }
 
 /** Neither errors nor warnings. */
