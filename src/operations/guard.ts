@@ -51,25 +51,19 @@ export function guarded<Request, Outcome>(
     const leaving = [...(cluster.leaving ?? []), ...leavingNext];
     // 1. Does the file fit this cluster?
     if (preflight) await refuseOtherCluster(cluster, read, { anyTopology });
-    const needsWrites = !('writes' in exempt) && proposal.operation !== undefined;
-    const askCluster = async () => {
-      const joinedBefore = leavingNext.length === 0 ? [] : await joiningNodes(cluster, read);
-      return Promise.all([
-        // A dry run never reaches etcd.
-        needsWrites && !('alarms' in exempt) ? etcdAlarms.run({ cluster, hosts: [], read }) : [],
-        needsWrites ? writeProblems(cluster, leaving, read) : [],
-        removalEffects(cluster, leaving, read, joinedBefore),
-        lostLabels(cluster, leaving, read),
-      ]);
-    };
-    // Saves round trips, unless the answers would be outdated after the wait for a dead host. Its failure counts only in its turn.
-    const early = leaving.some(({ state }) => state === 'unreachable') ? undefined : askCluster();
-    early?.catch(() => undefined);
     report(site, await fileProblems(cluster, exempt, read), 'the cluster file does not fit the running cluster');
     // 2. Is what we believe true?
     await refuseLivingNodes(site, cluster, leaving, read);
     // 3. Will the cluster let us finish? 4. What is destroyed?
-    const [alarms, writes, drain, labels] = await (early ?? askCluster());
+    const joinedBefore = leavingNext.length === 0 ? [] : await joiningNodes(cluster, read);
+    const needsWrites = !('writes' in exempt) && proposal.operation !== undefined;
+    const [alarms, writes, drain, labels] = await Promise.all([
+      // A dry run never reaches etcd.
+      needsWrites && !('alarms' in exempt) ? etcdAlarms.run({ cluster, hosts: [], read }) : [],
+      needsWrites ? writeProblems(cluster, leaving, read) : [],
+      removalEffects(cluster, leaving, read, joinedBefore),
+      lostLabels(cluster, leaving, read),
+    ]);
     report(site, [...alarms, ...writes, ...drain.problems], 'the cluster would not let this operation finish');
     return { ...proposal, destroys: [...destroys, ...drain.destroys, ...labels] };
   };
