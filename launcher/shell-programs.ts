@@ -4,7 +4,7 @@ import { createHash } from 'node:crypto';
 import { existsSync, globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-const programs = ['src/**/*.sh', 'test/fake-host/*.sh', 'bench/*.sh', 'build/release/install.sh', 'launcher/launch.sh'];
+const programs = ['src/**/*.sh', 'test/fake-host/*.sh', 'bench/*.sh', 'build/release/install.sh', 'launcher/{launch,installed}.sh'];
 /** What programs read with `.`: a change there concerns all of them. */
 const sourced = ['launcher/*.sh', 'bench/parts/*.sh'];
 

@@ -133,14 +133,17 @@ function dnsSteps(cluster: Cluster, host: Host, have: DnsWorkloads, former?: Dns
     const idle = deleteStep(host, 'addons/dns-other', `delete the ${otherTarget}, which has no running pods`, otherTarget);
     return [...claim, create, ...(other.available === 0 ? [idle] : [])];
   }
-  if (wanted.annotations[dnsRecord] === JSON.stringify(next)) return [];
+  const asUsers = { ...next, scaledByUser: true } as const;
+  if ([next, asUsers].some((record) => wanted.annotations[dnsRecord] === JSON.stringify(record))) return [];
+  const isScaled =
+    former?.as === 'deployment' && next.as === 'deployment' && (former.scaledByUser || wanted.spec.replicas !== former.replicas);
   const change = former === undefined ? dnsPatch(cluster) : dnsChange(cluster, former, wanted.spec);
   const nothingToLose = former === undefined && wanted.available === 0 && other === undefined && next.as === 'deployment';
   return [
     ...claim,
     ...(nothingToLose ? [scaleDownStep(host, 'addons/dns-begin', 'delete the DNS pods that wait for a node', target)] : []),
     patchStep(host, 'addons/dns', isPatched({ spec: wanted.spec }, change) ? recordTitle : title, target, {
-      ...recordPatch(next),
+      ...recordPatch(isScaled ? asUsers : next),
       ...change,
     }),
   ];

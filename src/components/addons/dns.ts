@@ -39,6 +39,8 @@ export const dnsRecord = 'trivet.dev/dns';
 export interface DnsSettings extends DnsOptions {
   readonly replicas: number;
   readonly tolerations: readonly JsonObject[];
+  /** Only in the record. The user's number stays theirs, also while the cluster file happens to ask for the same. */
+  readonly scaledByUser?: true;
 }
 
 export function dnsSettings(cluster: ClusterSpec): DnsSettings {
@@ -71,7 +73,8 @@ export function dnsChange(cluster: ClusterSpec, former: DnsSettings, live: JsonO
   const next = dnsSettings(cluster);
   const before = scale(former);
   const untouched = Object.entries(scale(next)).filter(
-    ([key, value]) => !isDeepStrictEqual(before[key], value) && isDeepStrictEqual(live[key], before[key]),
+    ([key, value]) =>
+      !isDeepStrictEqual(before[key], value) && isDeepStrictEqual(live[key], before[key]) && !(key === 'replicas' && former.scaledByUser),
   );
   const pod = podOf(live);
   const { nodeAffinity: _, ...otherAffinity } = asObject(pod.affinity);

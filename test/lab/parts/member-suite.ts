@@ -43,10 +43,15 @@ export function memberSuite({ step, cluster }: MemberSuite): void {
     await healthy(2);
   });
 
-  step('with its line back, it is cleaned and joins again', async () => {
-    await trivetOk('join', '--master', 'm3=192.0.2.13', '-f', file(), '-y');
-    await healthy(3);
-  });
+  step(
+    'with its line back, it is cleaned and joins again',
+    async () => {
+      await trivetOk('join', '--master', 'm3=192.0.2.13', '-f', file(), '-y');
+      await healthy(3);
+    },
+    // Its disk still has the files of the pods that died with it.
+    { dead: ['m3'] },
+  );
 
   step(
     'up recognises the founder after a reinstallation under its old name, and replaces its member',

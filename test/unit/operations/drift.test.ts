@@ -107,4 +107,13 @@ describe.each(['this', 'an earlier'])('a cluster of %s release', (release) => {
     await run(fake, clusterOf(file));
     expect([fake.workloads.has('daemonset/coredns'), fake.workloads.get(dns)?.replicas]).toEqual([true, 3]);
   });
+
+  test('replicas that were set by hand stay after the file has asked for the same number, and then for another', async () => {
+    const { fake, edit } = inUse();
+    edit(dns, { spec: { replicas: 2 } });
+    const cluster = clusterOf(file);
+    await run(fake, { ...cluster, hosts: cluster.hosts.filter(({ name }) => name !== 'm3') }, ['addons']);
+    await run(fake, cluster, ['addons']);
+    expect([fake.workloads.get(dns), await run(fake, cluster, ['addons'])]).toMatchObject([{ spec: { replicas: 2 } }, []]);
+  });
 });
