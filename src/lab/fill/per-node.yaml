@@ -1,18 +1,18 @@
 # For each of the first two workers: a local volume, and a pod without a controller.
 - apiVersion: v1
   kind: PersistentVolume
-  metadata: {name: db-$NODE}
+  metadata: { name: db-$NODE }
   spec:
     storageClassName: example-local
-    capacity: {storage: 1Mi}
+    capacity: { storage: 1Mi }
     accessModes: [ReadWriteOnce]
-    local: {path: /srv/volumes/db}
+    local: { path: /srv/volumes/db }
     nodeAffinity:
-      required: {nodeSelectorTerms: [{matchExpressions: [{key: kubernetes.io/hostname, operator: In, values: [$NODE]}]}]}
+      required: { nodeSelectorTerms: [{ matchExpressions: [{ key: kubernetes.io/hostname, operator: In, values: [$NODE] }] }] }
 
 - apiVersion: v1
   kind: Pod
-  metadata: {name: debug-$NODE, namespace: shop}
+  metadata: { name: debug-$NODE, namespace: shop }
   spec:
     nodeName: $NODE
-    containers: [{name: hello, image: trivet.dev/hello:v1}]
+    containers: [{ name: hello, image: trivet.dev/hello:v1 }]
