@@ -85,6 +85,7 @@ test.each(samples('receipt.ndjson'))('the receipt %s', (sample) => {
   expect(() => parseReceipt(lines.map(later).join('\n'))).toThrow(expect.objectContaining(newer));
 });
 
+// Its etcd.db has the size of the snapshot, but not its content, which has keys.
 test.each(samples('backup.tar.gz'))('the backup %s', async (sample) => {
   const archive = gunzipSync(readFileSync(join(releases, sample))).toString('latin1');
   const { manifest, files } = await readBackup(join(releases, sample));

@@ -8,7 +8,7 @@ import { readBackup } from './read-backup.ts';
 
 const manifest = {
   ...{ formatVersion: 1, name: '20261218T165003Z-m1', cluster: 'c', host: 'm1', at: '2026-12-18T16:50:03Z', reason: 'timer' },
-  ...{ revision: 1000, keys: 800, bytes: 20_480, caSha256: 'ca', kubernetesVersion: 'v1.34.4' },
+  ...{ revision: 1000, keys: 800, bytes: 300_000, caSha256: 'ca', kubernetesVersion: 'v1.34.4' },
 };
 
 test('readBackup: lists the packed keys, also one that was added as docs/backup.md describes', async () => {
@@ -34,6 +34,8 @@ tar -czf ../with-key.tar.gz manifest.json encryption files.tar etcd.db`);
   run(`echo keys > was/etc/e.yaml; echo /etc/e.yaml > encryption; tar -chf files.tar -C was etc/e.yaml etc/e.yaml
 tar -czf encrypted.tar.gz manifest.json encryption files.tar etcd.db`);
   expect((await readBackup(join(root, 'encrypted.tar.gz'))).encryption?.reveal()).toBe('keys\n');
+  run('truncate -s 5000 etcd.db; tar -czf short.tar.gz manifest.json encryption files.tar etcd.db');
+  await expect(readBackup(join(root, 'short.tar.gz'))).rejects.toThrow('its etcd.db has 5000 bytes instead of 300000');
   // Cut off in the packed keys, and in the data.
   for (const bytes of [20_000, 100_000]) {
     run(`head -c ${bytes} backup.tar.gz > half.tar.gz`);

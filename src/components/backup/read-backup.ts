@@ -61,6 +61,7 @@ async function contentOf(source: ReadStream, entries: 'first' | 'all'): Promise<
   let manifest: BackupManifest | undefined;
   let files: ReadonlyMap<string, Buffer> = new Map();
   let encryptionPath = '';
+  let dataBytes = 0;
   const tar = extract();
   const fail = (error: Error) => tar.destroy(error);
   source.once('error', fail).pipe(createGunzip()).once('error', fail).pipe(tar);
@@ -72,10 +73,15 @@ async function contentOf(source: ReadStream, entries: 'first' | 'all'): Promise<
       if (entries === 'first') break;
       if (entry.header.name === 'encryption') encryptionPath = (await contentOfEntry(entry)).toString().trim();
       if (entry.header.name === 'files.tar') files = await filesIn(await contentOfEntry(entry));
+      if (entry.header.name === 'etcd.db') dataBytes = entry.header.size ?? 0;
       entry.resume();
     }
   } finally {
     source.destroy();
+  }
+  // The checksum does not notice it in a backup that was packed again.
+  if (entries === 'all' && manifest !== undefined && dataBytes !== manifest.bytes) {
+    throw new Error(`its etcd.db has ${dataBytes} bytes instead of ${manifest.bytes}`);
   }
   const encryption = files.get(encryptionPath.slice(1));
   return { manifest, files: [...files.keys()], ...(encryption && { encryption: new Secret(encryption.toString()) }) };
