@@ -12,12 +12,12 @@ const run = (outputs: Readonly<Record<string, string>>) =>
     read: async ({ name }, fact) => fact.parse({ code: 0, stdout: outputs[name] ?? '', stderr: '' }),
   });
 
-test("webhooks: one that blocks the cluster's own writes is an error, one for users' pods a warning", async () => {
+test("webhooks: one that blocks the cluster's own writes, or users' pods, is an error", async () => {
   expect(
     await run({ m2: `answered\n${refusal(4, 'a.example.org')}${refusal(5, 'a.example.org')}${refusal(6, 'b.example.org')}` }),
   ).toMatchObject([
     { severity: 'error', message: expect.stringMatching(/a.example.org .* ConfigMaps in kube-system, Secrets in kube-system$/) },
-    { severity: 'warning', message: expect.stringMatching(/b.example.org .* pods in default$/) },
+    { severity: 'error', message: expect.stringMatching(/b.example.org .* pods in default$/) },
   ]);
 });
 

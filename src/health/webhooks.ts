@@ -38,11 +38,9 @@ function writesOn(node: string) {
     create('pods in kube-system', '/api/v1/namespaces/kube-system/pods', pod),
     create('ConfigMaps in kube-system', '/api/v1/namespaces/kube-system/configmaps', { metadata }),
     create('Secrets in kube-system', '/api/v1/namespaces/kube-system/secrets', { metadata }),
-    create(usersWrite, '/api/v1/namespaces/default/pods', pod),
+    create('pods in default', '/api/v1/namespaces/default/pods', pod),
   ];
 }
-
-const usersWrite = 'pods in default';
 
 /** Only if a webhook can refuse, and on one connection. Webhooks have 30 s at most. */
 function trial({ name, internalAddress }: Host): Fact<{ readonly answered: boolean; readonly problems: readonly Problem[] }> {
@@ -82,7 +80,7 @@ grep -H 'failed calling webhook' *`;
       const problems = [...Map.groupBy(refused, ([, , webhook]) => webhook)].map(([webhook, matches]): Problem => {
         const what = matches.map(([, index]) => writes[Number(index)]?.what);
         return {
-          severity: what.every((each) => each === usersWrite) ? 'warning' : 'error',
+          severity: 'error',
           check: 'webhooks',
           message: `the admission webhook ${webhook} does not answer, so the cluster refuses to write ${what.join(', ')}`,
           remedy: `find its configuration: kubectl get validatingwebhookconfigurations,mutatingwebhookconfigurations -o 'custom-columns=KIND:.kind,NAME:.metadata.name,WEBHOOKS:.webhooks[*].name'. Repair its pods, or let writes pass: kubectl patch KIND NAME -p '{"webhooks":[{"name":"${webhook}","failurePolicy":"Ignore"}]}'`,

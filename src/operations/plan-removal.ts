@@ -115,6 +115,11 @@ function unlisted(cluster: Cluster, { nodes: known, members }: LivingCluster, na
   const member = members.find((one) => one.name === name);
   const address = node?.internalAddress ?? (member === undefined ? undefined : new URL(member.clientUrl).hostname);
   const [first] = cluster.hosts;
+  if (node !== undefined && address === undefined) {
+    throw new Failure('USAGE', `the node ${name} is not in the cluster file and has no address, so trivet has no host to clean`, {
+      remedy: `to delete only the node: kubectl delete node ${name}`,
+    });
+  }
   if (address === undefined || first === undefined) {
     throw unknownHost(name, `the cluster ${cluster.name}`, [...cluster.hosts, ...known, ...members]);
   }

@@ -100,6 +100,7 @@ async function problemOf({ write, status, message }: Refusal, master: Host, read
       `repair it (kubectl describe ${object}), or let requests pass while it is down: kubectl patch ${object} -p '${ignore}'`,
     );
   }
+  if (write.onlyAsks) return [];
   const quota = /exceeded quota: ([^,\s]+)/.exec(message)?.[1];
   if (quota !== undefined) return problem(message, `raise it: kubectl -n kube-system edit resourcequota ${quota}`);
   if (['000', '429'].includes(status) || status.startsWith('5')) {

@@ -11,6 +11,8 @@ export interface Write {
   readonly body: JsonObject;
   /** It stands for an object that a kubelet or a controller writes. A rule may deny it and admit the real one. */
   readonly sample?: true;
+  /** It is so unlike the real object that a denial says nothing: only a webhook that is down counts. */
+  readonly onlyAsks?: true;
 }
 
 export interface Changes {
@@ -64,12 +66,27 @@ function joinWrites(name: string): readonly Write[] {
   ];
 }
 
+const pause = { name: 'pause', image: 'registry.k8s.io/pause:3.10' };
+
 const startPod: Write = {
   ...create('start pods in kube-system', `${system}/pods`, 'trivet-trial', {
-    spec: { priorityClassName: 'system-node-critical', containers: [{ name: 'pause', image: 'registry.k8s.io/pause:3.10' }] },
+    spec: { priorityClassName: 'system-node-critical', containers: [pause] },
   }),
   sample: true,
 };
+
+/** Conforms to the strictest Pod Security Standard, which is checked before validating webhooks are asked. */
+export function successorOf(pod: { readonly id: string; readonly namespace: string; readonly labels: JsonObject }): Write {
+  const securityContext = {
+    allowPrivilegeEscalation: false,
+    runAsNonRoot: true,
+    capabilities: { drop: ['ALL'] },
+    seccompProfile: { type: 'RuntimeDefault' },
+  };
+  const body = { metadata: { name: 'trivet-trial', labels: pod.labels }, spec: { containers: [{ ...pause, securityContext }] } };
+  const path = `/api/v1/namespaces/${pod.namespace}/pods`;
+  return { what: `start a successor of the pod ${pod.id}`, method: 'POST', path, body, onlyAsks: true };
+}
 
 /** There is no such pod: webhooks are asked before the API looks for it. */
 const evictPod: Write = {

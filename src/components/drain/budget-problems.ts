@@ -8,7 +8,7 @@ import type { Pod } from './pods.ts';
 
 export interface Budget {
   readonly metadata: Metadata;
-  readonly spec: { readonly selector?: Selector; readonly unhealthyPodEvictionPolicy?: string };
+  readonly spec: { readonly selector?: Selector; readonly minAvailable?: number | string; readonly unhealthyPodEvictionPolicy?: string };
   readonly status: {
     readonly observedGeneration?: number;
     readonly expectedPods: number;
@@ -44,7 +44,8 @@ export async function budgetProblems(evictions: Evictions): Promise<readonly Pro
     if (others.length === 0) covered.set(first, [...(covered.get(first) ?? []), pod]);
     else {
       const names = [first, ...others].map(({ metadata }) => metadata.name).join(', ');
-      const remedy = `keep one of them: kubectl -n ${pod.namespace} delete pdb ${others.map(({ metadata }) => metadata.name).join(' ')}`;
+      const widest = others.reduce((one, other) => (other.status.expectedPods < one.status.expectedPods ? one : other), first);
+      const remedy = `let only one select it; the widest is ${widest.metadata.name}: kubectl -n ${pod.namespace} edit pdb ${widest.metadata.name}`;
       problems.push(problem(pod, `${pod.id} has several disruption budgets (${names}), so Kubernetes never evicts it`, remedy));
     }
   }
@@ -67,7 +68,8 @@ async function problemsOf(budget: Budget, pods: readonly Pod[], { leaves, strand
     return [problem(pod, `${name} never allows the eviction of ${pod.id}: ${failure.message}`, `correct or ${relax}`)];
   if (Math.max(expectedPods, currentHealthy) <= desiredHealthy) {
     const message = `${name} never allows the eviction of ${pod.id}: it requires ${plural(desiredHealthy, 'healthy pod')} of ${expectedPods}`;
-    return [problem(pod, message, `add a replica, or ${relax}`)];
+    // Percentages and maxUnavailable grow with the replicas.
+    return [problem(pod, message, typeof spec.minAvailable === 'number' ? `run ${desiredHealthy + 1} replicas, or ${relax}` : relax)];
   }
   const allowed = currentHealthy - desiredHealthy;
   if (allowed <= 0) {

@@ -120,7 +120,7 @@ describe('what blocks a drain', () => {
       /^error: .*never allows the eviction of shop\/web-1.*kubectl -n shop edit pdb web/,
     ],
     ['a budget that is used up', [budget('web', [3, 2, 2])], /^error: .*now: 2 of 3 pods are healthy/],
-    ['two budgets', [budget('web', [3, 3, 1]), budget('web', [3, 3, 1], 'all')], /^error: .*several disruption budgets.*delete pdb all/],
+    ['two budgets', [budget('web', [3, 3, 1]), budget('web', [3, 3, 1], 'all')], /^error: .*several disruption budgets.*edit pdb all/],
   ])('%s', async (_, poddisruptionbudgets, pattern) => {
     for (const effects of [removal, upgrade])
       expect(await found({ pods: [fakePod('web-1', 'w1')], poddisruptionbudgets }, effects)).toEqual(one(pattern));
@@ -155,9 +155,9 @@ describe('what blocks a drain', () => {
   });
 
   test('a pod that tolerates everything blocks nothing, unless more return to a leaving node than their budget can lose', async () => {
-    expect(await found({ ...pair({}), pods: [fakePod('web-1', 'w1', { spec: tolerant })] })).toEqual([]);
+    expect(await found({ ...pair({}), pods: [fakePod('web-1', 'w1', { spec: tolerant })] })).toEqual(one(/^warning: .*tolerates a cordon/));
     expect(await found(pair(tolerant), upgrade)).toEqual([]);
-    expect(await found(pair(tolerant))).toEqual(one(/^error: .*tolerate a cordon/));
+    expect((await found(pair(tolerant)))[0]).toMatch(/^error: .*tolerate a cordon/);
   });
 
   test('a pod that is stuck terminating is an error; a finalizer and a long grace period are warnings', async () => {
@@ -191,6 +191,31 @@ describe('what blocks a drain', () => {
         ],
       },
     ],
+  });
+
+  test('a webhook for pods that is down would leave evicted pods without successors; a denial of the sample says nothing', async () => {
+    const objects = { ...webhook('pods', {}, { clientConfig: { url: 'https://example.org' } }), pods: [fakePod('web-1', 'w1')] };
+    const answering =
+      (message: string): ReadFact =>
+      async (host, fact) =>
+        fact.name === 'trial-writes POST /api/v1/namespaces/shop/pods'
+          ? fact.parse({ code: 0, stdout: `0 500 ${JSON.stringify({ message })}`, stderr: '' }, host)
+          : reading(objects)(host, fact);
+    const down = answering('failed calling webhook "policy.example.org": connection refused');
+    const refusal = {
+      severity: 'error',
+      message: expect.stringMatching(/successor of the pod shop\/web-1: the webhook policy.example.org/),
+    };
+    expect((await removalEffects(cluster, leaving({}), down)).problems).toMatchObject([refusal]);
+    expect((await turnEffects(cluster, () => true, 300, down)).problems).toMatchObject([refusal]);
+    expect((await removalEffects(cluster, leaving({}), answering('admission webhook "a" denied the request'))).problems).toEqual([]);
+  });
+
+  test('a budget that never allows an eviction names the replicas that help, if any do', async () => {
+    const strict = (spec: object) =>
+      found({ pods: [fakePod('web-1', 'w1')], poddisruptionbudgets: [budget('web', [2, 2, 2], 'web', spec)] });
+    expect(await strict({ minAvailable: 2 })).toEqual(one(/; run 3 replicas, or relax/));
+    expect(await strict({ maxUnavailable: '0%' })).toEqual(one(/; relax the budget/));
   });
 
   test('a webhook whose only pod is evicted: an error if it blocks its own successor, or cannot move and covers what trivet writes', async () => {

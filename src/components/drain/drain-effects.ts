@@ -10,6 +10,7 @@ import { hasRefuge } from './node-turns.ts';
 import { claimOf, hasCondition, type KubeNode, type Metadata, selectsNode, type Volume } from './objects.ts';
 import { ignoresCordon, strandedIn } from './placement.ts';
 import { allPods, isEvicted, type Pod, podsOn } from './pods.ts';
+import { successorProblems } from './successors.ts';
 import { interrupted, requiredWebhooks, webhookProblems } from './webhooks.ts';
 
 export interface DrainEffects {
@@ -47,7 +48,11 @@ export async function removalEffects(
       ({ metadata }) => `the protection of the disruption budget ${metadata.namespace}/${metadata.name}: its pods stop without an eviction`,
     ),
   ];
-  return { destroys: destroys.flatMap(bounded), problems: await drainProblems(seen, evicted, { names, seconds, leaves: true }) };
+  const problems = [
+    ...(await successorProblems(seen.api, evicted)),
+    ...(await drainProblems(seen, evicted, { names, seconds, leaves: true })),
+  ];
+  return { destroys: destroys.flatMap(bounded), problems };
 }
 
 /** For the nodes that are drained in turn and return, as in nodeTurns(). */
@@ -68,7 +73,7 @@ export async function turnEffects(
   const drained = new Set(seen.nodes.filter(concerns).map(({ metadata }) => metadata.name));
   const present = seen.pods.filter(({ node }) => drained.has(node));
   const evicted = present.filter((pod) => isEvicted(pod, false));
-  const problems: Problem[] = [];
+  const problems = [...(await successorProblems(seen.api, evicted))];
   for (const [name, pods] of Map.groupBy(evicted, ({ node }) => node)) {
     problems.push(...(await drainProblems(seen, pods, { names: new Set([name]), seconds, leaves: false })));
   }
@@ -109,7 +114,7 @@ async function survey(api: Api, names: readonly string[], joining: readonly Host
     known,
   );
   return {
-    ...{ nodes: known, pods, volumes, webhooks },
+    ...{ api, nodes: known, pods, volumes, webhooks },
     budgets: Map.groupBy(budgets, ({ metadata }) => metadata.namespace ?? ''),
     stranded: once(async () => strandedIn({ nodes: [...new Set([...known, ...future])], pods: await everywhere(), volumes })),
     starting: once(async () => (await everywhere()).filter(({ ready, createdAt }) => !ready && Date.now() - createdAt < 120_000)),
@@ -138,9 +143,15 @@ async function drainProblems(seen: Survey, evicted: readonly Pod[], { names, sec
     const pod = own.find((one) => !reasons.has(one)) ?? own[0];
     if (pod !== undefined) problems.push(...webhookProblems(hook, pod, reasons.get(pod), await seen.namespaces()));
   }
-  return [...problems, ...evicted.flatMap((pod) => slowPod(pod, seconds))]
+  const returning = evicted.filter((pod) => leaves && pod.controller !== undefined && ignoresCordon(pod)).map(returningPod);
+  return [...problems, ...evicted.flatMap((pod) => slowPod(pod, seconds)), ...returning]
     .toSorted((a, b) => a.severity.localeCompare(b.severity))
     .slice(0, most);
+}
+
+function returningPod(pod: Pod): Problem {
+  const message = 'tolerates a cordon: its successor may start on the same node, and is then down for about a minute after the removal';
+  return warning(pod, 'drain-pods', message, 'to avoid that, remove the toleration from its workload first');
 }
 
 /** A finalizer does not block the drain, which waits only until the kubelet has stopped the pod. */
@@ -192,7 +203,8 @@ function localVolumes({ volumes, nodes: known, pods }: Survey, hosts: readonly H
     const node = isBound ? only.metadata.name : path === undefined ? undefined : users.get(claimOf(volume));
     if (node === undefined || claimOf(volume) === '') return [];
     const where = path === undefined ? `only ${node} can use it` : `its data exist only on ${node}, in ${path}`;
-    return [`access to the PersistentVolume ${volume.metadata.name} of the claim ${claimOf(volume)}: ${where}`];
+    const waits = isBound && users.has(claimOf(volume)) ? '; its pod will stay Pending' : '';
+    return [`access to the PersistentVolume ${volume.metadata.name} of the claim ${claimOf(volume)}: ${where}${waits}`];
   });
 }
 

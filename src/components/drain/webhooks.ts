@@ -32,8 +32,8 @@ interface Slice {
     | null;
 }
 
-/** The webhooks that run in the cluster and must answer. */
-export async function requiredWebhooks(api: Api): Promise<readonly Webhook[]> {
+/** The webhooks that must answer. */
+async function failingHooks(api: Api): Promise<readonly Omit<Webhook, 'serving'>[]> {
   const kinds = ['validatingwebhookconfigurations', 'mutatingwebhookconfigurations'].map(async (kind) => {
     const all = await list<{ readonly metadata: Metadata; readonly webhooks?: readonly Hook[] }>(
       api,
@@ -41,9 +41,19 @@ export async function requiredWebhooks(api: Api): Promise<readonly Webhook[]> {
     );
     return all.flatMap(({ metadata, webhooks = [] }) => webhooks.map((hook) => ({ ...hook, configuration: `${kind}/${metadata.name}` })));
   });
-  const found = (await Promise.all(kinds)).flat().map(async (hook) => {
+  return (await Promise.all(kinds)).flat().filter(({ failurePolicy }) => failurePolicy !== 'Ignore');
+}
+
+/** Whether a webhook must answer for some pods to be created. */
+export async function admitsPods(api: Api): Promise<boolean> {
+  return (await failingHooks(api)).some((hook) => intercepts(hook, 'pods', 'CREATE'));
+}
+
+/** The webhooks that run in the cluster and must answer. */
+export async function requiredWebhooks(api: Api): Promise<readonly Webhook[]> {
+  const found = (await failingHooks(api)).map(async (hook) => {
     const { service } = hook.clientConfig;
-    if (service === undefined || hook.failurePolicy === 'Ignore') return [];
+    if (service === undefined) return [];
     const path = `/apis/discovery.k8s.io/v1/namespaces/${service.namespace}/endpointslices?labelSelector=kubernetes.io/service-name%3D${service.name}`;
     const endpoints = (await list<Slice>(api, path)).flatMap((slice) => slice.endpoints ?? []);
     return [
@@ -67,13 +77,6 @@ export function webhookProblems(
   namespaces: readonly Metadata[],
 ): readonly Problem[] {
   const covers = (namespace: string) => selects(hook.namespaceSelector ?? {}, namespaces.find(({ name }) => name === namespace)?.labels);
-  const intercepts = (resource: string, ...verbs: readonly string[]) =>
-    (hook.rules ?? []).some(
-      ({ apiGroups, operations, resources }) =>
-        apiGroups.some((group) => group === '' || group === '*') &&
-        operations.some((operation) => operation === '*' || verbs.includes(operation)) &&
-        resources.some((one) => [resource, '*', '*/*'].includes(one)),
-    );
   // Conditions in CEL may exempt the request.
   const certain = (hook.matchConditions ?? []).length === 0;
   const found = (blocks: boolean, message: string, remedy: string): readonly Problem[] => [
@@ -86,11 +89,21 @@ export function webhookProblems(
     },
   ];
   const elsewhere = `run another of its pods on another node (kubectl -n ${pod.namespace} get deployments)`;
-  if (covers(pod.namespace) && selects(hook.objectSelector ?? {}, pod.labels) && intercepts('pods', 'CREATE', 'DELETE')) {
+  if (covers(pod.namespace) && selects(hook.objectSelector ?? {}, pod.labels) && intercepts(hook, 'pods', 'CREATE', 'DELETE')) {
     return found(true, 'it would then block the replacement of that pod, for ever', elsewhere);
   }
   if (stranded === undefined) return [];
-  const system = covers('kube-system') && ['pods', 'secrets', 'configmaps'].some((one) => intercepts(one, 'CREATE', 'UPDATE', 'DELETE'));
-  const needed = selects(hook.objectSelector ?? {}) && (system || intercepts('nodes', 'CREATE', 'UPDATE', 'DELETE'));
+  const system =
+    covers('kube-system') && ['pods', 'secrets', 'configmaps'].some((one) => intercepts(hook, one, 'CREATE', 'UPDATE', 'DELETE'));
+  const needed = selects(hook.objectSelector ?? {}) && (system || intercepts(hook, 'nodes', 'CREATE', 'UPDATE', 'DELETE'));
   return found(needed, `the pod cannot move, as ${stranded}`, elsewhere);
+}
+
+function intercepts({ rules = [] }: Hook, resource: string, ...verbs: readonly string[]): boolean {
+  return rules.some(
+    ({ apiGroups, operations, resources }) =>
+      apiGroups.some((group) => group === '' || group === '*') &&
+      operations.some((operation) => operation === '*' || verbs.includes(operation)) &&
+      resources.some((one) => [resource, '*', '*/*'].includes(one)),
+  );
 }

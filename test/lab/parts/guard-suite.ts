@@ -65,6 +65,24 @@ export function guardSuite({ step, cluster }: GuardSuite): void {
     }
   });
 
+  step('a webhook for pods that is down: status is not healthy, and remove evicts nothing', async () => {
+    const hook = {
+      ...{ name: 'inject.example.com', failurePolicy: 'Fail', sideEffects: 'None', admissionReviewVersions: ['v1'] },
+      clientConfig: { service: { namespace: 'default', name: 'absent' } },
+      rules: [{ apiGroups: [''], apiVersions: ['v1'], operations: ['CREATE'], resources: ['pods'] }],
+      namespaceSelector: { matchExpressions: [{ key: 'kubernetes.io/metadata.name', operator: 'NotIn', values: ['kube-system'] }] },
+    };
+    const kind = 'ValidatingWebhookConfiguration';
+    await create({ apiVersion: 'admissionregistration.k8s.io/v1', kind, metadata: { name: 'inject' }, webhooks: [hook] });
+    try {
+      expect(await refused('remove', 'w1')).toMatch(/start a successor of the pod \S+: the webhook inject.example.com does not answer/);
+      expect(await run('status')).toMatchObject({ code: 1, stdout: expect.stringContaining('inject.example.com') });
+      expect((await run('remove', 'virtual-1', '--dry-run')).stderr).toContain('kubectl delete node virtual-1');
+    } finally {
+      await kubectl(`delete ${kind} inject`);
+    }
+  });
+
   step('replace registers the same host with its labels and taints, and names what it destroys', async () => {
     const watch = `timeout 900 ${admin} get nodes --field-selector metadata.name=w1 --watch-only -o 'jsonpath={.metadata.uid} {.metadata.labels} {.spec.taints}{"\\n"}'`;
     const [before = ''] = (await node('w1')).split(' ');
