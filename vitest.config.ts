@@ -2,6 +2,7 @@
 import { availableParallelism } from 'node:os';
 import { defineConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
+import { matrixFiles } from './test/matrix/matrix-files.ts';
 
 /** Short files with long tests. Started last, one of them would keep a single core busy while the others have ended. */
 const slow = /\/(old-receipts|reset|planned-examples|renew-certificates|api-gate|vip-watch|kernel-state|local-care|idle-up)\.test\.ts$/;
@@ -56,11 +57,13 @@ export default defineConfig({
       {
         test: {
           name: 'matrix',
-          include: ['test/matrix/**/*.test.ts'],
+          include: matrixFiles,
+          env: { TRIVET_FULL: '1' },
+          setupFiles: ['test/matrix/store-result.ts'],
           environment: 'node',
           fileParallelism: false,
           sequence: { concurrent: false },
-          testTimeout: 15 * 60_000,
+          testTimeout: 20 * 60_000,
           hookTimeout: 30 * 60_000,
         },
       },

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { packageRoot } from '../src/local/package-root.ts';
 import { type MatrixResult, matrixResultSchema } from './parts/matrix-result.ts';
+import { loadMatrixRuns, matrixRunsTable } from './parts/matrix-runs.ts';
 import { matrixPage } from './parts/matrix-table.ts';
 import { resultsDirectory } from './parts/results.ts';
 
@@ -18,5 +19,5 @@ const { values } = parseArgs({
 const names = (await readdir(values.results).catch(() => [])).filter((name) => name.endsWith('.json')).toSorted();
 const results: MatrixResult[] = [];
 for (const name of names) results.push(matrixResultSchema.parse(JSON.parse(await readFile(join(values.results, name), 'utf8'))));
-await writeFile(values.output, matrixPage(results));
+await writeFile(values.output, matrixPage(results, matrixRunsTable(await loadMatrixRuns())));
 console.log(`${values.output}: ${results.length} cases, ${results.filter(({ failed }) => failed !== undefined).length} failed`);

@@ -7,12 +7,16 @@ import { describeEnvironment } from './surroundings.ts';
 
 const order = ['vip-on-masters', 'local-care', 'local-proxy', 'external-pair', 'external'];
 
-export function matrixPage(results: readonly MatrixResult[]): string {
+/** `runs`: the table of all files of the matrix. */
+export function matrixPage(results: readonly MatrixResult[], runs: string): string {
   const sorted = results.toSorted((a, b) => order.indexOf(a.scheme) - order.indexOf(b.scheme) || a.case.localeCompare(b.case));
   const losses = sorted.flatMap((result) => result.losses.map((loss) => ({ result, loss })));
   return `${head}
-## Cases
+${runs}
 
+## Every scheme
+
+${schemesMethod}
 ${markdownTable(
   ['case', 'etcd', 'certificates', 'hosts', 'up', 'changes of a second up', 'reset', 'result'],
   sorted.map((result) => [
@@ -76,9 +80,12 @@ ${[...new Set(sorted.map(versionsText))].map((text) => `- ${text}`).join('\n')}
 `;
 }
 
-const head = `# The matrix of schemes
+const head = `# The matrix: long tests and their results
 
-Every scheme in a lab with three control-plane nodes and a worker, and with load balancer or etcd hosts if the case needs them. Generated from bench/results/matrix by \`npm run matrix:docs\`. \`npm run test:matrix\` records the results. Each case creates a cluster (some start with one control-plane node and grow to three), runs \`trivet up\` and \`trivet plan\` again, powers hosts off by [drills](drills.md), and resets the cluster.
+These tests take too long for \`npm test\`. \`npm run test:matrix\` runs them all. Each stores the last result of its tests in bench/results, from which \`npm run matrix:docs\` generates this page. A result holds for the commit beside it; \`+\` means uncommitted changes.
+`;
+
+const schemesMethod = `Every scheme in a lab with three control-plane nodes and a worker, and with load balancer or etcd hosts if the case needs them. Each case creates a cluster (some start with one control-plane node and grow to three), runs \`trivet up\` and \`trivet plan\` again, powers hosts off by [drills](drills.md), and resets the cluster.
 
 Clients outside use the endpoint. If it is node-local, they use the control-plane nodes directly, and try the next one after 0.3 s without a connection. Clients on the worker use the same endpoint as its kubelet. New connections are opened every 50 ms, with a timeout of 1 s. Silent connections are closed after 6 s, as trivet configures it for kubelets. The kubelet's watch is measured twice a second, by pods that are bound to its node directly and that it must reject.
 `;

@@ -22,7 +22,7 @@ export type Surroundings = z.infer<typeof environmentSchema>;
 
 export async function surroundings(): Promise<Surroundings> {
   const git = async (...args: readonly string[]) => (await runLocal(['git', '-C', packageRoot(), ...args])).stdout.trim();
-  const changes = await git('status', '--porcelain', '--', 'src', 'bench', 'launcher', 'trivet');
+  const changes = await git('status', '--porcelain', '--', 'src', 'bench', 'launcher', 'test', 'trivet', ':!bench/results');
   const [one = 0] = loadavg();
   return {
     date: new Date().toISOString(),

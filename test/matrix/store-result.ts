@@ -1,0 +1,40 @@
+/** Runs before every file of the matrix, and stores the results of its tests at the end, with the commit and the date. */
+
+import { homedir } from 'node:os';
+import { relative } from 'node:path';
+import { afterAll, type RunnerTask } from 'vitest';
+import { loadRuns, mergeRuns, saveRuns, type TestRun } from '../../bench/parts/matrix-runs.ts';
+import { surroundings } from '../../bench/parts/surroundings.ts';
+import { packageRoot } from '../../src/local/package-root.ts';
+
+const on = await surroundings();
+
+/** With such a variable a file registers only some of its tests, which would pass for all of them. */
+const isExcerpt = Object.keys(process.env).some((name) => /^TRIVET_\w+_ONLY$/.test(name));
+
+// biome-ignore lint/correctness/noEmptyPattern: vitest demands a pattern, and passes the suite after it.
+afterAll(async ({}, suite) => {
+  const file = relative(packageRoot(), suite.file.filepath);
+  const runs = runsOf(suite.file);
+  if (!isExcerpt && runs.some(({ result }) => result !== 'not run')) await saveRuns(file, mergeRuns(await loadRuns(file), runs));
+});
+
+function runsOf(task: RunnerTask): readonly TestRun[] {
+  const { state, errors = [], duration = 0 } = task.result ?? {};
+  const ran = { commit: on.commit, date: on.date.slice(0, 10) };
+  const failed = { result: 'failed', why: brief(errors[0]?.message ?? ''), ...ran } as const;
+  if (task.type === 'suite') return [...(errors.length > 0 ? [{ name: 'its hooks', ...failed }] : []), ...task.tasks.flatMap(runsOf)];
+  const [name, seconds] = [task.fullTestName ?? task.name, Math.round(duration / 1000)];
+  if (state === 'fail') return [{ name, ...failed, seconds }];
+  if (state === 'pass') return [{ name, result: 'passed', ...ran, seconds }];
+  return [
+    'inconclusive' in task.meta
+      ? { name, result: 'inconclusive', why: brief(String(task.meta.inconclusive)), ...ran }
+      : { name, result: 'not run' },
+  ];
+}
+
+function brief(message: string): string {
+  const [line = ''] = message.split('\n');
+  return line.replaceAll(packageRoot(), '.').replaceAll(homedir(), '~').replaceAll('`', "'").slice(0, 200);
+}
