@@ -7,16 +7,13 @@ import pLimit from 'p-limit';
 import { stateDirectory } from '../src/local/directories.ts';
 import { runLocal } from '../src/local/run-local.ts';
 import { runLive } from './run-live.ts';
-import { countTests, type TestCount } from './test-count.ts';
+import { countTests, inconclusiveTests, type TestCount } from './test-count.ts';
 
 /** Checks that the last lab restores the settings of this computer, so there must be no other lab. */
 const alone = 'lab';
 
-/**
- * Need the bundle. The most informative first, and one after another, because they measure what clients notice; only those of the pair do
- * not depend on time.
- */
-const withClusters = [['cluster'], ['life'], ['readme'], ['kill-nine', 'bad-hosts']];
+/** Need the bundle. The most informative first, and one after another, because they measure what clients notice. */
+const withClusters = ['life', 'readme', 'bad-hosts'];
 
 /** Mostly wait: two at a time, the slowest of them first. */
 const slow = ['care', 'rendered-files', 'drill-faults'];
@@ -24,7 +21,7 @@ const slow = ['care', 'rendered-files', 'drill-faults'];
 export interface LabFiles {
   readonly alone: readonly string[];
   readonly inPairs: readonly string[];
-  readonly withClusters: readonly (readonly string[])[];
+  readonly withClusters: readonly string[];
 }
 
 /** Groups all files of test/lab, by name without `.test.ts`. Throws if a name above has no file. */
@@ -32,7 +29,7 @@ export function labFiles(root: string): LabFiles {
   const names = globSync('test/lab/*.test.ts', { cwd: root })
     .map((path) => basename(path, '.test.ts'))
     .sort();
-  const known = [alone, ...slow, ...withClusters.flat()];
+  const known = [alone, ...slow, ...withClusters];
   const missing = known.filter((name) => !names.includes(name));
   if (missing.length > 0) throw new Error(`launcher/lab-tests.ts names files that test/lab does not have: ${missing.join(', ')}`);
   return { alone: [alone], inPairs: [...slow, ...names.filter((name) => !known.includes(name))], withClusters };
@@ -48,19 +45,22 @@ interface FileResult {
   readonly repeated?: true;
 }
 
-/** CI allows an hour and a half for everything. A file is repeated only if it probably ends before this. */
-const repeatUntilSeconds = 75 * 60;
+/** With a low priority: the other tests wait most of the time, and the compiler uses the rest. Resolves to the exit code. */
+export function startBundle(root: string): Promise<number> {
+  return runLive(['nice', '-n', '15', join(root, 'trivet'), 'bundle', 'create', '--from', 'source'], root);
+}
 
-/** Prints the duration of each file at the end. A failed file runs once more; after a second failure no further cluster is created. */
-export async function runLabTests(root: string, print: Print = console.log): Promise<TestCount> {
+/**
+ * Prints the duration of each file at the end. Files with clusters prove safety properties, so they never run twice; after a failure no
+ * further cluster is created.
+ */
+export async function runLabTests(root: string, bundle: Promise<number>, print: Print = console.log): Promise<TestCount> {
   const run = (name: string, how: 'quiet' | 'live') => runFile(root, name, how, print);
   const files = labFiles(root);
   const results: FileResult[] = [];
   const started = performance.now();
   const sinceStart = () => (performance.now() - started) / 1000;
-  print('— Offline bundle (15 to 20 min the first time, then seconds), and meanwhile tests without clusters (usually 12 min)');
-  // With a low priority: these tests wait most of the time, and the compiler uses the rest.
-  const bundle = runLive(['nice', '-n', '15', join(root, 'trivet'), 'bundle', 'create', '--from', 'source'], root);
+  print('— Tests without clusters, beside the compiler (usually 6 min, or until the bundle is ready)');
   for (const name of files.alone) results.push(await run(name, 'quiet'));
   const pairs = pLimit(2);
   results.push(...(await Promise.all(files.inPairs.map((name) => pairs(() => run(name, 'quiet'))))));
@@ -78,16 +78,8 @@ export async function runLabTests(root: string, print: Print = console.log): Pro
     print('FAILED to create the bundle; the other end-to-end tests need it');
     results.push({ name: 'bundle', seconds: 0, count: { passed: 0, failed: 1, skipped: 0 } });
   }
-  if (!failed()) print(`— Tests on clusters (usually 35 min), ${ready} after the start of the bundle`);
-  for (const group of files.withClusters) {
-    if (failed()) break;
-    for (const result of await Promise.all(group.map((name) => run(name, group.length === 1 ? 'live' : 'quiet')))) {
-      const { name, seconds, count } = result;
-      const again = count.failed > 0 && sinceStart() + seconds < repeatUntilSeconds;
-      if (again) print(`repeating ${name} alone: other programs of this computer may have caused the failure above`);
-      results.push(again ? { ...(await run(name, 'live')), repeated: true } : result);
-    }
-  }
+  if (!failed()) print('— Tests on clusters (usually 35 min)');
+  for (const name of files.withClusters) if (!failed()) results.push(await run(name, 'live'));
 
   print('— Durations in minutes');
   for (const { name, seconds, count, repeated } of results) {
@@ -114,6 +106,7 @@ async function runFile(root: string, name: string, how: 'quiet' | 'live', print:
   const found = await countTests(report);
   const count = code === 0 ? found : { ...found, failed: Math.max(1, found.failed) };
   print(`${count.failed === 0 ? 'ok    ' : 'FAILED'} ${name} (${minutes(seconds)}): ${count.passed} passed, ${count.failed} failed`);
+  for (const line of await inconclusiveTests(report)) print(`skipped ${line}`);
   return { name, seconds, count };
 }
 

@@ -9,12 +9,18 @@ export interface TestCount {
   readonly skipped: number;
 }
 
+const testSchema = z.object({
+  status: z.string(),
+  title: z.string().optional(),
+  meta: z.object({ inconclusive: z.string().optional() }).optional(),
+});
+
 const reportSchema = z.object({
   numPassedTests: z.number(),
   numFailedTests: z.number(),
   numPendingTests: z.number(),
   numTodoTests: z.number(),
-  testResults: z.array(z.object({ status: z.string(), assertionResults: z.array(z.object({ status: z.string() })) })),
+  testResults: z.array(z.object({ status: z.string(), assertionResults: z.array(testSchema) })),
 });
 
 /** A file that fails outside its tests (in an import or a hook) counts as one failure, as does a missing report. */
@@ -22,6 +28,13 @@ export async function countTests(path: string): Promise<TestCount> {
   const text = await readFile(path, 'utf8').catch(() => undefined);
   if (text === undefined) return { passed: 0, failed: 1, skipped: 0 };
   return countReport(JSON.parse(text));
+}
+
+/** For each test whose timing was inconclusive, its name and the reason. */
+export async function inconclusiveTests(path: string): Promise<readonly string[]> {
+  const text = await readFile(path, 'utf8').catch(() => undefined);
+  const tests = text === undefined ? [] : reportSchema.parse(JSON.parse(text)).testResults.flatMap((file) => file.assertionResults);
+  return tests.flatMap(({ title, meta }) => (meta?.inconclusive === undefined ? [] : [`${title}: inconclusive: ${meta.inconclusive}`]));
 }
 
 /** Counts the tests of a parsed report. */

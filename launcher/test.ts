@@ -2,7 +2,7 @@
 
 import { packageRoot } from '../src/local/package-root.ts';
 import { runChecks } from './checks.ts';
-import { runLabTests } from './lab-tests.ts';
+import { runLabTests, startBundle } from './lab-tests.ts';
 import { printLogs } from './logs.ts';
 
 const root = packageRoot();
@@ -14,9 +14,11 @@ if (process.getuid?.() !== 0) {
   process.exit(1);
 }
 
-console.log('— Checks and unit tests (usually 60 s)');
+// Its first minutes are downloads.
+console.log('— Offline bundle (15 to 20 min the first time, then seconds), and meanwhile checks and unit tests (usually 4 min)');
+const bundle = startBundle(root);
 const unit = await runChecks({ thorough: true });
-const lab = await runLabTests(root);
+const lab = await runLabTests(root, bundle);
 if (unit.failed + lab.failed > 0) await printLogs(started);
 if (unit.skipped + lab.skipped > 0) console.log(`${unit.skipped + lab.skipped} skipped`);
 console.log(`${unit.passed + lab.passed} passed, ${unit.failed + lab.failed} failed`);

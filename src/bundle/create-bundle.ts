@@ -5,6 +5,7 @@ import { dirname, join, resolve } from 'node:path';
 import type { BundleManifest } from '../model/bundle.ts';
 import type { Emit } from '../model/event.ts';
 import { Failure } from '../model/failure.ts';
+import type { Versions } from '../versions/minor-versions.ts';
 import { isOlder } from '../versions/upgrade-path.ts';
 import { defaultKubernetesVersion, versionsToBuild } from '../versions/versions.ts';
 import type { BuildContext } from './build-context.ts';
@@ -23,8 +24,8 @@ import { writeBundle } from './write-bundle.ts';
 import { isDiskFull } from './write-tar.ts';
 
 export interface CreateOptions extends OriginChoice {
-  /** Minors (1.35) or their newest patches; default: defaultKubernetesVersion. */
-  readonly versions?: readonly string[];
+  /** Minors (1.35) or their newest patches, or the versions of all parts; default: defaultKubernetesVersion. */
+  readonly versions?: readonly (string | Versions)[];
   /** Debian code names; kube-proxy's image contains nft from the first release. Default: trixie. */
   readonly releases?: readonly string[];
   /** A directory, or a file with the suffix .tar. Default: defaultBundlePath(). */
@@ -46,7 +47,8 @@ export interface CreateOptions extends OriginChoice {
  */
 export async function createBundle(options: CreateOptions): Promise<VerifiedDirectory> {
   const { emit, signal, versions: wanted = [defaultKubernetesVersion], releases = [defaultRelease], refresh = '' } = options;
-  const versions = [...new Set(wanted.map(versionsToBuild))].sort((one, other) => (isOlder(one.kubernetes, other.kubernetes) ? -1 : 1));
+  const resolved = wanted.map((one) => (typeof one === 'string' ? versionsToBuild(one) : one));
+  const versions = [...new Set(resolved)].sort((one, other) => (isOlder(one.kubernetes, other.kubernetes) ? -1 : 1));
   const names = versions.map(({ kubernetes }) => kubernetes).join('-');
   const output = resolve(options.output ?? defaultBundlePath(names, releases));
   const architecture = hostArchitecture();

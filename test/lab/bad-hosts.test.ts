@@ -16,9 +16,10 @@ import { powerOff, powerOn } from '../../src/lab/power.ts';
 import { enterLab, runInLab } from '../../src/lab/run-in-lab.ts';
 import { runTool } from '../../src/lab/run-tool.ts';
 import { defaultKubernetesVersion } from '../../src/versions/versions.ts';
-import { emit, expectMeasured, onHost, outputOf, testBundle, trivet, until } from './on-lab.ts';
+import { emit, onHost, outputOf, quick, testBundle, trivet, until } from './on-lab.ts';
 import { endLabAfterAll } from './parts/end-lab.ts';
 import { changed, expectRefusal, given, scratch } from './parts/refusals.ts';
+import { expectInTime } from './parts/timing.ts';
 
 const lab = 'badtest';
 const masters = ['m1', 'm2', 'm3'];
@@ -284,7 +285,7 @@ printf '[Service]\nType=oneshot\nRemainAfterExit=yes\nExecStart=/bin/true\n' > /
         expectRefusal(await up(labFile), 'PREFLIGHT', /w1: cannot connect by SSH: .*root@192\.0\.2\.21/);
         return (performance.now() - started) / 1000;
       };
-      await expectMeasured('seconds until a dead host is reported', refused, (seconds) => seconds < 60);
+      await expectInTime('seconds until a dead host is reported', refused, (seconds) => seconds < 60);
     } finally {
       await powerOn({ lab, machine: 'w1', emit });
     }
@@ -308,6 +309,8 @@ printf '[Service]\nType=oneshot\nRemainAfterExit=yes\nExecStart=/bin/true\n' > /
     expectRefusal(await trivet(['up', '-f', oneMaster]), 'CONFIRMATION', /-y/);
     await expectUntouched();
   });
+
+  if (quick) return;
 
   test('a full disk is reported, and up continues once there is space', async () => {
     await outputOf(lab, 'm1', 'mount -t tmpfs -o size=8m,mode=755 full /opt');

@@ -12,7 +12,7 @@ import { onMachine } from '../../bench/parts/on-machine.ts';
 import type { CareStatus } from '../../src/care/status.ts';
 import { monotonicMs } from '../../src/drill/probes/monotonic.ts';
 import { quote } from '../../src/model/quote.ts';
-import { emit, expectMeasured, onHost as tryOnHost } from './on-lab.ts';
+import { emit, onHost as tryOnHost } from './on-lab.ts';
 import { endsOf, hostState, sendRequests, timeOne } from './parts/care-clients.ts';
 
 /** Generous, because the computer may be busy: these tests check the behaviour, and bench/care.ts measures the times. */
@@ -246,7 +246,7 @@ describe('trivet care without the daemon', () => {
         await delay(5000);
         return ((await cpuSeconds(pid)) - from) / 5;
       };
-      await expectMeasured('cores for 200 backends', cores, (found) => found < 0.8);
+      expect(await cores()).toBeLessThan(0.8);
       const rss = Number(/^VmRSS:\s*(\d+)/m.exec(await readFile(`/proc/${pid}/status`, 'utf8'))?.[1]) / 1024;
       expect(rss).toBeLessThan(200);
     });

@@ -1,57 +1,134 @@
 /**
- * The life of a cluster that is in use: its settings change, certificates are renewed, data are lost and restored, hosts go and come back.
- * No step may violate a disruption budget, or change what is not trivet's.
+ * The life of one cluster, in which every changing command runs once; `reset` is in readme.test.ts. Once the cluster is in use, no step may
+ * lose an acknowledged write, violate a disruption budget, or change what is not trivet's. The matrix runs a longer version.
  */
 
-import { beforeAll, test } from 'vitest';
+import { readFile, writeFile } from 'node:fs/promises';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { parseDocument } from 'yaml';
 import { labDirectories } from '../../src/lab/lab-directories.ts';
 import { labDown } from '../../src/lab/lab-down.ts';
-import type { Lab } from '../../src/lab/lab-file.ts';
+import { type Lab, requireHost } from '../../src/lab/lab-file.ts';
 import { labUp } from '../../src/lab/lab-up.ts';
-import { emit, quick, testBundle, trivetOk } from './on-lab.ts';
+import { defaultKubernetesVersion } from '../../src/versions/versions.ts';
+import { emit, expectNothingToChange, healthyStatus, outputOf, quick, trivetOk, vipHolders } from './on-lab.ts';
 import { backupSuite } from './parts/backup-suite.ts';
 import { certsSuite } from './parts/certs-suite.ts';
 import { doctorSuite } from './parts/doctor-suite.ts';
+import { drillSuite } from './parts/drill-suite.ts';
 import { endLabAfterAll, keptLab } from './parts/end-lab.ts';
 import { fillSuite } from './parts/fill-suite.ts';
 import { fill, harmingNothing, type Losses } from './parts/in-use.ts';
+import { killedUpSuite } from './parts/killed-up-suite.ts';
 import { memberSuite } from './parts/member-suite.ts';
+import { networkSuite } from './parts/network-suite.ts';
 import { expectOldScriptsToWork } from './parts/old-scripts.ts';
 import { settingsSuite } from './parts/settings-suite.ts';
+import { lostWrites, type SteadyClients, startSteadyClients } from './parts/steady-clients.ts';
+import { olderPatch, twoPatches } from './parts/two-patches.ts';
+import { vipSuite } from './parts/vip-suite.ts';
 
 const name = 'lifetest';
 const file = labDirectories(name).clusterFile;
+const masters = ['m1', 'm2', 'm3'];
+// A lab that was kept has that of the last run.
+const namespace = `clients-${Date.now()}`;
 let lab: Lab;
+let clients: SteadyClients | undefined;
+
+const run = (...args: readonly string[]) => trivetOk(...args, '-f', file, '-y');
+const get = (what: string, path: string) =>
+  outputOf(name, 'm1', `kubectl --kubeconfig /etc/kubernetes/admin.conf get ${what} -o 'jsonpath=${path}'`);
 
 beforeAll(async () => {
-  lab = (await keptLab(name)) ?? (await createCluster());
+  lab = (await keptLab(name)) ?? (await createHosts());
 });
 
-async function createCluster(): Promise<Lab> {
-  const bundle = await testBundle();
+async function createHosts(): Promise<Lab> {
+  const bundle = await twoPatches();
   await labDown(name, { emit });
   const made = await labUp({ name, shape: { masters: 3, workers: 1, etcd: 0, lb: 0 }, bundle, emit });
-  await trivetOk('up', '-f', file, '-y');
+  const document = parseDocument(await readFile(file, 'utf8'));
+  document.setIn(['spec', 'kubernetes', 'version'], olderPatch);
+  // More files that an interruption may leave incomplete. The README's cluster has the default.
+  document.setIn(['spec', 'certificates'], 'copy');
+  await writeFile(file, document.toString({ lineWidth: 0, flowCollectionPadding: false }));
   return made.lab;
 }
 
 endLabAfterAll(name, file);
+afterAll(() => clients?.stop());
+
+const cluster = () => ({ lab, file });
+const plain = { cluster, step: (what: string, work: () => Promise<void>) => test(what, work) };
+const step = (what: string, work: () => Promise<void>, losses?: Losses) =>
+  test(what, async () => void (await harmingNothing(name, work, losses)));
+
+killedUpSuite(name);
+networkSuite(name);
+// test/matrix/cluster.test.ts has their long versions.
+if (quick) {
+  vipSuite(name);
+  drillSuite(plain);
+}
 
 test('scripts for earlier releases work', () => expectOldScriptsToWork(name));
 
-test('lab fill puts the cluster in use', async () => void (await fill(name)));
+test('lab fill puts the cluster in use, and clients start', async () => {
+  await fill(name);
+  // They ask the control-plane nodes themselves, as the endpoint will move.
+  const endpoints = masters.map((machine) => ({ address: requireHost(lab, machine).address, port: 6443 }));
+  const pace = { everyMs: 1000, othersEveryMs: 400 };
+  clients = await startSteadyClients(lab, { scheme: 'vip-on-masters' }, { endpoints, namespace, pace, nodePortOf: 'm1' });
+});
 
-const shared = {
-  step: (what: string, work: () => Promise<void>, losses?: Losses) =>
-    test(what, async () => void (await harmingNothing(name, work, losses))),
-  cluster: () => ({ lab, file }),
-};
+step('upgrade, to a second build of the same source under the next patch number', async () => {
+  const kubelets = () => get('nodes -l kubernetes.io/os', '{.items[*].status.nodeInfo.kubeletVersion}');
+  expect(await kubelets()).toBe(new Array(4).fill(olderPatch).join(' '));
+  await run('upgrade', defaultKubernetesVersion);
+  expect(await kubelets()).toBe(new Array(4).fill(defaultKubernetesVersion).join(' '));
+  const images = await get('pods -n kube-system', '{.items[*].spec.containers[*].image}');
+  expect(images.split(' ').filter((image) => image.endsWith(`/kube-apiserver:${defaultKubernetesVersion}`))).toHaveLength(3);
+  await healthyStatus(file);
+});
 
-doctorSuite({ ...shared, quick });
-certsSuite({ ...shared, quick });
+doctorSuite({ step, cluster, quick });
 // Harms the cluster on purpose, and fills it again.
-fillSuite({ ...shared, step: (what, work) => test(what, work) });
-memberSuite(shared);
-backupSuite(shared);
-// Last, as the short version leaves the settings changed.
-settingsSuite({ ...shared, quick });
+if (!quick) fillSuite(plain);
+memberSuite({ step, cluster });
+
+step('replace cleans a working node, which joins again', async () => {
+  const before = await get('node w1', '{.metadata.uid}');
+  await run('replace', 'w1');
+  await healthyStatus(file);
+  expect(await get('node w1', '{.metadata.uid}')).not.toBe(before);
+});
+
+step('renumber gives a node another address', async () => {
+  await outputOf(name, 'w1', 'ip address replace 192.0.2.121/24 dev eth0');
+  await run('renumber', 'w1', '192.0.2.121');
+  await healthyStatus(file);
+  expect(await get('node w1', '{.status.addresses[?(@.type=="InternalIP")].address}')).toBe('192.0.2.121');
+});
+
+certsSuite({ step, cluster, quick });
+
+// test/matrix/endpoint-move.test.ts has the long version, and the settings below need the VIP.
+if (quick)
+  step('endpoint move changes the scheme, and up has nothing to change', async () => {
+    await run('endpoint', 'move', '--to', 'local-care', '--unused-for', '5');
+    expect(await healthyStatus(file)).toMatchObject({ scheme: 'local-care/nft' });
+    expect(await vipHolders(name, masters)).toEqual([]);
+    await expectNothingToChange(file);
+  });
+
+test('no acknowledged write is lost', async () => {
+  const acknowledged = (await clients?.stop()) ?? [];
+  expect(acknowledged.length).toBeGreaterThan(100);
+  expect(await lostWrites(lab, 'm1', acknowledged, namespace)).toEqual([]);
+});
+
+// Without the clients: it destroys a majority of etcd's disks, which alone may have their last write.
+backupSuite({ step, cluster });
+// Last, as it leaves Secrets encrypted.
+if (!quick) settingsSuite({ step, cluster });

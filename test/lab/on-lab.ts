@@ -3,8 +3,6 @@
 import { spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { overloadedTasksPerCore } from '../../src/drill/judge/overload.ts';
-import { sampleComputerLoad } from '../../src/drill/samples/computer-load.ts';
 import { realClock } from '../../src/engine/clock.ts';
 import { patiently } from '../../src/engine/patience.ts';
 import { requireHost, requireLab } from '../../src/lab/lab-file.ts';
@@ -20,7 +18,7 @@ export const emit = (event: EventBody): void => {
   if (event.kind === 'progress') process.stderr.write(`${event.task}: ${event.message}\n`);
 };
 
-/** `npm test` leaves out what takes minutes and rarely fails. TRIVET_FULL=1 runs everything. */
+/** `npm test` leaves out what takes minutes and rarely fails. The matrix sets TRIVET_FULL=1, which runs everything. */
 export const quick = process.env.TRIVET_FULL === undefined;
 
 export interface TrivetOptions {
@@ -174,25 +172,4 @@ export async function expectNothingToChange(file: string): Promise<void> {
   );
   const { changed } = JSON.parse(await trivetOk('up', '-f', file, '-y', '-o', 'json'));
   if (changed !== 0) throw new Error(`up changed ${changed} steps that a dry run had found done`);
-}
-
-/**
- * Measures up to three times, until the result is good. Throws if it never is, unless this computer was overloaded each time: then it is
- * inconclusive, as for drills, which exit 3, and only printed.
- */
-export async function expectMeasured<T>(what: string, measure: () => Promise<T>, isGood: (found: T) => boolean): Promise<void> {
-  const results: string[] = [];
-  let conclusive = false;
-  for (let tries = 0; tries < 3; tries += 1) {
-    const loads: number[] = [];
-    const stop = sampleComputerLoad((event) => event.kind === 'load' && loads.push(event.tasksPerCore));
-    const found = await measure().finally(stop);
-    if (isGood(found)) return;
-    const load = Math.max(0, ...loads);
-    conclusive ||= load <= overloadedTasksPerCore;
-    results.push(`${JSON.stringify(found)} with ${load.toFixed(1)} runnable tasks for each core`);
-    console.log(`${what}: ${results.at(-1)}`);
-  }
-  if (conclusive) throw new Error(`${what}: ${results.join('; ')}`);
-  console.log(`${what}: inconclusive, because this computer was overloaded`);
 }

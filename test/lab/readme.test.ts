@@ -18,7 +18,7 @@ import { emit, testBundle, until } from './on-lab.ts';
 import { foundByDiscovery } from './parts/care-discovery.ts';
 import { careAsStaticPod } from './parts/care-static-pod.ts';
 import { endLabAfterAll } from './parts/end-lab.ts';
-import { relaxedBudgets } from './parts/relaxed-budgets.ts';
+import { drillFlags, expectDrill } from './parts/expect-drill.ts';
 
 const lab = 'readmetest';
 const home = mkdtempSync(join(tmpdir(), 'trivet-readme-'));
@@ -98,13 +98,12 @@ for (const command of commands) {
 }
 
 async function runCommand(command: string): Promise<void> {
-  if (command.includes(' drill run ')) prepareDrill();
+  if (command.includes(' drill run ')) return runDrill(command);
   const run = async () => {
-    const result = await asNewUser(/^\.\/trivet (up|reset|drill run)\b/.test(command) ? `${command} -y` : command);
+    const result = await asNewUser(/^\.\/trivet (up|reset)\b/.test(command) ? `${command} -y` : command);
     if (command.startsWith('./trivet init ') && (await hasCgroupV1())) acceptCgroupV1();
-    // 3: inconclusive, because this computer was too busy to measure.
     // 4: only warnings, such as that of the disk, which all hosts of a lab share.
-    const good = command.includes(' drill run ') ? [0, 3] : command.includes(' doctor') ? [0, 4] : [0];
+    const good = command.includes(' doctor') ? [0, 4] : [0];
     expect(good, `${result.stdout}\n${result.stderr}`).toContain(result.code);
     if (command === 'kubectl get nodes') expect(result.stdout.match(/ Ready /g)).toHaveLength(4);
     if (command === './trivet reset') expect(readFileSync(join(home, '.kube', 'config'), 'utf8')).not.toContain('client-key-data');
@@ -115,14 +114,11 @@ async function runCommand(command: string): Promise<void> {
   else await run();
 }
 
-/**
- * Without a power switch the drill isolates the host, whose programs then reconnect in a busy loop: too much for cores that all hosts share.
- * With the usual budgets, the verdict would depend on how long etcd's election happens to take on those cores.
- */
-function prepareDrill(): void {
-  const drill = JSON.stringify({ budgets: relaxedBudgets });
+async function runDrill(command: string): Promise<void> {
+  // Without a power switch the drill isolates the host, whose programs then reconnect in a busy loop: too much for shared cores.
   const file = join(home, 'cluster.yaml');
-  writeFileSync(file, readFileSync(file, 'utf8').replace(/^spec:\n/m, `spec:\n  lab: ${lab}\n  drill: ${drill}\n`));
+  writeFileSync(file, readFileSync(file, 'utf8').replace(/^spec:\n/m, `spec:\n  lab: ${lab}\n`));
+  await expectDrill(async () => (await asNewUser(`${command} ${drillFlags.join(' ')}`)).stdout);
 }
 
 /** The hosts of a lab share the control groups of this computer. */

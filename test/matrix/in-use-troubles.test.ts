@@ -1,6 +1,7 @@
 /**
  * What goes wrong in a cluster that is in use (`trivet lab fill`): webhooks that are down, budgets, full disks, alarms, lost hosts, a large
- * etcd. No step may violate a budget, or change what is not trivet's. With TRIVET_KEEP_LAB=1, `-t NAME` repeats one on the same lab.
+ * etcd. No step may violate a budget, or change what is not trivet's. With TRIVET_KEEP_LAB=1, `-t NAME` repeats one on the same lab;
+ * TRIVET_LAB is its name.
  */
 
 import { beforeAll, test } from 'vitest';
@@ -18,7 +19,7 @@ import { lastDiskSuite } from '../lab/parts/last-disk-suite.ts';
 import { ownershipSuite } from '../lab/parts/ownership-suite.ts';
 import { runningSuite } from '../lab/parts/running-suite.ts';
 
-const name = 'troubles';
+const name = process.env.TRIVET_LAB ?? 'troubles';
 const file = labDirectories(name).clusterFile;
 let lab: Lab;
 

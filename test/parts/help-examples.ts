@@ -21,7 +21,7 @@ export const onReadmeCluster = [
   'trivet kubeconfig',
   'trivet kubeconfig -o - > production.conf',
   'trivet plan',
-  // Stores the budgets that the test has added to the cluster file.
+  // Stores what the test has added to the cluster file.
   'trivet up -f production.yaml -y',
   'trivet plan --exit-code -o json',
   'trivet upgrade 1.37 --dry-run',

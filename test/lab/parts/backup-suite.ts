@@ -2,7 +2,7 @@
 
 import { expect } from 'vitest';
 import type { Lab } from '../../../src/lab/lab-file.ts';
-import { expectNothingToChange, healthyStatus, onHost, outputOf, trivet, trivetOk, until } from '../on-lab.ts';
+import { expectNothingToChange, healthyStatus, onHost, outputOf, quick, trivet, trivetOk, until } from '../on-lab.ts';
 import type { Losses } from './in-use.ts';
 
 export interface BackupSuite {
@@ -60,6 +60,8 @@ export function backupSuite({ step, cluster }: BackupSuite): void {
     expect(await written()).toEqual(['before', 'between']);
     await healthy();
   });
+
+  if (quick) return;
 
   step(
     'restore: after all members lost their data, and a kill in the middle',

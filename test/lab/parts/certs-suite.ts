@@ -9,16 +9,17 @@ import { readKubeconfig } from '../../../src/kubernetes/kubeconfig.ts';
 import { labDirectories } from '../../../src/lab/lab-directories.ts';
 import type { Lab } from '../../../src/lab/lab-file.ts';
 import { enterLab } from '../../../src/lab/run-in-lab.ts';
-import { expectMeasured, expectNothingToChange, healthyStatus, outputOf, trivet, trivetOk, until } from '../on-lab.ts';
+import { expectNothingToChange, healthyStatus, outputOf, trivet, trivetOk, until } from '../on-lab.ts';
 import { expireKubelets, readyNodes } from './expired-kubelets.ts';
 import type { Losses } from './in-use.ts';
+import { expectInTime } from './timing.ts';
 
 export interface CertsSuite {
   /** Registers a test. */
   readonly step: (what: string, work: () => Promise<void>, losses?: Losses) => void;
   /** Three control-plane nodes and a worker, with a virtual IP. Available once the tests run. */
   readonly cluster: () => { readonly lab: Lab; readonly file: string };
-  /** Without the loss of the whole control plane. */
+  /** Only one renewal, after which the certificates are valid for half a year. */
   readonly quick?: boolean;
 }
 
@@ -62,27 +63,25 @@ export function certsSuite({ step, cluster, quick = false }: CertsSuite): void {
     const file = join(labDirectories(lab()).directory, 'half-a-year.yaml');
     const validity = 'kubernetes:\n    kubeadm: {clusterConfiguration: {certificateValidityPeriod: 4380h0m0s}}';
     await writeFile(file, (await readFile(cluster().file, 'utf8')).replace('kubernetes:', validity));
-    // Each attempt renews, as the certificates of the other file are valid for too short or too long.
-    let next = [file, cluster().file];
+    const processes = async () => (await Promise.all([pids('kube-apiserver'), pids('etcd')])).flat().join(' ');
+    const before = await processes();
     const renew = async () => {
-      const [now = file, ...others] = next;
-      next = [...others, now];
-      const processes = async () => (await Promise.all([pids('kube-apiserver'), pids('etcd')])).flat().join(' ');
-      const before = await processes();
       const events = await probed(cluster(), async () => {
-        expect(JSON.parse(await trivetOk('certs', 'renew', '-f', now, '-y', '-o', 'json'))).toMatchObject({ skipped: [] });
+        expect(JSON.parse(await trivetOk('certs', 'renew', '-f', file, '-y', '-o', 'json'))).toMatchObject({ skipped: [] });
       });
       const failed = events.filter(({ ok }) => !ok).map(({ probe, detail }) => `${probe}: ${detail}`);
-      return { failed: failed.length, first: failed.slice(0, 5), restarted: (await processes()) !== before };
+      return { failed: failed.length, first: failed.slice(0, 5) };
     };
-    await expectMeasured('renewal under clients', renew, ({ failed, restarted }) => failed === 0 && !restarted);
-    await trivetOk('certs', 'renew', '-f', file, '-y');
+    await expectInTime('requests during the renewal', renew, ({ failed }) => failed === 0, 1);
+    expect(await processes(), 'no apiserver and no etcd has restarted').toBe(before);
     const { certificates } = JSON.parse(await trivetOk('certs', 'status', '-f', file, '-o', 'json'));
     const presented = certificates.filter(({ name }: { name: string }) => name === 'apiserver, as presented');
     expect(presented).toHaveLength(masters.length);
     for (const { until: end } of presented) expect(Date.parse(end) - Date.now()).toBeLessThan(4380 * 3_600_000);
     expect(JSON.parse(await trivetOk('certs', 'renew', '-f', file, '-y', '-o', 'json'))).toMatchObject({ changed: 0 });
   });
+
+  if (quick) return;
 
   step('certs renew with the original file; then up has nothing to change', async () => {
     await trivetOk('certs', 'renew', '-f', cluster().file, '-y');
@@ -116,8 +115,6 @@ export function certsSuite({ step, cluster, quick = false }: CertsSuite): void {
     },
     { dead: ['m2', 'w1'] },
   );
-
-  if (quick) return;
 
   step(
     'certs renew repairs a cluster that was off until its kubelets’ certificates had expired',

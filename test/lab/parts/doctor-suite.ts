@@ -14,11 +14,9 @@ export interface DoctorSuite {
   readonly step: (what: string, work: () => Promise<void>) => void;
   /** Available once the tests run. */
   readonly cluster: () => { readonly lab: Lab; readonly file: string };
-  /** Only the faults that disturb nothing: two thirds of them. */
+  /** Only those that --fix repairs. */
   readonly quick?: boolean;
 }
-
-const quickGroups: readonly DoctorFault['group'][] = ['files', 'keepalived'];
 
 interface Finding {
   readonly check: string;
@@ -64,12 +62,9 @@ export function doctorSuite({ step, cluster, quick = false }: DoctorSuite): void
     );
   };
 
-  step('doctor finds nothing on a healthy cluster', async () => {
-    await healthy();
-  });
+  if (!quick) step('doctor finds nothing on a healthy cluster', healthy);
 
-  for (const [group, faults] of Map.groupBy(doctorFaults, (fault) => fault.group)) {
-    if (quick && !quickGroups.includes(group)) continue;
+  for (const [group, faults] of Map.groupBy(quick ? [] : doctorFaults, (fault) => fault.group)) {
     step(`doctor names ${faults.length} planted faults, and nothing else (${group})`, async () => {
       await run(faults, 'plant');
       try {
@@ -102,6 +97,9 @@ export function doctorSuite({ step, cluster, quick = false }: DoctorSuite): void
     expect(JSON.parse(result.stdout), result.stdout).toMatchObject({ fixed: 3 });
     await healthy();
   });
+
+  // The README's cluster is found in this way too.
+  if (quick) return;
 
   step('status, doctor and kubeconfig find the cluster by the address of one control-plane node', async () => {
     const { lab } = cluster();

@@ -1,8 +1,8 @@
-/** Runs drills on an existing cluster: the short suite of `npm test`, refused drills, and a killed operator. */
+/** Runs drills on an existing cluster: one in `npm test`; in the matrix also others, refused drills, and a killed operator. */
 
-import { cp, mkdir, readdir, readFile } from 'node:fs/promises';
+import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterAll, expect } from 'vitest';
+import { expect } from 'vitest';
 import { drillTable } from '../../../src/drill/faults/network-rules.ts';
 import { drillsDirectory } from '../../../src/drill/faults/shell-parts.ts';
 import { readKubeconfig } from '../../../src/kubernetes/kubeconfig.ts';
@@ -11,8 +11,8 @@ import { stateDirectory } from '../../../src/local/directories.ts';
 import { findChromium } from '../../browser/chromium.ts';
 import { healthyStatus, onHost, outputOf, quick, trivet, trivetOk, until } from '../on-lab.ts';
 import { type Found, searchHost, statusWith } from './drill-credentials.ts';
-import { type DrillRow, drillRow, drillRows } from './drill-rows.ts';
-import { relaxedBudgets } from './relaxed-budgets.ts';
+import { drillRows } from './drill-rows.ts';
+import { drillFlags, expectDrill } from './expect-drill.ts';
 import { watchDashboard } from './watch-dashboard.ts';
 
 export interface DrillSuite {
@@ -22,40 +22,19 @@ export interface DrillSuite {
   readonly cluster: () => { readonly lab: Lab; readonly file: string };
 }
 
-const budgetFlags = Object.entries(relaxedBudgets).flatMap(([name, ms]) => ['--budget', `${name}=${ms}`]);
-
 const recordings = join(stateDirectory(), 'recordings');
 
 /** Registers the tests. The cluster is healthy before the first and after the last. */
 export function drillSuite({ step, cluster }: DrillSuite): void {
   const lab = () => cluster().lab.name;
   const file = () => cluster().file;
-  const passes = (...args: readonly string[]) => passesWithin(budgetFlags, ...args);
-  const passesWithin = async (budgets: readonly string[], ...args: readonly string[]) => {
-    for (let left = 2; ; left -= 1) {
+  // Clients run outside the cluster and on the worker only, to spare the cores.
+  const run = (...args: readonly string[]) => trivet(['drill', 'run', '-f', file(), '--clients-on', 'w1', ...drillFlags, ...args]);
+  const passes = (...args: readonly string[]) =>
+    expectDrill(async () => {
       await healthyStatus(file());
-      // Clients run outside the cluster and on the worker only, to spare the cores.
-      const { stdout } = await trivet(['drill', 'run', '-f', file(), '-y', '-o', 'json', '--clients-on', 'w1', ...budgets, ...args]);
-      const failure = failureOf(drillRow(stdout));
-      if (failure === undefined) return;
-      if (left === 0 || !failure.isAboutTime) throw new Error(failure.text);
-      console.log(`${failure.text}: running it again, as this computer may have been busy`);
-    }
-  };
-  let before: readonly string[] = [];
-
-  step('refuses drills that cannot run, with the reason', async () => {
-    before = await readdir(recordings).catch(() => []);
-    expect(await refusal(file(), 'clock-moved')).toContain('container');
-    expect(await refusal(file(), 'two-masters-down')).toContain('--allow-downtime');
-    await outputOf(lab(), 'w1', 'systemctl stop kubelet');
-    try {
-      expect(await refusal(file(), 'vip-drift')).toMatch(/not healthy[\s\S]*w1/);
-    } finally {
-      await outputOf(lab(), 'w1', 'systemctl start kubelet');
-    }
-    await healthyStatus(file());
-  });
+      return (await run(...args)).stdout;
+    });
 
   if (findChromium() === undefined)
     step('drill vip-drift (dashboard not checked: Chromium is not installed)', () => passes('vip-drift', '--hold', '10'));
@@ -66,6 +45,20 @@ export function drillSuite({ step, cluster }: DrillSuite): void {
       expect(new Set(seen.holders).size).toBeGreaterThan(1);
       expect(seen.drillShown).toBe(true);
     });
+
+  if (quick) return;
+
+  step('refuses drills that cannot run, with the reason', async () => {
+    expect(await refusal(file(), 'clock-moved')).toContain('container');
+    expect(await refusal(file(), 'two-masters-down')).toContain('--allow-downtime');
+    await outputOf(lab(), 'w1', 'systemctl stop kubelet');
+    try {
+      expect(await refusal(file(), 'vip-drift')).toMatch(/not healthy[\s\S]*w1/);
+    } finally {
+      await outputOf(lab(), 'w1', 'systemctl start kubelet');
+    }
+    await healthyStatus(file());
+  });
 
   step('clients on hosts have no admin key, only a token with minimal rights that expires with the drill', async () => {
     const access = readKubeconfig(await trivetOk('kubeconfig', '-o', '-', '-f', file()));
@@ -95,38 +88,32 @@ export function drillSuite({ step, cluster }: DrillSuite): void {
 
   step('refuses the second of two drills at once', async () => {
     await healthyStatus(file());
-    const runs = await Promise.all(
-      [1, 2].map(() => trivet(['drill', 'run', 'kubelet-killed', '-f', file(), '-y', '-o', 'json', '--clients-on', 'w1', ...budgetFlags])),
-    );
+    const runs = await Promise.all([1, 2].map(() => run('kubelet-killed')));
     const [other, ...more] = runs.filter(({ stdout }) => drillRows(stdout).some(({ result }) => result !== 'refused'));
     const refused = runs.find((run) => run !== other);
     expect(more, runs.map(({ stderr }) => stderr).join('\n---\n')).toEqual([]);
     expect(refused).toMatchObject({ code: 3, stderr: expect.stringMatching(/lock|at work|another drill|not healthy/) });
-    if (failureOf(drillRow(other?.stdout ?? '')) !== undefined) await passes('kubelet-killed');
+    await expectDrill(async () => other?.stdout ?? '', 1);
   });
 
   step('drill machine-isolated', () => passes('machine-isolated', '--hold', '10'));
   step('drill apiserver-frozen', () => passes('apiserver-frozen', '--hold', '10'));
-  if (!quick) {
-    step('if the operator is killed, the host undoes the fault in time, and refuses new drills before that', async () => {
-      const { recording, limitSeconds, victim } = await killOperator(file());
-      const killedAt = performance.now();
-      const message = await refusal(file(), 'apiserver-frozen');
-      expect(message).toMatch(new RegExp(`machine-isolated[^\\n]* on ${victim}[^\\n]* in \\d+ s`));
-      await until(`${victim} has undone the fault`, limitSeconds + 30, async () => (await leftOfFaults(lab(), victim)) === '', 1000);
-      expect((performance.now() - killedAt) / 1000).toBeLessThan(limitSeconds + 15);
-      await healthyStatus(file());
-      const report = await trivet(['drill', 'report', recording, '-o', 'json']);
-      // The recording is incomplete, so the result is inconclusive or a failure.
-      expect([1, 3], report.stderr).toContain(report.code);
-    });
+  step('if the operator is killed, the host undoes the fault in time, and refuses new drills before that', async () => {
+    const { recording, limitSeconds, victim } = await killOperator(file());
+    const killedAt = performance.now();
+    const message = await refusal(file(), 'apiserver-frozen');
+    expect(message).toMatch(new RegExp(`machine-isolated[^\\n]* on ${victim}[^\\n]* in \\d+ s`));
+    await until(`${victim} has undone the fault`, limitSeconds + 30, async () => (await leftOfFaults(lab(), victim)) === '', 1000);
+    expect((performance.now() - killedAt) / 1000).toBeLessThan(limitSeconds + 15);
+    await healthyStatus(file());
+    const report = await trivet(['drill', 'report', recording, '-o', 'json']);
+    // The recording is incomplete, so the result is inconclusive or a failure.
+    expect([1, 3], report.stderr).toContain(report.code);
+  });
 
-    // readme.test.ts and the matrix power single hosts off.
-    // Clients wait for a host to boot, so only the recovery has a budget.
-    step('drill two-masters-down', () =>
-      passesWithin(['--budget', 'recover=300000'], 'two-masters-down', '--allow-downtime', '--hold', '8'),
-    );
-  }
+  // readme.test.ts and the matrix power single hosts off.
+  // Clients wait for a host to boot, so only the recovery has a budget.
+  step('drill two-masters-down', () => passes('two-masters-down', '--allow-downtime', '--hold', '8'));
 
   step('the drills leave nothing on the hosts', async () => {
     await healthyStatus(file());
@@ -135,34 +122,6 @@ export function drillSuite({ step, cluster }: DrillSuite): void {
     // The namespace of the interrupted drill stays until the next drill, or the user, deletes it.
     await outputOf(lab(), 'm1', `${kubectl} get namespaces -o name | grep /trivet-drill | xargs -r ${kubectl} delete --wait=false`);
   });
-
-  afterAll(async () => {
-    const directory = process.env.TRIVET_RECORDINGS;
-    if (directory === undefined) return;
-    await mkdir(directory, { recursive: true });
-    const made = (await readdir(recordings).catch(() => [])).filter((name) => !before.includes(name));
-    for (const name of made) await cp(join(recordings, name), join(directory, name));
-  });
-}
-
-/** Reasons that a busy computer causes; they do not fail the test. */
-const causedByLoad = /already not served|was delayed by/;
-
-/** Reasons that another run may not have. Lost writes, stale reads, two leaders and two VIP holders are none of them. */
-const aboutTime =
-  /the budget is|so its budget of|not healthy|never ran$|no probe ran|attempts was served|not every watch from|^the clock error of/;
-
-/** undefined: it passed, or this computer was too busy for a verdict. */
-function failureOf(row: DrillRow): { readonly text: string; readonly isAboutTime: boolean } | undefined {
-  console.log(JSON.stringify(row));
-  // The judge itself blames the load, and only for what a lack of CPU time can cause.
-  if (row.result === 'inconclusive' && row.reasons.some((reason) => / was overloaded: /.test(reason))) return undefined;
-  const reasons = row.reasons.filter((reason) => !causedByLoad.test(reason));
-  const result = row.result === 'inconclusive' && row.reasons.length > 0 ? 'pass' : row.result;
-  if (result === 'pass' && reasons.length === 0) return undefined;
-  // A drill that was refused has injected no fault: the clients were not served yet.
-  const isAboutTime = row.result === 'refused' || (reasons.length > 0 && reasons.every((reason) => aboutTime.test(reason)));
-  return { text: `${row.drill}: ${result}: ${reasons.join('; ')}`, isAboutTime };
 }
 
 /** Runs a drill that must be refused, and returns its messages. */

@@ -5,16 +5,15 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { expect } from 'vitest';
 import type { Lab } from '../../../src/lab/lab-file.ts';
-import { expectMeasured, expectNothingToChange, outputOf, trivet, trivetOk, until } from '../on-lab.ts';
+import { expectNothingToChange, outputOf, trivet, trivetOk, until } from '../on-lab.ts';
 import { whileProbed } from './measure-endpoint.ts';
+import { expectInTime } from './timing.ts';
 
 export interface SettingsSuite {
   /** Registers a test. */
   readonly step: (what: string, work: () => Promise<void>) => void;
   /** Available once the tests run. */
   readonly cluster: () => { readonly lab: Lab; readonly file: string };
-  /** Only applies changed settings, in three minutes, and does not take them back. */
-  readonly quick?: boolean;
 }
 
 const masters = ['m1', 'm2', 'm3'];
@@ -23,7 +22,7 @@ const masters = ['m1', 'm2', 'm3'];
 const gapLimitMs = 10_000;
 
 /** Registers the tests. The cluster has the settings of its file before the first; after the last, its Secrets are encrypted. */
-export function settingsSuite({ step, cluster, quick = false }: SettingsSuite): void {
+export function settingsSuite({ step, cluster }: SettingsSuite): void {
   const lab = () => cluster().lab.name;
   const variant = async (name: string, kubernetes: string, endpoint = '') => {
     const text = await readFile(cluster().file, 'utf8');
@@ -47,17 +46,8 @@ export function settingsSuite({ step, cluster, quick = false }: SettingsSuite): 
     expect(steps.map(({ host, title }: { host: string; title: string }) => `${host} ${title}`)).toEqual(
       expect.arrayContaining([expect.stringMatching(/^m3 change kube-apiserver: .*--profiling=false/), 'w1 change kubelet: maxPods: 200']),
     );
-    // Another attempt takes the changes back, under clients too.
-    let next = [file, cluster().file];
-    const apply = async () => {
-      const [now = file, ...others] = next;
-      next = [...others, now];
-      const noticed = await whileProbed(lab(), file, () => trivetOk('up', '-f', now, '-y'));
-      console.log(`settings changed on three control-plane nodes: ${JSON.stringify(noticed)}`);
-      return noticed;
-    };
-    await expectMeasured('settings under clients', apply, ({ gapMs }) => gapMs < gapLimitMs);
-    await trivetOk('up', '-f', file, '-y');
+    const apply = () => whileProbed(lab(), file, () => trivetOk('up', '-f', file, '-y'));
+    await expectInTime('settings under clients', apply, ({ gapMs }) => gapMs < gapLimitMs, 1);
     for (const host of masters) {
       expect(await apiserver(host)).toContain('--profiling=false');
       await outputOf(
@@ -72,7 +62,6 @@ export function settingsSuite({ step, cluster, quick = false }: SettingsSuite): 
     await expectNothingToChange(file);
   });
 
-  if (quick) return;
   step(
     'settings: an argument that the apiserver refuses stops at the first node, which keeps its former ones; the file as before recovers',
     async () => {

@@ -2,14 +2,14 @@ import { globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync }
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { labFiles, runLabTests } from '../../../launcher/lab-tests.ts';
+import { labFiles, runLabTests, startBundle } from '../../../launcher/lab-tests.ts';
 import { packageRoot } from '../../../src/local/package-root.ts';
 
 describe('labFiles', () => {
   test('contains every file of test/lab once', () => {
     const { alone, inPairs, withClusters } = labFiles(packageRoot());
     const files = globSync('test/lab/*.test.ts', { cwd: packageRoot() });
-    expect([...alone, ...inPairs, ...withClusters.flat()].map((name) => `test/lab/${name}.test.ts`).sort()).toEqual(files.sort());
+    expect([...alone, ...inPairs, ...withClusters].map((name) => `test/lab/${name}.test.ts`).sort()).toEqual(files.sort());
   });
 
   test('rejects names without a file', () => {
@@ -37,7 +37,7 @@ describe('runLabTests', () => {
   const stateBefore = process.env.XDG_STATE_HOME;
   const { alone, inPairs, withClusters } = labFiles(packageRoot());
   const before = [...alone, ...inPairs];
-  const after = withClusters.flat();
+  const after = withClusters;
   let root: string;
 
   beforeEach(() => {
@@ -56,7 +56,7 @@ describe('runLabTests', () => {
 
   const run = async () => {
     const printed: string[] = [];
-    const count = await runLabTests(root, (text) => printed.push(text));
+    const count = await runLabTests(root, startBundle(root), (text) => printed.push(text));
     return { count, printed: printed.join('\n'), runs: readFileSync(join(root, 'runs'), 'utf8').trim().split('\n') };
   };
 
@@ -66,8 +66,7 @@ describe('runLabTests', () => {
     expect(runs[0]).toBe('lab');
     expect(runs.slice(0, before.length).sort()).toEqual(before.toSorted());
     expect(runs.slice(before.length).sort()).toEqual(after.toSorted());
-    expect(runs[before.length]).toBe('cluster');
-    expect(withClusters.at(-1)).toContain(runs.at(-1));
+    expect(runs[before.length]).toBe('life');
     expect(printed).toMatch(/— Durations in minutes\n +0:0\d {2}lab\n/);
   });
 
@@ -83,21 +82,13 @@ describe('runLabTests', () => {
     writeFileSync(join(root, fault), 'always');
     const { count, runs } = await run();
     expect(count.failed).toBe(1);
-    expect(runs).not.toContain('cluster');
+    expect(runs).not.toContain('life');
   });
 
-  test('repeats a file that failed on a cluster once, and says so at the end', async () => {
+  test('never repeats a file that failed on a cluster, and stops there', async () => {
     writeFileSync(join(root, 'fail-life'), '');
-    const { count, printed, runs } = await run();
-    expect(count.failed).toBe(0);
-    expect(runs.filter((name) => name === 'life')).toHaveLength(2);
-    expect(printed).toMatch(/life \(FAILED the first time/);
-  });
-
-  test('stops after the second failure of a file on a cluster', async () => {
-    writeFileSync(join(root, 'fail-readme'), 'always');
     const { count, runs } = await run();
     expect(count.failed).toBe(1);
-    expect(runs.slice(-2)).toEqual(['readme', 'readme']);
+    expect(runs.slice(before.length)).toEqual(['life']);
   });
 });

@@ -1,0 +1,111 @@
+/** Who holds the VIP while apiservers, etcd and kubelets fail, on a cluster of m1, m2, m3 and w1 under vip-on-masters. */
+
+import { setTimeout as delay } from 'node:timers/promises';
+import { expect, test } from 'vitest';
+import { labDirectories } from '../../../src/lab/lab-directories.ts';
+import { runInLab } from '../../../src/lab/run-in-lab.ts';
+import { healthyStatus, outputOf, quick, until, vipHolder, vipHolders } from '../on-lab.ts';
+import { whileProbed } from './measure-endpoint.ts';
+import { expectInTime } from './timing.ts';
+
+const masters = ['m1', 'm2', 'm3'];
+
+/** The cluster is healthy before the first test and after the last. */
+export function vipSuite(lab: string): void {
+  const file = labDirectories(lab).clusterFile;
+  const healthy = () => healthyStatus(file);
+
+  test('the VIP stays if etcd loses its quorum', async () => {
+    const version = ['curl', '-sk', '-m', '5', '-o', '/dev/null', '-w', '%{http_code}', 'https://192.0.2.100:6443/version'];
+    const holder = await vipHolder(lab, masters);
+    const others = masters.filter((machine) => machine !== holder);
+    for (const machine of others) await outputOf(lab, machine, 'kill -STOP $(pgrep -x etcd)');
+    await delay(8000);
+    expect(await vipHolders(lab, masters)).toEqual([holder]);
+    // Requests that need no etcd still work.
+    await until('the VIP answers without etcd', 15, async () => (await runInLab(lab, version)).stdout === '200');
+    for (const machine of others) await outputOf(lab, machine, 'kill -CONT $(pgrep -x etcd)');
+    await healthy();
+  });
+
+  test('the VIP leaves a host whose apiserver is frozen or dead', async () => {
+    const frozen = await vipHolder(lab, masters);
+    await outputOf(lab, frozen, 'kill -STOP $(pgrep -x kube-apiserver)');
+    const seconds = await until('the VIP leaves', 30, async () => !(await vipHolders(lab, [frozen])).includes(frozen), 100);
+    await outputOf(lab, frozen, 'kill -CONT $(pgrep -x kube-apiserver)');
+    console.log(`apiserver frozen on ${frozen}: VIP gone after ${seconds.toFixed(1)} s`);
+    await healthy();
+    const dead = await vipHolder(lab, masters);
+    await outputOf(lab, dead, 'mv /etc/kubernetes/manifests/kube-apiserver.yaml /root/ && kill -9 $(pgrep -x kube-apiserver)');
+    const gone = await until('the VIP leaves', 30, async () => !(await vipHolders(lab, [dead])).includes(dead), 100);
+    await outputOf(lab, dead, 'mv /root/kube-apiserver.yaml /etc/kubernetes/manifests/');
+    console.log(`apiserver dead on ${dead}: VIP gone after ${gone.toFixed(1)} s`);
+    await healthy();
+  });
+
+  test.each(quick ? [3.5] : [3.5, 10])('a host always holds the VIP while all apiservers are frozen for %f s', async (seconds) => {
+    const freeze = async () => {
+      const samples = sampleVip(lab, Math.ceil(seconds + 9));
+      await delay(2000);
+      await Promise.all(
+        masters.map((machine) => outputOf(lab, machine, `pkill -STOP -x kube-apiserver; sleep ${seconds}; pkill -CONT -x kube-apiserver`)),
+      );
+      const gaps = longestGaps(await samples);
+      console.log(`every apiserver frozen for ${seconds} s: VIP absent for ${gaps.absentMs} ms, samples up to ${gaps.apartMs} ms apart`);
+      await healthy();
+      return gaps;
+    };
+    // On a busy computer samples are missing. Without a holder the VIP would be absent for longer than the freeze.
+    await expectInTime('the VIP while apiservers are frozen', freeze, ({ absentMs, apartMs }) => absentMs - apartMs < 2000);
+  });
+
+  if (quick) return;
+
+  test('the VIP leaves a host with a dead kubelet, but stays during a kubelet restart, or if all kubelets are dead', async () => {
+    const restart = async () => {
+      const holder = await vipHolder(lab, masters);
+      const silent = `read -r from _ < /proc/uptime; systemctl restart kubelet
+until curl -sf -m 1 -o /dev/null http://127.0.0.1:10248/healthz; do sleep 0.05; done; read -r to _ < /proc/uptime; echo "$from $to"`;
+      const [from = 0, to = 0] = (await outputOf(lab, holder, silent)).split(' ').map(Number);
+      await delay(6000);
+      return { holder, now: await vipHolder(lab, masters), silentSeconds: to - from };
+    };
+    // A host whose kubelet is silent for 2 s must release it; that is the time since the last check, half a second earlier.
+    await expectInTime(
+      'the VIP during a kubelet restart',
+      restart,
+      ({ holder, now, silentSeconds }) => now === holder || silentSeconds > 1.2,
+    );
+    const first = await vipHolder(lab, masters);
+    await outputOf(lab, first, 'systemctl stop kubelet');
+    const seconds = await until('the VIP leaves', 30, async () => !(await vipHolders(lab, [first])).includes(first), 100);
+    console.log(`kubelet dead on ${first}: VIP gone after ${seconds.toFixed(1)} s`);
+    for (const machine of masters) await outputOf(lab, machine, 'systemctl stop kubelet');
+    // The VIP may move once more, but must not disappear.
+    await expectInTime(
+      'new connections without kubelets',
+      () => whileProbed(lab, file, () => delay(15_000)),
+      ({ gapMs }) => gapMs < 8000,
+    );
+    await vipHolder(lab, masters);
+    for (const machine of masters) await outputOf(lab, machine, 'systemctl start kubelet');
+    await healthy();
+  });
+}
+
+/** Samples every 0.2 s whether each control-plane node holds the VIP: lines of "SECONDS 0|1" by the clock that all hosts of a lab share. */
+async function sampleVip(lab: string, seconds: number): Promise<readonly string[]> {
+  const sample = `end=$(($(date +%s) + ${seconds})); while [ $(date +%s) -lt $end ]; do read -r up _ < /proc/uptime; echo "$up $(ip -br address | grep -c 192.0.2.100/32)"; sleep 0.2; done`;
+  const outputs = await Promise.all(masters.map((machine) => outputOf(lab, machine, sample)));
+  return outputs.flatMap((output) => output.split('\n'));
+}
+
+/** The longest times between two samples with a VIP holder, and between any two samples. */
+function longestGaps(samples: readonly string[]): { readonly absentMs: number; readonly apartMs: number } {
+  const parsed = samples.map((line) => line.split(' ').map(Number)).toSorted(([one = 0], [other = 0]) => one - other);
+  const all = parsed.map(([seconds = 0]) => seconds);
+  const held = parsed.flatMap(([seconds = 0, count]) => (count === 1 ? [seconds] : []));
+  const longest = (times: readonly number[]) =>
+    Math.round(Math.max(0, ...times.slice(1).map((seconds, index) => seconds - (times[index] ?? 0))) * 1000);
+  return { absentMs: longest([all[0] ?? 0, ...held, all.at(-1) ?? 0]), apartMs: longest(all) };
+}
