@@ -25,6 +25,14 @@ test.each([
   ]);
 });
 
+test('differences ignores the defaults that an upgrade adds to a spec, but not a change of it', () => {
+  const set = (generation: number, spec: object) => [
+    objectItem({ kind: 'StatefulSet', metadata: { name: 'db', uid: 'u', generation }, spec }),
+  ];
+  expect(compare(set(1, { replicas: 2 }), set(1, { replicas: 2, maxUnavailable: 1 }))).toEqual([]);
+  expect(compare(set(1, { replicas: 2 }), set(2, { replicas: 1 }))).toEqual(['StatefulSet db has changed (generation: 1 → 2)']);
+});
+
 test('differences tells a file that is gone from one on a host that is off, and ignores additions', () => {
   const file = { kind: 'file', name: '/etc/a', host: 'w1', state: { content: '1' } };
   expect(compare([file], [{ ...file, host: 'w2' }])).toEqual(['file /etc/a on w1 is gone']);

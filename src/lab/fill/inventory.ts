@@ -89,18 +89,20 @@ export function describeDifference({ kind, name, host, change, details = [] }: D
 type KubernetesObject = Readonly<Record<string, unknown>>;
 
 export function objectItem({ apiVersion, kind, metadata, status, ...content }: KubernetesObject): Item {
-  const { name, namespace, uid, labels, annotations, finalizers, deletionTimestamp } = fieldsOf(metadata);
+  const { name, namespace, uid, labels, annotations, finalizers, deletionTimestamp, generation } = fieldsOf(metadata);
   const spec = fieldsOf(content.spec);
   // Controllers taint a Node that is not Ready. nodeItems() has the other taints.
   const fields = { ...content, ...(kind === 'Node' && { spec: spec.providerID }), labels, finalizers, deletionTimestamp };
-  const digests = Object.entries(kind === 'Node' ? fields : { ...fields, annotations }).flatMap(([field, value]) =>
+  // A newer Kubernetes adds defaults to a spec that nobody has changed; only a change counts up the generation.
+  const counted = generation !== undefined && kind !== 'Node' ? { spec: undefined } : {};
+  const digests = Object.entries(kind === 'Node' ? fields : { ...fields, annotations, ...counted }).flatMap(([field, value]) =>
     value === undefined ? [] : [[field, createHash('sha256').update(JSON.stringify(value)).digest('hex').slice(0, 12)]],
   );
   return {
     kind: String(kind),
     name: namespace === undefined ? String(name) : `${namespace}/${name}`,
     ...(kind === 'Pod' && { host: textOf(spec.nodeName) }),
-    state: { uid: String(uid), ...Object.fromEntries(digests) },
+    state: { uid: String(uid), ...('spec' in counted && { generation: String(generation) }), ...Object.fromEntries(digests) },
   };
 }
 

@@ -22,7 +22,7 @@ export function watchStatus(file: string, clients: Pick<SteadyClients, 'writes'>
       const [at, startMs] = [new Date().toISOString(), monotonicMs()];
       const { code } = await trivet(['status', '-f', file], { env: { TRIVET_TEST_QUIET: '1' } });
       runs.push({ at, startMs, endMs: monotonicMs(), healthy: code === 0 });
-      await delay(10_000, undefined, { signal: stop.signal }).catch(() => undefined);
+      await delay(20_000, undefined, { signal: stop.signal }).catch(() => undefined);
     }
   })();
   return async () => {
