@@ -3,7 +3,7 @@
 import type { Bundle, BundleTrust } from './bundle.ts';
 import type { EtcdTopology } from './etcd-topology.ts';
 import type { Failure } from './failure.ts';
-import type { Host, PasswordSource } from './host.ts';
+import type { Host, PasswordSource, Role } from './host.ts';
 import type { Scheme, SchemeOptions } from './scheme.ts';
 import type { Secret } from './secret.ts';
 
@@ -260,17 +260,17 @@ export function reachableHosts(cluster: Cluster, hosts: readonly Host[]): readon
 
 /** Returns the control-plane nodes in the file's order. The first one is only special while the cluster is created. */
 export function masters(cluster: ClusterSpec): readonly Host[] {
-  return cluster.hosts.filter((host) => host.roles.includes('master'));
+  return withRole(cluster, 'master');
 }
 
 /** Returns the hosts with the role lb, in the file's order. */
 export function balancers(cluster: ClusterSpec): readonly Host[] {
-  return cluster.hosts.filter((host) => host.roles.includes('lb'));
+  return withRole(cluster, 'lb');
 }
 
 /** Returns the hosts with the role etcd, in the file's order. */
 export function etcdHosts(cluster: ClusterSpec): readonly Host[] {
-  return cluster.hosts.filter((host) => host.roles.includes('etcd'));
+  return withRole(cluster, 'etcd');
 }
 
 /** Whether the host runs a member of an external etcd that trivet manages. */
@@ -280,10 +280,20 @@ export function hasHostedMember(cluster: Cluster, host: Host): boolean {
 
 /** Returns all hosts that are Kubernetes nodes. */
 export function nodes(cluster: ClusterSpec): readonly Host[] {
-  return cluster.hosts.filter((host) => host.roles.includes('master') || host.roles.includes('worker'));
+  return withRole(cluster, 'master', 'worker');
 }
 
 /** Returns the nodes that are not control-plane nodes. */
 export function workers(cluster: ClusterSpec): readonly Host[] {
   return nodes(cluster).filter((host) => !host.roles.includes('master'));
+}
+
+/** The plan of every host asks for these lists many times. */
+const byRoles = new WeakMap<readonly Host[], Map<string, readonly Host[]>>();
+
+function withRole({ hosts }: ClusterSpec, ...roles: readonly Role[]): readonly Host[] {
+  const known = byRoles.get(hosts) ?? new Map<string, readonly Host[]>();
+  const found = known.get(roles.join()) ?? hosts.filter((host) => roles.some((role) => host.roles.includes(role)));
+  byRoles.set(hosts, known.set(roles.join(), found));
+  return found;
 }

@@ -27,7 +27,7 @@ export function runningSuite({ step, cluster }: RunningSuite): void {
   const status = () => trivet(['status', '-f', cluster().file]);
   const healthy = () => until('the cluster is healthy', 60, async () => (await healthyStatus(cluster().file)).healthy, 2000);
 
-  step('status: a webhook that is down is an error if it blocks the cluster, and a warning if it blocks only users', async () => {
+  step('status: a webhook that is down is an error, whether it blocks the cluster or only its users', async () => {
     const webhook = (namespace: string) =>
       onM1(`${admin} apply -f - << 'END'
 apiVersion: admissionregistration.k8s.io/v1
@@ -44,7 +44,7 @@ END
 sleep 2`);
     try {
       await webhook('default');
-      expect(await status()).toMatchObject({ code: 0, stdout: expect.stringContaining('down.example.org') });
+      expect(await status()).toMatchObject({ code: 1, stdout: expect.stringContaining('down.example.org') });
       await webhook('kube-system');
       expect(await status()).toMatchObject({ code: 1, stdout: expect.stringContaining('down.example.org') });
     } finally {
