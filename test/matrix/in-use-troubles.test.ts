@@ -37,7 +37,7 @@ endLabAfterAll(name, file);
 
 const shared = {
   step: (what: string, work: () => Promise<void>, losses?: Losses) =>
-    test(what, { timeout: 30 * 60_000 }, async () => {
+    test(what, { timeout: 45 * 60_000 }, async () => {
       // Replaces the pods that the last step has destroyed.
       await fill(name);
       await harmingNothing(name, work, losses);

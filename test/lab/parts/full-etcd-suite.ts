@@ -48,7 +48,7 @@ export function fullEtcdSuite({ step, cluster }: BackupSuite): void {
   });
 }
 
-/** Needs about 25 GB of disk. 1900 values of 1 MB are just below etcd's default quota of 2 GiB. */
+/** Needs about 25 GB of disk, and half an hour. 1900 values of 1 MB are just below etcd's default quota of 2 GiB. */
 export function largeEtcdSuite({ step, cluster }: BackupSuite, megabytes = 1900): void {
   const { on, ok, backUp } = commands(cluster);
 
@@ -72,7 +72,8 @@ export function largeEtcdSuite({ step, cluster }: BackupSuite, megabytes = 1900)
     await ok('restore', '--delete-old-data', '-y');
     await Promise.all([rm(path), on(host, `rm ${directory}/snapshots/${name}.tar.gz`)]);
     const revision = /"revision":(\d+)/.exec(await on('m1', `${patient} del --prefix /large/ -w json`))?.[1];
-    await on('m1', `${patient} compaction --physical ${revision}; ${patient} defrag --cluster`);
+    // So close to the quota, the deletion itself may raise the alarm.
+    await on('m1', `${patient} compaction --physical ${revision}; ${patient} defrag --cluster; ${patient} alarm disarm`);
     await healthyStatus(cluster().file);
   });
 }
