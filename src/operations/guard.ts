@@ -1,9 +1,9 @@
 /** The guard: the questions that every operation must answer before it changes a cluster, unless it names an exemption. */
 
-import { joiningNodes } from '../components/admission/accepts-writes.ts';
 import { removalEffects } from '../components/drain/drain-effects.ts';
 import { etcdAlarms } from '../components/etcd/etcd-alarms.ts';
 import { lostLabels } from '../components/kept-labels/kept-labels.ts';
+import { joiningNodes } from '../components/nodes/accepts-writes.ts';
 import { batchingFactReader } from '../engine/fact-reader.ts';
 import type { Problem } from '../model/check.ts';
 import type { LeavingHost } from '../model/cluster.ts';

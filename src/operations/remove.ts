@@ -1,7 +1,6 @@
 /** trivet remove and trivet replace: hosts leave a running cluster, and others may take their place. */
 
 import { addons } from '../components/addons/addons.ts';
-import { acceptsWrites } from '../components/admission/accepts-writes.ts';
 import { backups } from '../components/backup/backups.ts';
 import { binaries } from '../components/binaries/binaries.ts';
 import { certificateRenewal } from '../components/certificates/certificate-renewal.ts';
@@ -20,6 +19,7 @@ import { releaseVip } from '../components/keepalived/release-vip.ts';
 import { keepLabels } from '../components/kept-labels/kept-labels.ts';
 import { kernelState, restoredKernelState } from '../components/kernel-state/kernel-state.ts';
 import { kubeadmReset } from '../components/kubeadm/kubeadm-reset.ts';
+import { acceptsWrites } from '../components/nodes/accepts-writes.ts';
 import { finishRemoval } from '../components/nodes/finish.ts';
 import { leaveEtcd } from '../components/nodes/leave-etcd.ts';
 import { cordon, deleteNodes, detachVolumes, drain } from '../components/nodes/leaving-nodes.ts';

@@ -1,8 +1,8 @@
 /** The guard's third question: will the cluster accept every write after the point of no return? */
 
-import { joiningNodes } from '../../components/admission/accepts-writes.ts';
 import { awaitFinalizers, refusedWrites } from '../../components/admission/trial-writes.ts';
 import { writesOf } from '../../components/admission/writes.ts';
+import { joiningNodes } from '../../components/nodes/accepts-writes.ts';
 import { livingCluster } from '../../components/nodes/living-cluster.ts';
 import { currentSettings } from '../../components/settings/cluster-settings.ts';
 import { sameSettings, wantedSettings } from '../../components/settings/settings.ts';

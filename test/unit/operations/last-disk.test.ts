@@ -93,6 +93,7 @@ async function afterPowerFailure(text: string, off: readonly string[], holder: s
 async function archive(manifest: BackupManifest): Promise<Buffer> {
   const tar = pack();
   tar.entry({ name: 'manifest.json' }, JSON.stringify(manifest));
+  tar.entry({ name: 'etcd.db' }, Buffer.alloc(manifest.bytes));
   tar.finalize();
   return gzipSync(await buffer(tar));
 }

@@ -4,10 +4,10 @@ import { type Cluster, masters, nodes, reachableHosts } from '../../model/cluste
 import type { ReadFact } from '../../model/fact.ts';
 import type { Host } from '../../model/host.ts';
 import type { Phase } from '../../model/phase.ts';
+import { trialArgv, writesAtOnce } from '../admission/trial-writes.ts';
+import { writesOf } from '../admission/writes.ts';
 import { kubernetesState } from '../kubeadm/kubernetes-state.ts';
-import { answeringCluster } from '../nodes/living-cluster.ts';
-import { trialArgv, writesAtOnce } from './trial-writes.ts';
-import { writesOf } from './writes.ts';
+import { answeringCluster } from './living-cluster.ts';
 
 export const acceptsWrites: Phase = {
   name: 'accepts-writes',
