@@ -100,7 +100,8 @@ async function problemOf({ write, status, message }: Refusal, master: Host, read
       `repair it (kubectl describe ${object}), or let requests pass while it is down: kubectl patch ${object} -p '${ignore}'`,
     );
   }
-  if (write.onlyAsks) return [];
+  // Without an answer, a webhook may be hanging.
+  if (write.onlyAsks && !['000', '429', '504'].includes(status)) return [];
   const quota = /exceeded quota: ([^,\s]+)/.exec(message)?.[1];
   if (quota !== undefined) return problem(message, `raise it: kubectl -n kube-system edit resourcequota ${quota}`);
   if (['000', '429'].includes(status) || status.startsWith('5')) {

@@ -196,10 +196,10 @@ describe('what blocks a drain', () => {
   test('a webhook for pods that is down would leave evicted pods without successors; a denial of the sample says nothing', async () => {
     const objects = { ...webhook('pods', {}, { clientConfig: { url: 'https://example.org' } }), pods: [fakePod('web-1', 'w1')] };
     const answering =
-      (message: string): ReadFact =>
+      (message: string, status = '500'): ReadFact =>
       async (host, fact) =>
         fact.name === 'trial-writes POST /api/v1/namespaces/shop/pods'
-          ? fact.parse({ code: 0, stdout: `0 500 ${JSON.stringify({ message })}`, stderr: '' }, host)
+          ? fact.parse({ code: 0, stdout: `0 ${status} ${JSON.stringify({ message })}`, stderr: '' }, host)
           : reading(objects)(host, fact);
     const down = answering('failed calling webhook "policy.example.org": connection refused');
     const refusal = {
@@ -207,6 +207,7 @@ describe('what blocks a drain', () => {
       message: expect.stringMatching(/successor of the pod shop\/web-1: the webhook policy.example.org/),
     };
     expect((await removalEffects(cluster, leaving({}), down)).problems).toMatchObject([refusal]);
+    await expect(removalEffects(cluster, leaving({}), answering('timeout', '504'))).rejects.toMatchObject({ code: 'KUBERNETES_BUSY' });
     expect((await turnEffects(cluster, () => true, 300, down)).problems).toMatchObject([refusal]);
     expect((await removalEffects(cluster, leaving({}), answering('admission webhook "a" denied the request'))).problems).toEqual([]);
   });
