@@ -4,7 +4,7 @@ import { drillRow } from './drill-rows.ts';
 import { drillVerdict } from './drill-verdict.ts';
 import { inconclusive } from './timing.ts';
 
-/** The promised budgets apply, but for this one: hosts boot slowly on shared cores. */
+/** All promised budgets apply except the recovery's: hosts boot slowly on shared cores. */
 export const drillFlags = ['-y', '-o', 'json', '--budget', 'recover=300000'];
 
 /** `run` returns the output of a drill with `drillFlags`. It runs once more only if its times are far over their budgets. */
