@@ -72,8 +72,8 @@ export interface LabPower {
     options: { readonly limitSeconds: number; readonly signal: AbortSignal },
   ) => Promise<{ readonly actedAtMs: number; readonly undo: (signal?: AbortSignal) => Promise<void> }>;
   /**
-   * Lowers or restores the CPU priority of a host. An isolated control-plane node uses most of a core to reconnect, which would slow down the
-   * other hosts of a lab, as they share the processors. Needs no undo.
+   * Lowers or restores the CPU priority of a host. A control-plane node that is isolated or boots uses most of a core, which would slow down
+   * the other hosts of a lab, as they share the processors. Needs no undo.
    */
   readonly aside?: (machine: string, aside: boolean) => Promise<void>;
   /** Returns one sentence for each fault of an earlier drill that is not undone yet. */

@@ -15,6 +15,8 @@ export interface DrillFaults {
   readonly recoverFirst: () => Promise<boolean>;
   /** Undoes all faults, and cannot be aborted. Tries all before it throws the first DRILL_HEAL. */
   readonly recover: () => Promise<void>;
+  /** Gives the victims their usual share of a lab's processors again. Never rejects. */
+  readonly release: () => Promise<void>;
 }
 
 /** Timeout of an injection. Ctrl-C does not interrupt it. */
@@ -55,6 +57,8 @@ export function drillFaults(
     // First, as the host needs its CPU again to recover.
     await setAside(victim.name, false);
     const { atMs } = await retried(injected.recover);
+    // A real host boots with its own processors, and does not slow down those that serve the clients.
+    if (fault.inLab === 'off') await setAside(victim.name, true);
     run.record({ kind: 'fault', atMs, fault: fault.name, host: victim.name, state: 'healed' });
   }
 
@@ -71,6 +75,9 @@ export function drillFaults(
   }
 
   return {
+    async release() {
+      for (const { name } of plan.victims) await setAside(name, false);
+    },
     async inject() {
       const { fault } = plan;
       if (fault === undefined) return;

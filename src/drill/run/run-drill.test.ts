@@ -51,6 +51,17 @@ const rollingWithoutMaster = {
 } as const;
 
 describe('runDrill', () => {
+  it.each([false, true])('a practice host boots at a low priority, which ends with the drill; failed: %s', async (fails) => {
+    const fake = fakeDrill();
+    const afterwards: string[] = [];
+    const aside = async (host: string, is: boolean) => {
+      if (fake.calls.includes('recover m1')) afterwards.push(`${is ? 'low' : 'usual'} ${host}`);
+    };
+    const readStatus = fails ? () => Promise.reject(new Error('broken')) : fake.context.readStatus;
+    await failed({ ...fake, context: { ...fake.context, readStatus, power: { act: () => expect.fail(), aside } } });
+    expect(afterwards).toEqual(['low m1', 'usual m1']);
+  });
+
   it('passes, and runs its steps in order', async () => {
     const fake = fakeDrill();
     const { judged, recording, victims } = await run(fake);

@@ -193,6 +193,7 @@ async function recorded(
   } catch (error) {
     trouble = error ?? new Failure('INTERNAL', 'stopped without a reason');
   }
+  await faults.release();
   run.report('fetching events from the hosts', 3);
   const { events, clocks, missing } = await stop();
   run.end();
