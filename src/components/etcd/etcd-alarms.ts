@@ -22,12 +22,12 @@ export const etcdHasRoom: Check = {
   run: async ({ cluster, read }) => {
     const members = await runningMembers(cluster, read);
     const size = Math.max(0, ...members.map(({ dbBytes }) => dbBytes));
-    const present = Math.min(...members.filter(({ healthy }) => healthy).map((member) => member.quotaBytes || defaultQuota));
+    const present = presentQuota(members);
     const wanted = quotaBytes(cluster) ?? (cluster.etcd.name === 'hosted' ? defaultQuota : present);
     if (alarmed(members, 'NOSPACE').length > 0 || alarmed(members, 'CORRUPT').length > 0) {
       // No member restarts while another one is off.
       const quota = members.every(({ healthy }) => healthy) ? wanted : present;
-      const clears = cluster.etcd.name !== 'foreign' && alarmed(members, 'CORRUPT').length === 0 && size < 0.95 * quota;
+      const clears = cluster.etcd.name !== 'foreign' && alarmed(members, 'CORRUPT').length === 0 && hasRoom(size, quota);
       return clears ? [] : alarmProblems(cluster, members);
     }
     if (size < wanted || wanted >= present) return [];
@@ -50,7 +50,9 @@ export function alarmProblems(cluster: Cluster, members: readonly MemberDetail[]
   const revision = `$($e endpoint status -w fields | sed -n 's/^"Revision" : //p' | head -n 1)`;
   const noSpace = problem(
     `etcd has the alarm NOSPACE at ${mebibytes(size)}: it refuses all writes`,
-    `${raise}. Or free space, ${there}; $e compact ${revision}; $e defrag --cluster; $e alarm disarm`,
+    hasRoom(size, presentQuota(members))
+      ? `there is room again, so only the alarm is left: ${cluster.etcd.name === 'foreign' ? '' : 'run trivet up, or '}${there}; $e alarm disarm`
+      : `${raise}. Or free space, ${there}; $e compact ${revision}; $e defrag --cluster; $e alarm disarm`,
   );
   const odd = members.find(({ id }) => corrupt.includes(id));
   const rejoin = cluster.etcd.name === 'foreign' ? 'add it again without its data' : `trivet replace ${odd?.name ?? 'NAME'}`;
@@ -78,5 +80,11 @@ function problem(message: string, remedy: string): Problem {
   return { severity: 'error', check: 'etcd-state', message, remedy };
 }
 
+/** The smallest one of the members that answer. */
+function presentQuota(members: readonly MemberDetail[]): number {
+  return Math.min(...members.filter(({ healthy }) => healthy).map((member) => member.quotaBytes || defaultQuota));
+}
+
+const hasRoom = (bytes: number, quota: number) => bytes < 0.95 * quota;
 const mebibytes = (bytes: number) => `${Math.round(bytes / 1024 ** 2)} MiB`;
 const enough = (bytes: number) => `${Math.max(2, Math.ceil((1.5 * bytes) / 1024 ** 3))}Gi`;

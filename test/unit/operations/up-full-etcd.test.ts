@@ -96,6 +96,13 @@ describe.each(['stacked', 'external'] as const)('%s etcd', (topology) => {
     expect(await problems(etcdAlarms)).toEqual([]);
   });
 
+  test('once there is room, the remedy is only to clear the alarm', async () => {
+    const { etcd, raise, problems } = await living(topology);
+    raise('NOSPACE');
+    etcd.dbSize = gibibyte;
+    expect(await problems(etcdAlarms)).toMatchObject([{ remedy: expect.stringMatching(/^there is room again.*trivet up.*disarm$/) }]);
+  });
+
   test('up refuses CORRUPT, and a quota below the size of the database', async () => {
     const { etcd, raise, problems } = await living(topology);
     etcd.dbSize = gibibyte;
