@@ -34,7 +34,10 @@ export function plainLines({ verbose }: { readonly verbose: boolean }): (event: 
     const phase = phases.get(event.phase);
     phases.delete(event.phase);
     if (phase?.shown !== true && event.state === 'finished') return [];
-    return [`${event.phase}: ${event.state}, ${count(phase?.changed ?? 0, 'change')}, ${duration(event.seconds ?? 0)}`];
+    const changed = phase?.changed ?? 0;
+    // A step that has not finished may have changed something too.
+    const changes = changed === 0 && event.state !== 'finished' ? '' : `${count(changed, 'change')}, `;
+    return [`${event.phase}: ${event.state}, ${changes}${duration(event.seconds ?? 0)}`];
   };
   const stepLines = (event: Extract<Event, { kind: 'step' }>): readonly string[] => {
     const phase = phases.get(event.phase);

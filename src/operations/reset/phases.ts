@@ -39,7 +39,8 @@ export function undoEverything(hosts: Phase['hosts']): { readonly undo: Phase; r
       plan: async (input) => {
         const entries = await recorded(input);
         if (entries === undefined) return [];
-        return [...(await undoAll(input, 'prove-gone')), ...forgetHostSteps({ host: input.host.name, phase: 'prove-gone', entries })];
+        const again = (await undoAll(input, 'prove-gone')).map((step) => ({ ...step, title: `if it is back: ${step.title}` }));
+        return [...again, ...forgetHostSteps({ host: input.host.name, phase: 'prove-gone', entries })];
       },
     },
   };
