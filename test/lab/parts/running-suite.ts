@@ -52,11 +52,28 @@ sleep 2`);
     }
   });
 
+  step('an apiserver restarts when its loopback certificate is due, and only then', async () => {
+    const loopback = async () => {
+      const { certificates } = JSON.parse((await trivet(['certs', 'status', '-f', cluster().file, '-o', 'json'])).stdout);
+      return certificates.find(({ host, name }: Record<string, string>) => host === 'm1' && name === 'apiserver-loopback-client');
+    };
+    const renew = '/usr/local/lib/trivet/renew-control-plane-certificates restart';
+    const before = await loopback();
+    await onM1(renew);
+    expect(await loopback()).toEqual(before);
+    // The hosts of a lab share one clock, so only this program gets a later one.
+    const date = `[ "$*" != +%s ] || set -- -d "+900 days" +%s; exec /bin/date "$@"`;
+    const later = `mkdir -p /root/later; echo '${date}' > /root/later/date; chmod +x /root/later/date; PATH=/root/later:$PATH`;
+    await onM1(`${later}; ${renew}; code=$?; rm -r /root/later; exit $code`);
+    expect(Date.parse((await loopback()).until)).toBeGreaterThan(Date.parse(before.until));
+    await healthy();
+  });
+
   step('NOSPACE: status is unhealthy; up raises the quota and clears the alarm', async () => {
     await onM1(`set -- --cacert ${pki}/ca.crt --cert ${pki}/server.crt --key ${pki}/server.key
 id=$(etcdctl "$@" endpoint status -w fields | sed -n 's/^"MemberID" : //p')
 curl -sf "$@" https://127.0.0.1:2379/v3/maintenance/alarm -d "{\\"action\\":\\"ACTIVATE\\",\\"memberID\\":\\"$id\\",\\"alarm\\":\\"NOSPACE\\"}"`);
-    expect(await status()).toMatchObject({ code: 1, stdout: expect.stringContaining('NOSPACE') });
+    expect(await status()).toMatchObject({ code: 1, stdout: expect.stringMatching(/NOSPACE.*room\s+again/s) });
     await until('the leaders have lost their leases', 30, async () => (await status()).stdout.includes('lease has expired'), 2000);
     await trivetOk('up', '-y', '-f', await variant(/^spec:$/m, 'spec:\n  etcd: {topology: stacked, quota: 3Gi}'));
     await onM1(`${admin} create configmap written && ${admin} delete configmap written`);
