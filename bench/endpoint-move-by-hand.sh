@@ -1,5 +1,5 @@
 #!/bin/sh
-# Moves the endpoint of a cluster with one control-plane node to a virtual IP as seed 000 describes it, at a script's speed: the baseline for
+# Moves the endpoint of a cluster with one control-plane node to a virtual IP as guide A describes it, at a script's speed: the baseline for
 # `trivet endpoint move` in endpoint-move.ts. Left out: the document also replaces the host's name under /etc/kubernetes. Here it is m1, which
 # also occurs in keys.
 # usage: endpoint-move-by-hand.sh FOLDER VIP   (run it inside the lab's network)

@@ -1,6 +1,6 @@
 /**
  * Moves the endpoint of a cluster that kubeadm created with one control-plane node to a virtual IP, while clients use it: by `trivet endpoint
- * move`, and by the procedure of seed 000, typed by endpoint-move-by-hand.sh, on an equal cluster.
+ * move`, and by the procedure of guide A, typed by endpoint-move-by-hand.sh, on an equal cluster.
  */
 
 import { rm } from 'node:fs/promises';
@@ -19,9 +19,9 @@ import { addressOn, adminOn, kubeletOn, podOn, startNamedClients } from '../test
 import { startSteadyClients } from '../test/lab/parts/steady-clients.ts';
 import { quiet } from './parts/bench-lab.ts';
 import { type EndpointMoveResult, endpointMoveTable, type MeasuredMove } from './parts/endpoint-move-result.ts';
+import { runGuideProcedure } from './parts/guide-procedure.ts';
 import { attempt, interruptible } from './parts/interruptible.ts';
 import { resultsDirectory, saveResult } from './parts/results.ts';
-import { runSeedProcedure } from './parts/seed-procedure.ts';
 import { surroundings } from './parts/surroundings.ts';
 import { type TimedRun, trivetSucceeds } from './parts/timed-run.ts';
 
@@ -43,7 +43,7 @@ const restSeconds = 15;
 await interruptible(Number(values['limit-minutes']), async (signal) => {
   const result: EndpointMoveResult = { on: await surroundings() };
   for (const way of ['byHand', 'trivet'] as const) {
-    result[way] = await attempt(way === 'trivet' ? 'trivet endpoint move' : 'the procedure of seed 000', signal, async () => {
+    result[way] = await attempt(way === 'trivet' ? 'trivet endpoint move' : 'the procedure of guide A', signal, async () => {
       try {
         return await measured(way, signal);
       } finally {
@@ -61,7 +61,7 @@ async function measured(way: 'byHand' | 'trivet', signal: AbortSignal): Promise<
   const { lab, clusterFile } = await labUp({ name, shape, bundle, emit: quiet, signal });
   const controlPlaneEndpoint = values.endpoint === 'none' ? undefined : values.endpoint;
   await createWithKubeadm({ lab: name, bundle, workers, controlPlaneEndpoint });
-  const move = way === 'trivet' ? await prepareTrivet(lab, signal) : () => runSeedProcedure({ lab: name, clusterFile, bundle, signal });
+  const move = way === 'trivet' ? await prepareTrivet(lab, signal) : () => runGuideProcedure({ lab: name, clusterFile, bundle, signal });
   const own = requireHost(lab, 'm1').address;
   const steady = await startSteadyClients(
     lab,

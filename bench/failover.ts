@@ -1,5 +1,5 @@
 /**
- * Measures how long clients wait after a power-off, under every scheme, and with the files of seeds 000 and 001 (and kube-vip, if installed)
+ * Measures how long clients wait after a power-off, under every scheme, and with the files of two guides (and kube-vip, if installed)
  * on the same clusters in the same run. In half of the trials, the lost control-plane node is the etcd leader. Keeps all trials. Running a
  * set again replaces its earlier result.
  */
@@ -13,12 +13,12 @@ import { failoverSchema, type SetResult } from './parts/failover-result.ts';
 import { type FailoverCluster, type FailoverSet, failoverClusters } from './parts/failover-sets.ts';
 import { failoverTable } from './parts/failover-table.ts';
 import { failoverTrial } from './parts/failover-trial.ts';
+import { fixesOf } from './parts/guide-files.ts';
+import { guideAvailable, installGuide, restoreOwn } from './parts/guide-install.ts';
 import { interruptible } from './parts/interruptible.ts';
 import { nopreemptTrap } from './parts/nopreempt-trap.ts';
 import { masterNames } from './parts/on-machine.ts';
 import { loadResult, resultsDirectory, saveResult } from './parts/results.ts';
-import { fixesOf } from './parts/seed-files.ts';
-import { installSeed, restoreOwn, seedAvailable } from './parts/seed-install.ts';
 import { surroundings } from './parts/surroundings.ts';
 import { trivetSucceeds } from './parts/timed-run.ts';
 import type { Variant } from './parts/variant.ts';
@@ -30,7 +30,7 @@ const { values, positionals } = parseArgs({
     name: { type: 'string', default: 'bench-failover' },
     bundle: { type: 'string' },
     trials: { type: 'string', default: '10' },
-    'seed-trials': { type: 'string', default: '3' },
+    'guide-trials': { type: 'string', default: '3' },
     /** Names of sets, or prefixes; also as positional arguments. Default: all. */
     only: { type: 'string', multiple: true, default: [] },
     keep: { type: 'boolean', default: false },
@@ -74,23 +74,23 @@ function chosen(): readonly FailoverCluster[] {
 }
 
 function countOf(set: FailoverSet): number {
-  return Number(set.seed === undefined ? values.trials : values['seed-trials']);
+  return Number(set.guide === undefined ? values.trials : values['guide-trials']);
 }
 
 async function runSet(set: FailoverSet, bench: Bench): Promise<void> {
   const on = await surroundings();
-  const result: SetResult = { name: set.name, on, trials: [], failures: [], mends: set.seed === undefined ? [] : [...fixesOf(set.seed)] };
-  if (set.seed !== undefined && !(await seedAvailable(set.seed))) {
-    await saveSet({ ...result, mends: [], skipped: `there is no ${set.seed} on PATH, so it was not run` });
+  const result: SetResult = { name: set.name, on, trials: [], failures: [], mends: set.guide === undefined ? [] : [...fixesOf(set.guide)] };
+  if (set.guide !== undefined && !(await guideAvailable(set.guide))) {
+    await saveSet({ ...result, mends: [], skipped: `there is no ${set.guide} on PATH, so it was not run` });
     return;
   }
-  if (set.seed !== undefined) await installSeed(bench.lab, set.seed);
+  if (set.guide !== undefined) await installGuide(bench.lab, set.guide);
   await trials(set, bench, result);
-  if (set.seed === '001-nopreempt') {
+  if (set.guide === 'b-nopreempt') {
     result.trap = await nopreemptTrap(bench);
     console.error(`${set.name}: the trap: ${JSON.stringify(result.trap)}`);
   }
-  if (set.seed !== undefined) result.afterwards = await restoreAndCheck(bench);
+  if (set.guide !== undefined) result.afterwards = await restoreAndCheck(bench);
   await saveSet(result);
 }
 

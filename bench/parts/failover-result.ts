@@ -47,7 +47,7 @@ export const setSchema = z.object({
   trap: trapSchema.optional(),
   /** Why the set was not run. */
   skipped: z.string().optional(),
-  /** After a seed: number of changes by `trivet up`, and remaining problems. */
+  /** After a guide: number of changes by `trivet up`, and remaining problems. */
   afterwards: z.object({ changed: z.number(), problems: z.array(z.string()) }).optional(),
 });
 

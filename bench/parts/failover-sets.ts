@@ -1,7 +1,7 @@
 /** The sets that failover.ts compares: cluster, files and lost host. */
 
+import type { GuideVariant } from './guide-files.ts';
 import type { Loss } from './power-off.ts';
-import type { SeedVariant } from './seed-files.ts';
 import type { Variant } from './variant.ts';
 
 export interface FailoverSet {
@@ -9,7 +9,7 @@ export interface FailoverSet {
   readonly name: string;
   readonly fault: Loss;
   /** Files to use instead of trivet's. */
-  readonly seed?: SeedVariant;
+  readonly guide?: GuideVariant;
   /** Goal for the median gap of /livez, in seconds. */
   readonly goal?: number;
   /** Goal for the slowest cut of a watch by a surviving load balancer, in seconds. */
@@ -31,10 +31,10 @@ export const failoverClusters: readonly FailoverCluster[] = [
     variant: { ...vip, proxy: 'none' },
     sets: [
       { name: 'vip-on-masters/none', fault: 'holder', goal: 0.65 },
-      { name: 'guide A', fault: 'holder', seed: '000' },
-      { name: 'guide B preempt', fault: 'holder', seed: '001-preempt' },
-      { name: 'guide B nopreempt', fault: 'holder', seed: '001-nopreempt' },
-      { name: 'kube-vip', fault: 'holder', seed: 'kube-vip' },
+      { name: 'guide A', fault: 'holder', guide: 'a' },
+      { name: 'guide B preempt', fault: 'holder', guide: 'b-preempt' },
+      { name: 'guide B nopreempt', fault: 'holder', guide: 'b-nopreempt' },
+      { name: 'kube-vip', fault: 'holder', guide: 'kube-vip' },
     ],
   },
   { variant: { ...vip, proxy: 'none', profile: 'good-lan' }, sets: [{ name: 'vip-on-masters/none, good-lan', fault: 'holder' }] },
@@ -58,14 +58,14 @@ export const failoverClusters: readonly FailoverCluster[] = [
     variant: { ...local, proxy: 'haproxy' },
     sets: [
       { name: 'local-proxy/haproxy', fault: 'master', goal: 0.7, cutGoal: 1.2 },
-      { name: 'guide B haproxy', fault: 'master', seed: '001-haproxy' },
+      { name: 'guide B haproxy', fault: 'master', guide: 'b-haproxy' },
     ],
   },
   {
     variant: { ...local, proxy: 'nginx' },
     sets: [
       { name: 'local-proxy/nginx', fault: 'master', goal: 1.2 },
-      { name: 'guide B nginx', fault: 'master', seed: '001-nginx' },
+      { name: 'guide B nginx', fault: 'master', guide: 'b-nginx' },
     ],
   },
 ];

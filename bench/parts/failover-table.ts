@@ -78,7 +78,7 @@ function clientsRow({ goal: limit }: FailoverSet, { name, trials, failures }: Se
   ];
 }
 
-function watchRow({ cutGoal, seed }: FailoverSet, { name, trials }: SetResult): readonly string[] {
+function watchRow({ cutGoal, guide }: FailoverSet, { name, trials }: SetResult): readonly string[] {
   const watches = trials.flatMap(({ clients }) => (clients.watch === undefined ? [] : [clients.watch]));
   const kubelet = trials.flatMap(({ kubeletMs }) => (kubeletMs === undefined ? [] : [kubeletMs / 1000]));
   const cutMs = watches.flatMap((watch) => (cutGoal === undefined ? watch.slowestCutMs : watch.slowestCutOnVictimMs) ?? []);
@@ -93,7 +93,7 @@ function watchRow({ cutGoal, seed }: FailoverSet, { name, trials }: SetResult): 
     `${seconds(worst(watches.map(({ gapMs }) => gapMs / 1000)))}${watches.every(({ allMoved }) => allMoved) ? '' : ', **not all**'}`,
     seconds(median(kubelet)),
     seconds(worst(kubelet)),
-    seed === undefined ? goal(worst(kubelet), kubeletGoal, ' s') : '',
+    guide === undefined ? goal(worst(kubelet), kubeletGoal, ' s') : '',
   ];
 }
 

@@ -11,7 +11,7 @@ import { isNodeLocal, type Variant } from './variant.ts';
 
 const healSeconds = 300;
 /** Ignores that trivet's keepalived and load balancer are stopped, and uses client-go's default timeouts. */
-const seedFlags = [
+const guideFlags = [
   '--known-problem',
   'keepalived is not running',
   '--known-problem',
@@ -37,7 +37,7 @@ export async function failoverTrial(input: TrialInput): Promise<Trial> {
   // Resets client-go's backoff, which is up to a minute if a watch was lost in the last two minutes, as in the previous trial.
   await onMachine(lab, 'w1', 'systemctl restart kubelet');
   if (masterNames(lab).includes(victim)) await placeLeader(lab, trial % 2 === 1, victim, survivor);
-  const found = await powerOff({ clusterFile, victim, flags: set.seed === undefined ? [] : seedFlags }, signal);
+  const found = await powerOff({ clusterFile, victim, flags: set.guide === undefined ? [] : guideFlags }, signal);
   const { before, after, clients, lost, healedSeconds } = found;
   // With a node-local endpoint, the clients on the worker count.
   const main = clients.get(isNodeLocal(variant) ? 'w1' : 'outside');
@@ -60,7 +60,7 @@ export async function failoverTrial(input: TrialInput): Promise<Trial> {
 }
 
 async function waitHealthy({ lab, clusterFile, set, signal }: TrialInput): Promise<void> {
-  const ignore = set.seed === undefined ? {} : { ignore: ownPartStopped };
+  const ignore = set.guide === undefined ? {} : { ignore: ownPartStopped };
   await untilHealthy(clusterFile, masterNames(lab).length, { deadlineSeconds: healSeconds, settleSeconds: 0, signal, ...ignore });
 }
 

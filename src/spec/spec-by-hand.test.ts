@@ -41,9 +41,9 @@ test.each([
     '192.0.2.100:8443',
     '192.0.2.100',
   ],
-  ['a load balancer on every node (seed 001)', '127.0.0.1:6443', 'https://127.0.0.1:6443', '127.0.0.1', '127.0.0.1:6443', '127.0.0.1'],
+  ['a load balancer on every node (guide B)', '127.0.0.1:6443', 'https://127.0.0.1:6443', '127.0.0.1', '127.0.0.1:6443', '127.0.0.1'],
   [
-    'clients that were moved by hand (seed 000)',
+    'clients that were moved by hand (guide A)',
     '192.0.2.11:6443',
     'https://cluster-endpoint:6443',
     '192.0.2.100',

@@ -1,4 +1,4 @@
-/** Tests the data plane ipvs on a kernel that has IPVS (user-mode Linux): the scenario of seed 003, and established connections. */
+/** Tests the data plane ipvs on a kernel that has IPVS (user-mode Linux): lvscare's usual scenario, and established connections. */
 
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -18,11 +18,11 @@ const shape = { masters: 0, workers: 0, etcd: 0, lb: 1, lbKernel: 'own' } as con
 const packages = ['conntrack', 'curl', 'iproute2', 'ipvsadm', 'kmod', 'nftables'];
 const vip = '10.103.97.12';
 const ports = [8081, 8082, 8083];
-/** The arguments of `lvscare care` in seed 003. */
-const seed =
+/** The arguments of a usual `lvscare care`. */
+const flags =
   '--vs 10.103.97.12:6443 --rs 127.0.0.1:8081 --rs 127.0.0.1:8082 --rs 127.0.0.1:8083 --health-path / --health-schem http --backend ipvs';
 const vip6 = '2001:db8:97::12';
-const seed6 = seed.replace(vip, `[${vip6}]`).replaceAll('127.0.0.1', '[::1]');
+const flags6 = flags.replace(vip, `[${vip6}]`).replaceAll('127.0.0.1', '[::1]');
 
 let scratch: string;
 let stateBefore: string | undefined;
@@ -66,8 +66,8 @@ ip -n far link set far1 up
 ip -n far link set lo up`;
 
 describe('the daemon as a systemd unit', () => {
-  test('creates the rules of seed 003', async () => {
-    await startDaemon(seed);
+  test('creates the rules that lvscare would', async () => {
+    await startDaemon(flags);
     await untilListed(8081, 8082, 8083);
     expect(await answersTo(6)).toEqual(['8081', '8081', '8082', '8082', '8083', '8083']);
   });
@@ -140,13 +140,13 @@ describe('the daemon as a systemd unit', () => {
     await outputOf(lab, 'l1', 'systemctl stop trivet-care');
     expect(ports.map(String)).toContain((await answersTo(1))[0]);
     expect(await hostState()).not.toBe(before);
-    await outputOf(lab, 'l1', `trivet care ${seed} --clean`);
+    await outputOf(lab, 'l1', `trivet care ${flags} --clean`);
     expect(await hostState()).toBe(before);
-    expect((await onHost(lab, 'l1', `trivet care ${seed} --clean`)).stderr).toBe('');
+    expect((await onHost(lab, 'l1', `trivet care ${flags} --clean`)).stderr).toBe('');
   });
 
   test('the same with IPv6 addresses', async () => {
-    await startDaemon(seed6);
+    await startDaemon(flags6);
     await untilListed6(8081, 8082, 8083);
     expect(await answersTo(3, vip6)).toEqual(['8081', '8082', '8083']);
     await stopBackend(8081);
@@ -159,7 +159,7 @@ describe('the daemon as a systemd unit', () => {
     await held.close();
     await startBackend(8081);
     await untilListed6(8081, 8082, 8083);
-    await outputOf(lab, 'l1', `systemctl stop trivet-care; trivet care ${seed6} --clean`);
+    await outputOf(lab, 'l1', `systemctl stop trivet-care; trivet care ${flags6} --clean`);
     expect(await hostState()).toBe(before);
   });
 });

@@ -18,7 +18,7 @@ function nameFor(lines: string) {
   return freeEndpointName({ cluster, connect, signal: new AbortController().signal });
 }
 
-test('freeEndpointName: another one only where the user leads the present name elsewhere (seed 000, sealos)', async () => {
+test('freeEndpointName: another one only where the user leads the present name elsewhere (guide A, sealos)', async () => {
   expect(await nameFor('192.0.2.21 w1\n# BEGIN trivet cluster\n192.0.2.1 cluster-endpoint\n# END trivet cluster\n')).toBeUndefined();
   expect(await nameFor('192.168.182.220 cluster-endpoint\n')).toBe('apiserver.cluster.local');
   expect(await nameFor('192.168.182.220 cluster-endpoint\n10.103.97.2 apiserver.cluster.local\n')).toBe('apiserver.trivet.local');

@@ -83,7 +83,7 @@ describe('kubeconfig-server.sh', () => {
 
 describe('own-apiserver.sh', () => {
   test('leads the controller manager and the scheduler to the apiserver beside them, and restarts both once', () => {
-    // As seed 000 leaves them.
+    // As guide A leaves them.
     for (const file of ['controller-manager.conf', 'scheduler.conf']) writeFileSync(at(file), '    server: https://192.0.2.100:6443\n');
     for (const [pid, name] of Object.entries({ 11: 'kube-controller-manager', 12: 'kube-scheduler', 13: 'kube-apiserver' })) {
       addPodProcess(directory, { pid: Number(pid), name });
@@ -136,7 +136,7 @@ describe('watch-clients.sh', () => {
   const url = 'https://api.example:6443/readyz?exclude=etcd&exclude=etcd-readiness\n';
 
   test('ends with the command that started it, or as soon as the API has not answered for long enough', async () => {
-    expect(await Promise.all(['200', '401', '000'].map(watch))).toEqual([
+    expect(await Promise.all(['200', '401', 'a'].map(watch))).toEqual([
       [0, 'watching\n', url],
       [0, 'watching\n', url],
       [3, 'watching\n', url],

@@ -8,10 +8,10 @@ import { borrowedAddresses } from './borrowed-addresses.ts';
 
 const own = bind(specOf(clusterFile({ masters: 3, workers: 1 })), undefined);
 const adopted: Cluster = { ...own, hosts: own.hosts.map((host) => (/^m[23]$/.test(host.name) ? host : { ...host, adopted: true })) };
-const seed = readFileSync(join(import.meta.dirname, '../../../bench/seeds/000/m1.conf'), 'utf8');
+const guide = readFileSync(join(import.meta.dirname, '../../../bench/guides/a/m1.conf'), 'utf8');
 
-/** m1 as seed 000 leaves it, with `etcd` for its own address. m2 and m3 are about to join. */
-async function problems(etcd: string, { cluster = adopted, keepalived = seed, joined = ['m1', 'w1'] } = {}) {
+/** m1 as guide A leaves it, with `etcd` for its own address. m2 and m3 are about to join. */
+async function problems(etcd: string, { cluster = adopted, keepalived = guide, joined = ['m1', 'w1'] } = {}) {
   const read: ReadFact = async (host, fact) => {
     const flags = `--advertise-client-urls=https://${etcd}:2379\n--listen-client-urls=https://127.0.0.1:2379,https://${etcd}:2379\n--advertise-address=${etcd}`;
     const stdout =

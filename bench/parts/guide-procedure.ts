@@ -1,13 +1,13 @@
-/** Gives a cluster of kubeadm with one control-plane node a virtual IP, by the procedure of seed 000. */
+/** Gives a cluster of kubeadm with one control-plane node a virtual IP, by the procedure of guide A. */
 
 import { copyFile, readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { labNetwork } from '../../src/lab/lab-plan.ts';
 import { runByHand, writeHosts } from './by-hand.ts';
-import { seedKeepalived } from './seed-files.ts';
+import { guideKeepalived } from './guide-files.ts';
 import type { TimedRun } from './timed-run.ts';
 
-export interface SeedProcedure {
+export interface GuideProcedure {
   readonly lab: string;
   /** Of the lab. */
   readonly clusterFile: string;
@@ -15,10 +15,10 @@ export interface SeedProcedure {
   readonly signal: AbortSignal;
 }
 
-export function runSeedProcedure({ lab, clusterFile, bundle, signal }: SeedProcedure): Promise<TimedRun> {
+export function runGuideProcedure({ lab, clusterFile, bundle, signal }: GuideProcedure): Promise<TimedRun> {
   const write = async (folder: string) => {
     await writeHosts(folder, lab, clusterFile);
-    await writeFile(join(folder, 'keepalived.conf'), await seedKeepalived('000', 'm1'));
+    await writeFile(join(folder, 'keepalived.conf'), await guideKeepalived('a', 'm1'));
     const packages = join(bundle, 'packages', 'trixie');
     const keepalived = (await readdir(packages)).find((file) => file.startsWith('keepalived_'));
     if (keepalived === undefined) throw new Error(`${packages} has no keepalived`);

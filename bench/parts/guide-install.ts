@@ -1,4 +1,4 @@
-/** Replaces trivet's files on a running cluster by those of a seed, and restores them. */
+/** Replaces trivet's files on a running cluster by those of a guide, and restores them. */
 
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -8,24 +8,24 @@ import { labNetwork } from '../../src/lab/lab-plan.ts';
 import { labSshCommand } from '../../src/lab/lab-ssh.ts';
 import { runInLab } from '../../src/lab/run-in-lab.ts';
 import { runLocal } from '../../src/local/run-local.ts';
+import { type BalancerGuide, type GuideVariant, guideBalancer, guideKeepalived, type KeepalivedGuide } from './guide-files.ts';
 import { masterNames, onMachine } from './on-machine.ts';
-import { type BalancerSeed, type KeepalivedSeed, type SeedVariant, seedBalancer, seedKeepalived } from './seed-files.ts';
 
 const saved = '/root/bench-keepalived';
 const config = '/etc/keepalived/keepalived.conf';
 const dropIn = '/etc/systemd/system/keepalived.service.d/10-trivet.conf';
-const unit = '/etc/systemd/system/bench-seed.service';
+const unit = '/etc/systemd/system/bench-guide.service';
 
 /** Reports whether this computer has the required programs. */
-export async function seedAvailable(variant: SeedVariant): Promise<boolean> {
+export async function guideAvailable(variant: GuideVariant): Promise<boolean> {
   return variant !== 'kube-vip' || (await kubeVipPath()) !== undefined;
 }
 
-/** Disables trivet's services and enables those of the seed. All hosts must be on. */
-export async function installSeed(lab: Lab, variant: SeedVariant): Promise<void> {
+/** Disables trivet's services and enables those of the guide. All hosts must be on. */
+export async function installGuide(lab: Lab, variant: GuideVariant): Promise<void> {
   switch (variant) {
-    case '001-haproxy':
-    case '001-nginx':
+    case 'b-haproxy':
+    case 'b-nginx':
       return installBalancer(lab, variant);
     case 'kube-vip':
       return installKubeVip(lab);
@@ -37,7 +37,7 @@ export async function installSeed(lab: Lab, variant: SeedVariant): Promise<void>
 /** Restores trivet's files and units. All hosts must be on. */
 export async function restoreOwn(lab: Lab): Promise<void> {
   const script = `set -eu
-if [ -e ${unit} ]; then systemctl disable --now bench-seed; rm -f ${unit}; ip address del ${labNetwork.vip}/32 dev eth0 2> /dev/null || true; fi
+if [ -e ${unit} ]; then systemctl disable --now bench-guide; rm -f ${unit}; ip address del ${labNetwork.vip}/32 dev eth0 2> /dev/null || true; fi
 if systemctl cat trivet-balancer > /dev/null 2>&1; then systemctl enable --now trivet-balancer; fi
 [ -e ${saved}/complete ] || exit 0
 systemctl stop keepalived
@@ -48,14 +48,14 @@ rm -rf ${saved} /root/bench-psmisc`;
   for (const { name } of lab.machines) await onMachine(lab, name, script);
 }
 
-async function installKeepalived(lab: Lab, variant: KeepalivedSeed): Promise<void> {
+async function installKeepalived(lab: Lab, variant: KeepalivedGuide): Promise<void> {
   for (const machine of masterNames(lab)) {
-    if (variant !== '000') await installKillall(lab, machine);
+    if (variant !== 'a') await installKillall(lab, machine);
     await onMachine(
       lab,
       machine,
       `${setAside}rm -f ${dropIn}; cat > ${config}; systemctl daemon-reload; systemctl enable keepalived`,
-      await seedKeepalived(variant, machine),
+      await guideKeepalived(variant, machine),
     );
   }
   await Promise.all(masterNames(lab).map((machine) => onMachine(lab, machine, 'systemctl start keepalived')));
@@ -66,17 +66,17 @@ if [ ! -e ${saved}/complete ]; then mkdir -p ${saved}; cp -p ${config} ${dropIn}
 systemctl stop keepalived; systemctl disable --now trivet-vip-watch
 `;
 
-async function installBalancer(lab: Lab, variant: BalancerSeed): Promise<void> {
-  const text = await seedBalancer(variant);
+async function installBalancer(lab: Lab, variant: BalancerGuide): Promise<void> {
+  const text = await guideBalancer(variant);
   const command =
-    variant === '001-haproxy'
-      ? '/usr/sbin/haproxy -db -f /root/bench-seed.conf'
-      : "/usr/sbin/nginx -c /root/bench-seed.conf -g 'daemon off;'";
+    variant === 'b-haproxy'
+      ? '/usr/sbin/haproxy -db -f /root/bench-guide.conf'
+      : "/usr/sbin/nginx -c /root/bench-guide.conf -g 'daemon off;'";
   for (const { name } of lab.machines) {
     await onMachine(
       lab,
       name,
-      `set -eu; cat > /root/bench-seed.conf\n${unitScript(command)}systemctl disable --now trivet-balancer; systemctl enable --now bench-seed`,
+      `set -eu; cat > /root/bench-guide.conf\n${unitScript(command)}systemctl disable --now trivet-balancer; systemctl enable --now bench-guide`,
       text,
     );
   }
@@ -126,9 +126,9 @@ async function installKubeVip(lab: Lab): Promise<void> {
     const { address } = requireHost(lab, machine);
     await copyTo(lab, machine, path, 'cat > /root/kube-vip; chmod 755 /root/kube-vip');
     const access = `sed 's|server: .*|server: https://${address}:6443|' /etc/kubernetes/admin.conf > /root/kube-vip.conf`;
-    await onMachine(lab, machine, `${setAside}systemctl disable keepalived; ${access}\n${unitScript(command)}systemctl enable bench-seed`);
+    await onMachine(lab, machine, `${setAside}systemctl disable keepalived; ${access}\n${unitScript(command)}systemctl enable bench-guide`);
   }
-  await Promise.all(masterNames(lab).map((machine) => onMachine(lab, machine, 'systemctl start bench-seed')));
+  await Promise.all(masterNames(lab).map((machine) => onMachine(lab, machine, 'systemctl start bench-guide')));
 }
 
 /** Installs it from the bundle, as the hosts cannot reach a mirror. */

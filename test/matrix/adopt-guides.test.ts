@@ -1,13 +1,13 @@
 /**
- * Clusters that were made highly available as the seeds describe it are adopted, their traps are named, and their endpoint moves. About fifteen
- * minutes each. TRIVET_SEED_CLUSTER: 000 (keepalived, and sed over /etc/kubernetes) or 001 (haproxy at 127.0.0.1 of every node); default: both.
+ * Clusters that were made highly available as the guides describe it are adopted, their traps are named, and their endpoint moves. About fifteen
+ * minutes each. TRIVET_GUIDE: a (keepalived, and sed over /etc/kubernetes) or b (haproxy at 127.0.0.1 of every node); default: both.
  */
 
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { seedBalancer } from '../../bench/parts/seed-files.ts';
-import { runSeedProcedure } from '../../bench/parts/seed-procedure.ts';
+import { guideBalancer } from '../../bench/parts/guide-files.ts';
+import { runGuideProcedure } from '../../bench/parts/guide-procedure.ts';
 import { labDirectories } from '../../src/lab/lab-directories.ts';
 import { labDown } from '../../src/lab/lab-down.ts';
 import type { Lab } from '../../src/lab/lab-file.ts';
@@ -25,10 +25,10 @@ import {
 import { endLabAfterAll, keptLab } from '../lab/parts/end-lab.ts';
 import { adminOn, failuresDuring, kubeletOn } from '../lab/parts/named-clients.ts';
 
-const name = 'seedstest';
+const name = 'guidestest';
 const file = join(labDirectories(name).directory, 'adopted.yaml');
 const nodes = ['m1', 'w1', 'w2'];
-const chosen = process.env.TRIVET_SEED_CLUSTER;
+const chosen = process.env.TRIVET_GUIDE;
 let lab: Lab;
 
 beforeAll(async () => {
@@ -56,13 +56,13 @@ async function unnoticed(work: () => Promise<unknown>): Promise<void> {
   expect.soft(await failuresDuring(lab, 'endpoint move', [kubeletOn('w1'), kubeletOn('w2'), adminOn('m1')], work)).toEqual([]);
 }
 
-describe.skipIf(chosen !== undefined && chosen !== '000')(
-  'seed 000: a virtual IP instead of the address of the first node, in all files',
+describe.skipIf(chosen !== undefined && chosen !== 'a')(
+  'guide A: a virtual IP instead of the address of the first node, in all files',
   () => {
-    test('the cluster is made as the seed describes it', { timeout: 30 * 60_000 }, async () => {
+    test('the cluster is made as the guide describes it', { timeout: 30 * 60_000 }, async () => {
       const { bundle, clusterFile } = await newLab(3);
       await createWithKubeadm({ lab: name, bundle, workers: ['w1', 'w2'], controlPlaneEndpoint: '192.0.2.11:6443' });
-      await runSeedProcedure({ lab: name, clusterFile, bundle, signal: new AbortController().signal });
+      await runGuideProcedure({ lab: name, clusterFile, bundle, signal: new AbortController().signal });
     });
 
     test('adopt names the traps', async () => {
@@ -103,12 +103,12 @@ describe.skipIf(chosen !== undefined && chosen !== '000')(
   },
 );
 
-describe.skipIf(chosen !== undefined && chosen !== '001')('seed 001: haproxy at 127.0.0.1 of every node', () => {
+describe.skipIf(chosen !== undefined && chosen !== 'b')('guide B: haproxy at 127.0.0.1 of every node', () => {
   test('adopt reads it, and plan has nothing to do', { timeout: 30 * 60_000 }, async () => {
     const { bundle } = await newLab(1);
     const haproxy = async (host: string) => {
       await installPackage(name, host, bundle, 'haproxy');
-      const configuration = await seedBalancer('001-haproxy');
+      const configuration = await guideBalancer('b-haproxy');
       await outputOf(name, host, `cat > /etc/haproxy/haproxy.cfg << 'END'\n${configuration}\nEND\nsystemctl enable --now haproxy`);
     };
     // The apiserver leaves 127.0.0.1 first.
