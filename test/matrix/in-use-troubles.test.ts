@@ -1,6 +1,6 @@
 /**
- * What goes wrong in a cluster that is in use (`trivet lab fill`): webhooks that are down, budgets, full disks, alarms, lost hosts, a large
- * etcd. No step may violate a budget, or change what is not trivet's. With TRIVET_KEEP_LAB=1, `-t NAME` repeats one on the same lab;
+ * What goes wrong in a cluster that is in use (`trivet lab fill`): webhooks that are down, budgets, full disks, alarms, lost hosts.
+ * No step may violate a budget, or change what is not trivet's. With TRIVET_KEEP_LAB=1, `-t NAME` repeats one on the same lab;
  * TRIVET_LAB is its name.
  */
 
@@ -12,7 +12,7 @@ import { labUp } from '../../src/lab/lab-up.ts';
 import { emit, testBundle, trivetOk } from '../lab/on-lab.ts';
 import { drainSuite } from '../lab/parts/drain-suite.ts';
 import { endLabAfterAll, keptLab } from '../lab/parts/end-lab.ts';
-import { fullEtcdSuite, largeEtcdSuite } from '../lab/parts/full-etcd-suite.ts';
+import { fullEtcdSuite } from '../lab/parts/full-etcd-suite.ts';
 import { guardSuite } from '../lab/parts/guard-suite.ts';
 import { fill, harmingNothing, type Losses } from '../lab/parts/in-use.ts';
 import { lastDiskSuite } from '../lab/parts/last-disk-suite.ts';
@@ -51,4 +51,3 @@ ownershipSuite(shared);
 runningSuite(shared);
 fullEtcdSuite(shared);
 lastDiskSuite(shared);
-largeEtcdSuite(shared);

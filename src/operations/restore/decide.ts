@@ -36,7 +36,7 @@ export interface RestoreOutcome {
   /** The earlier run that continues. */
   readonly unfinished: RestoreRecord | undefined;
   readonly objects: LostObjects;
-  /** Empty, or lines about Secrets that the cluster could not read afterwards. */
+  /** Empty, or lines about Secrets that the cluster could not read afterwards, and about disks that get too full. */
   readonly warning: string;
 }
 
@@ -46,8 +46,8 @@ export const decideRestore = guarded(async (site, wish: RestoreWish): Promise<Gu
   // On existing hosts a restore needs none of these files, and must work without them.
   const controlPlaneFiles = await site.files.controlPlaneFiles(site.cluster).catch(() => []);
   // A disk is restored with the present encryption configuration.
-  const warning = restoring.backup.path === '' ? '' : unreadableSecrets({ ...site.cluster, controlPlaneFiles }, restoring.backup, decision);
-  const outcome = { ...choice, warning };
+  const secrets = restoring.backup.path === '' ? '' : unreadableSecrets({ ...site.cluster, controlPlaneFiles }, restoring.backup, decision);
+  const outcome = { ...choice, warning: secrets + (decision.diskWarnings ?? []).map((line) => `warning: ${line}\n`).join('') };
   if (decision.onto === 'existing') {
     const { unreachable } = decision;
     const cluster: Cluster = unreachable.length === 0 ? site.cluster : { ...site.cluster, skipped: unreachable };

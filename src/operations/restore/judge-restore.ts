@@ -24,6 +24,8 @@ import type { HostFacts, RestoreSurvey } from './survey-restore.ts';
 import { newestDisk, sameDisk } from './surviving-disks.ts';
 
 export interface RestoreDecision {
+  /** About nodes whose kubelet may evict pods, as the restore fills their disks. */
+  readonly diskWarnings?: readonly string[];
   /** existing: onto installed control-plane nodes. new: no control-plane node is installed. */
   readonly onto: 'existing' | 'new';
   readonly members: readonly Host[];
@@ -75,12 +77,13 @@ export function judgeRestore(request: RestoreRequest): RestoreDecision {
     unfinished === undefined ? membersOf(request, installed) : cluster.hosts.filter(({ name }) => unfinished.members.includes(name));
   const founding = keepsData ? firstMaster(request) : members;
   const changed = onto === 'new' ? founding : [...new Set([...members, ...installed])];
-  if (unfinished === undefined) refuseFullDisks(request, changed);
+  const diskWarnings = unfinished === undefined ? refuseFullDisks(request, changed) : [];
   const others = cluster.hosts.filter((host) => !founding.includes(host));
   const names = (wanted: (facts: HostFacts | undefined, host: Host) => boolean) =>
     others.filter((host) => wanted(hosts.get(host), host)).map(({ name }) => name);
   const isNode = (host: Host) => nodes(cluster).includes(host);
   return {
+    diskWarnings,
     onto,
     members,
     staticMembers: staticMembersOf(survey),

@@ -71,26 +71,32 @@ function missingKeys(files: readonly string[]): readonly string[] {
   return pairs.flatMap(([shown, key]) => ((shown === 'ca.crt' || has(shown)) && !has(key) ? [key] : []));
 }
 
-/** As restore.sh needs it: the unpacked backup, the restored data beside the present ones, and a reserve for etcd. */
-export function refuseFullDisks({ survey, backup, content }: RestoreRequest, changed: readonly Host[]): void {
+/**
+ * As restore.sh needs it: the unpacked backup, the restored data beside the present ones, and a reserve for etcd. Returns warnings for
+ * nodes whose kubelet would evict pods: those must not prevent a restore.
+ */
+export function refuseFullDisks({ survey, backup, content }: RestoreRequest, changed: readonly Host[]): readonly string[] {
+  const warnings = new Set<string>();
   for (const host of changed) {
     const { disks = [], restore } = survey.hosts.get(host) ?? {};
     const needs = disks.map((disk) => ({
       ...disk,
       bytes: backup.bytes + (disk.directory === backupDirectory ? content.bytes : etcdReserve),
     }));
-    for (const { mountPoint, freeBytes } of needs) {
+    for (const { mountPoint, freeBytes, reserveBytes = 0 } of needs) {
       const bytes = needs.filter((one) => one.mountPoint === mountPoint).reduce((sum, one) => sum + one.bytes, 0);
-      if (freeBytes >= bytes) continue;
       const mb = (value: number) => Math.ceil(value / 1e6);
-      throw refused(
-        `${host.name} has ${mb(freeBytes)} MB free on ${mountPoint}, and the restore needs ${mb(bytes)} MB`,
+      const found = `${host.name} has ${mb(freeBytes)} MB free on ${mountPoint}, and the restore needs ${mb(bytes)} MB`;
+      const remedy =
         restore !== undefined && restore.kept.length > 0
           ? 'delete the data that earlier restores have kept: trivet restore --delete-old-data'
-          : `free some space on ${host.name}: du -xh ${mountPoint} | sort -h | tail`,
-      );
+          : `free some space on ${host.name}: du -xh ${mountPoint} | sort -h | tail`;
+      if (freeBytes < bytes) throw refused(found, remedy);
+      if (freeBytes - bytes < reserveBytes && host.roles.includes('master'))
+        warnings.add(`${found}. Below ${mb(reserveBytes)} MB, its kubelet may evict pods and delete images. To avoid that, ${remedy}`);
     }
   }
+  return [...warnings];
 }
 
 const etcdReserve = 268_435_456;

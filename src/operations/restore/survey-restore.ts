@@ -15,6 +15,7 @@ import { type KubernetesState, kubernetesState } from '../../components/kubeadm/
 import { apiserverVersion } from '../../components/kubeadm/running-version.ts';
 import { controlPlaneLabel } from '../../components/nodes/cluster-members.ts';
 import { nodesAt } from '../../components/nodes/cluster-nodes.ts';
+import { hostScript } from '../../local/host-script.ts';
 import { type Cluster, masters } from '../../model/cluster.ts';
 import type { Fact, ReadFact } from '../../model/fact.ts';
 import { isUnreachable } from '../../model/failure.ts';
@@ -26,6 +27,8 @@ export interface Disk {
   readonly directory: string;
   readonly mountPoint: string;
   readonly freeBytes: number;
+  /** With less free, the kubelet evicts pods and deletes images. Absent: unknown. */
+  readonly reserveBytes?: number;
 }
 
 export interface HostFacts {
@@ -125,15 +128,17 @@ function freeSpace(directories: readonly string[]): Fact<readonly Disk[]> {
     argv: [
       'sh',
       '-c',
-      'for d; do p=$d; while [ ! -d "$p" ]; do p=$(dirname "$p"); done; echo "$d $(df --output=avail,target -B1 -- "$p" | tail -n 1)"; done',
+      `directory=- host=- keep=- keep_days=-\n${hostScript('components/backup/backup-space.sh')}
+for d; do p=$d; while [ ! -d "$p" ]; do p=$(dirname "$p"); done; echo "$d $(reserve "$p") $(df --output=avail,target -B1 -- "$p" | tail -n 1)"; done`,
       'free-space',
       ...directories,
     ],
     parse: ({ stdout }) =>
-      [...stdout.matchAll(/^(\S+) +(\d+) +(.+)$/gm)].map(([, directory = '', free, mountPoint = '']) => ({
+      [...stdout.matchAll(/^(\S+) (\d*) +(\d+) +(.+)$/gm)].map(([, directory = '', reserve, free, mountPoint = '']) => ({
         directory,
         mountPoint,
         freeBytes: Number(free),
+        reserveBytes: Number(reserve),
       })),
   };
 }
