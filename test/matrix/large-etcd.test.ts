@@ -1,4 +1,4 @@
-/** A backup and a restore of an etcd near its default quota, on a cluster that is in use: about 30 minutes, and 30 GB of disk. */
+/** A backup and a restore of an etcd of 2 GB, on a cluster that is in use: about 30 minutes, and 30 GB of disk. */
 
 import { readFile, writeFile } from 'node:fs/promises';
 import { beforeAll, test } from 'vitest';
@@ -21,7 +21,8 @@ beforeAll(async () => {
   const bundle = await testBundle();
   await labDown(name, { emit });
   ({ lab } = await labUp({ name, shape: { masters: 3, workers: 1, etcd: 0, lb: 0 }, bundle, emit }));
-  const text = await readFile(file, 'utf8');
+  // With etcd's free pages, the data may exceed its default quota.
+  const text = (await readFile(file, 'utf8')).replace(/^spec:$/m, 'spec:\n  etcd: {topology: stacked, quota: 4Gi}');
   await writeFile(file, text.replace(/^ {4}version: .*$/m, `$&\n    kubeadm: {kubeletConfiguration: ${kubelet}}`));
   await trivetOk('up', '-f', file, '-y');
   await fill(name);

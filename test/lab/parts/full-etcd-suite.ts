@@ -72,8 +72,7 @@ export function largeEtcdSuite({ step, cluster }: BackupSuite, megabytes = 1900)
     await ok('restore', '--delete-old-data', '-y');
     await Promise.all([rm(path), on(host, `rm ${directory}/snapshots/${name}.tar.gz`)]);
     const revision = /"revision":(\d+)/.exec(await on('m1', `${patient} del --prefix /large/ -w json`))?.[1];
-    // So close to the quota, the deletion itself may raise the alarm.
-    await on('m1', `${patient} compaction --physical ${revision}; ${patient} defrag --cluster; ${patient} alarm disarm`);
+    await on('m1', `${patient} compaction --physical ${revision}; ${patient} defrag --cluster`);
     await healthyStatus(cluster().file);
   });
 }
