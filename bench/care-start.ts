@@ -1,4 +1,4 @@
-/** Measures the start of the single executable in care mode against the plain Node that it contains. Needs no lab. */
+/** Measures the start of the single executable and of ./trivet against the plain Node that they use. Needs no lab. */
 
 import { parseArgs } from 'node:util';
 import { careExecutable } from '../src/bundle/care-executable.ts';

@@ -4,14 +4,12 @@
  */
 
 import { parseArgs } from 'node:util';
-import { careExecutable } from '../src/bundle/care-executable.ts';
 import { type CareDaemon, startDaemon } from './parts/care-daemon.ts';
 import { falseAlarms } from './parts/care-false-alarms.ts';
 import { careGuard, startLvscare } from './parts/care-guards.ts';
 import { type CareLab, careNode, careVip, httpsPort, openCareLab } from './parts/care-lab.ts';
 import { careLatency } from './parts/care-latency.ts';
 import { type CareFault, type CareResult, careFaults, careSchema, careParts as parts, withParts } from './parts/care-result.ts';
-import { careStarts } from './parts/care-starts.ts';
 import { careStreams } from './parts/care-streams.ts';
 import { careTable } from './parts/care-table.ts';
 import { careTrial, type Guard } from './parts/care-trial.ts';
@@ -27,11 +25,10 @@ const { values } = parseArgs({
     trials: { type: 'string', default: '10' },
     /** Duration of the false alarm test, with nft. */
     'loss-minutes': { type: 'string', default: '10' },
-    starts: { type: 'string', default: '20' },
     /** For throughput and latency. */
     rounds: { type: 'string', default: '3' },
     requests: { type: 'string', default: '3000' },
-    /** Parts to run: starts, faults, alarms, streams, latency, lvscare. Keeps the others of an earlier result. */
+    /** Parts to run: faults, alarms, streams, latency, lvscare. Keeps the others of an earlier result. */
     only: { type: 'string', multiple: true, default: [] },
     /** Keep process priorities unchanged, to try it on a busy computer. */
     idle: { type: 'boolean', default: false },
@@ -52,7 +49,6 @@ const wanted = (part: (typeof parts)[number]) => values.only.length === 0 || val
 
 await interruptible(Number(values['limit-minutes']), async (signal) => {
   const result: CareResult = { on: await surroundings(), trials: [], failures: [], falseAlarms: [], throughput: [], latency: [] };
-  if (wanted('starts')) result.starts = await careStarts((await careExecutable({ signal })).path, Number(values.starts), signal);
   const care = await openCareLab({ name: values.name, packages: ['haproxy', 'ipvsadm'], idle: values.idle, signal });
   try {
     await measure({ care, signal, result });

@@ -1,4 +1,4 @@
-/** Generates the tables of bench/README.md from bench/results: `node bench/table.ts` prints them, `--write` updates the file. */
+/** Generates the tables of the pages in bench/ from bench/results: `node bench/table.ts` prints them, `--write` updates them. */
 
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -17,8 +17,8 @@ import { drillReportSchema, drillReportTable } from './parts/drill-report-result
 import { endpointMoveSchema, endpointMoveTable } from './parts/endpoint-move-result.ts';
 import { failoverSchema } from './parts/failover-result.ts';
 import { failoverTable } from './parts/failover-table.ts';
-import { idleSchema, idleTable } from './parts/idle-result.ts';
 import { alarmSchema, alarmTable, guardSchema, guardTable, storySchema, storyTable } from './parts/in-use-results.ts';
+import { insertTable } from './parts/insert-table.ts';
 import { membersSchema, membersTable } from './parts/members-result.ts';
 import { operationsSchema, operationsTable } from './parts/operations-result.ts';
 import { planningSchema, planningTable } from './parts/planning-result.ts';
@@ -33,7 +33,6 @@ const { values } = parseArgs({
 const tables = {
   'bring-up': (result: unknown) => bringUpTable(bringUpSchema.parse(result)),
   demo: (result: unknown) => demoTable(demoSchema.parse(result)),
-  idle: (result: unknown) => idleTable(idleSchema.parse(result)),
   planning: (result: unknown) => planningTable(planningSchema.parse(result)),
   guard: (result: unknown) => guardTable(guardSchema.parse(result)),
   'backup-alarm': (result: unknown) => alarmTable(alarmSchema.parse(result)),
@@ -56,14 +55,17 @@ const tables = {
   },
 };
 
-const readme = join(packageRoot(), 'bench', 'README.md');
-let text = await readFile(readme, 'utf8');
-for (const [name, table] of Object.entries(tables)) {
-  const result = await loadResult(name, values.results);
-  // Keep the old table if the result has an outdated format.
-  const content = result === undefined ? 'Not measured yet.' : table(result);
-  if (content === undefined) continue;
-  if (!values.write) console.log(`## ${name}\n\n${content}\n`);
-  text = text.replace(new RegExp(`(<!-- begin ${name} -->\n)[^]*?(<!-- end ${name} -->)`), (_, begin, end) => `${begin}${content}\n${end}`);
+for (const page of ['README.md', 'components.md']) {
+  const path = join(packageRoot(), 'bench', page);
+  let text = await readFile(path, 'utf8');
+  for (const [name, table] of Object.entries(tables)) {
+    if (!text.includes(`<!-- begin ${name} -->`)) continue;
+    const result = await loadResult(name, values.results);
+    // Keep the old table if the result has an outdated format.
+    const content = result === undefined ? 'Not measured yet.' : table(result);
+    if (content === undefined) continue;
+    if (!values.write) console.log(`## ${name}\n\n${content}\n`);
+    text = insertTable(text, name, content);
+  }
+  if (values.write) await writeFile(path, text);
 }
-if (values.write) await writeFile(readme, text);

@@ -11,6 +11,7 @@ const others: Readonly<Record<string, string>> = {
   'CONTRIBUTING.md': 'project/contributing.md',
   'CHANGELOG.md': 'project/changelog.md',
   'bench/README.md': 'project/benchmarks.md',
+  'bench/components.md': 'project/component-benchmarks.md',
   examples: 'reference/examples.md',
   'docs/decisions': 'decisions/index.md',
 };

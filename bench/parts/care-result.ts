@@ -1,13 +1,12 @@
 /** The results of care.ts. Times are milliseconds since the fault unless a name says otherwise. */
 
 import { z } from 'zod';
-import { careStartSchema } from './care-start-result.ts';
 import { environmentSchema } from './surroundings.ts';
 
 export const careFaults = ['black hole', 'killed', 'frozen'] as const;
 export const careGuards = ['nft', 'proxy', 'lvscare'] as const;
 
-export const careParts = ['starts', 'faults', 'alarms', 'streams', 'latency', 'lvscare'] as const;
+export const careParts = ['faults', 'alarms', 'streams', 'latency', 'lvscare'] as const;
 
 export const careTrialSchema = z.object({
   guard: z.enum(careGuards),
@@ -46,7 +45,6 @@ export const careSchema = z.object({
   trials: z.array(careTrialSchema),
   failures: z.array(z.string()),
   falseAlarms: z.array(falseAlarmsSchema),
-  starts: careStartSchema.shape.starts.optional(),
   /** Bytes per second, by the number of connections. */
   throughput: z.array(z.object({ through: z.enum(['direct', 'care', 'haproxy']), connections: z.number(), bytesPerSecond: z.number() })),
   haproxy: z.string().optional(),
@@ -69,7 +67,6 @@ export function withParts(earlier: CareResult, later: CareResult, parts: readonl
 }
 
 const figuresOf: Readonly<Record<CarePart, (result: CareResult) => Partial<CareResult>>> = {
-  starts: ({ starts }) => ({ starts }),
   faults: ({ trials, failures }) => ({ trials, failures }),
   alarms: ({ falseAlarms }) => ({ falseAlarms }),
   streams: ({ throughput, haproxy }) => ({ throughput, haproxy }),

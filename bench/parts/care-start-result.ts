@@ -13,6 +13,7 @@ export const careStartSchema = z.object({
     careVersion: z.array(z.number()),
     daemon: z.array(z.number()),
     version: z.array(z.number()),
+    help: z.array(z.number()),
   }),
 });
 
@@ -34,12 +35,13 @@ export function careStartTable({ on, executable, starts }: CareStart): string {
   };
   return [
     markdownTable(
-      ['start of the single executable', 'runs', 'median', 'worst', 'ratio to node', 'goal'],
+      ['start', 'runs', 'median', 'worst', 'ratio to node', 'goal'],
       [
         row('`node -e 0`', starts.node, false),
         row('`trivet care --version`', starts.careVersion, true),
         row('`trivet care …` until its first check', starts.daemon, false),
         row('`trivet --version`', starts.version, false),
+        row('`./trivet --help` in a checkout', starts.help, true),
       ],
     ),
     '',

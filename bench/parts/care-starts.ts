@@ -1,4 +1,4 @@
-/** Measures starts of the single executable in care mode, and of the Node that it contains. */
+/** Measures starts of the single executable and of a checkout's command, and of the Node that they use. */
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -7,20 +7,21 @@ import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { CareStart } from './care-start-result.ts';
-import { timedRun } from './timed-run.ts';
+import { timedRun, trivetProgram } from './timed-run.ts';
 
 /** Alternates, so that other load affects all alike. Ignores the first start of each, which warms the page cache. */
 export async function careStarts(trivet: string, count: number, signal: AbortSignal): Promise<CareStart['starts']> {
-  const found: CareStart['starts'] = { node: [], careVersion: [], daemon: [], version: [] };
+  const found: CareStart['starts'] = { node: [], careVersion: [], daemon: [], version: [], help: [] };
   for (let run = -1; run < count; run++) {
     const times = {
       node: (await timedRun([process.execPath, '-e', '0'], signal)).seconds,
       careVersion: (await timedRun([trivet, 'care', '--version'], signal)).seconds,
       daemon: await untilFirstLog(trivet, signal),
       version: (await timedRun([trivet, '--version'], signal)).seconds,
+      help: (await timedRun([trivetProgram, '--help'], signal)).seconds,
     };
     if (run < 0) continue;
-    for (const name of ['node', 'careVersion', 'daemon', 'version'] as const) found[name].push(times[name]);
+    for (const name of ['node', 'careVersion', 'daemon', 'version', 'help'] as const) found[name].push(times[name]);
   }
   return found;
 }
@@ -40,7 +41,7 @@ async function untilFirstLog(trivet: string, signal: AbortSignal): Promise<numbe
   try {
     const [word] = await once(daemon.stderr, 'data', { signal });
     const seconds = (performance.now() - started) / 1000;
-    if (!String(word).includes('started care')) throw new Error(`trivet care does not start: ${word}`);
+    if (!String(word).includes('"started ')) throw new Error(`trivet care does not start: ${word}`);
     return seconds;
   } finally {
     daemon.kill('SIGKILL');

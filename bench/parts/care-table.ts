@@ -41,14 +41,11 @@ export function careTable(result: CareResult): string {
     '',
     `Trials without figures: ${failures.length}${failures.map((text) => ` (${text})`).join('')}.${lvscare === undefined ? '' : ` lvscare: ${lvscare}.`}`,
     '',
-    markdownTable(
-      ['trivet care', 'measured', 'goal'],
-      [...alarmRows(result), ...startRows(result), ...streamRows(result), ...latencyRows(result)],
-    ),
+    markdownTable(['trivet care', 'measured', 'goal'], [...alarmRows(result), ...streamRows(result), ...latencyRows(result)]),
     '',
     ...(haproxy === undefined ? [] : [`${haproxy}, its own defaults (a thread for each core).`]),
     describeEnvironment(on),
-    ...Object.entries(result.again ?? {}).map(([part, where]) => `Measured again, ${part}: ${describeEnvironment(where)}`),
+    ...Object.entries(result.again ?? {}).map(([part, where]) => `${part}: ${describeEnvironment(where)}`),
   ].join('\n');
 }
 
@@ -86,20 +83,6 @@ function alarmRows({ falseAlarms }: CareResult): readonly (readonly string[])[] 
     `${downs.length} (SUSPECT ${suspects} times)`,
     goal(downs.length, 0),
   ]);
-}
-
-function startRows({ starts }: CareResult): readonly (readonly string[])[] {
-  if (starts === undefined) return [];
-  const bare = median(starts.node);
-  const ratio = (times: readonly number[]) => `${figure(median(times) / bare, 2)} (${seconds(median(times), 3)} to ${seconds(bare, 3)})`;
-  return [
-    [
-      `start: \`trivet care --version\` relative to plain node, ${starts.node.length} each`,
-      ratio(starts.careVersion),
-      goal(median(starts.careVersion) / bare, 2.2),
-    ],
-    ['start: the daemon until its first check, relative to plain node', ratio(starts.daemon), ''],
-  ];
 }
 
 function streamRows({ throughput }: CareResult): readonly (readonly string[])[] {

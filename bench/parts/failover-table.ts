@@ -24,8 +24,8 @@ export function failoverTable({ sets }: Failover): string {
         'host powered off: longest gap',
         'trials',
         '/livez median',
-        'worst',
         'goal',
+        'worst',
         'reads median',
         'worst',
         'writes median',
@@ -54,8 +54,6 @@ export function failoverTable({ sets }: Failover): string {
     ...known.flatMap(({ result }) => (result.skipped === undefined ? [] : [`${result.name}: ${result.skipped}.`])),
     ...known.flatMap(({ result }) => describeTrap(result)),
     '',
-    ...known.flatMap(({ result: { name, mends } }) => (mends.length === 0 ? [] : [`Fixes of ${name}: ${mends.join('; ')}.`])),
-    '',
     ...ends.map(describeEnvironment),
   ]
     .join('\n')
@@ -70,8 +68,8 @@ function clientsRow({ goal: limit }: FailoverSet, { name, trials, failures }: Se
     bold(name),
     failures.length === 0 ? String(trials.length) : `${trials.length} (+ ${failures.length} without figures)`,
     seconds(median(livez)),
-    seconds(worst(livez)),
     limit === undefined ? '' : goal(median(livez), limit, ' s'),
+    seconds(worst(livez)),
     ...['linearizable reads', 'writes'].flatMap((probe) => [seconds(median(of(probe))), seconds(worst(of(probe)))]),
     seconds(worst(of('reused connection'))),
     seconds(worst(returns)),

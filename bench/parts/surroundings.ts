@@ -36,7 +36,7 @@ export async function surroundings(): Promise<Surroundings> {
   };
 }
 
-/** Returns a line to print below a table. */
+/** Returns a line to print below a table. The rest stays in the result's file. */
 export function describeEnvironment(on: Surroundings): string {
-  return `${on.date.slice(0, 16).replace('T', ' ')} UTC, commit ${on.commit}, ${on.cores} cores (${on.processor}), ${on.memoryGiB} GiB, Linux ${on.kernel}, Node ${on.node}, load before: ${on.load}`;
+  return `Commit ${on.commit}, ${on.cores} cores (${on.processor}).`;
 }

@@ -19,7 +19,16 @@ const read = (path: string) => readFileSync(join(root, path), 'utf8');
 const documents = readdirSync(join(root, 'docs'), { recursive: true, encoding: 'utf8' })
   .filter((name) => name.endsWith('.md'))
   .map((name) => `docs/${name}`);
-const pages = [...documents, 'README.md', 'README.zh-CN.md', 'ARCHITECTURE.md', 'CONTRIBUTING.md', 'CHANGELOG.md', 'bench/README.md'];
+const pages = [
+  ...documents,
+  'README.md',
+  'README.zh-CN.md',
+  'ARCHITECTURE.md',
+  'CONTRIBUTING.md',
+  'CHANGELOG.md',
+  'bench/README.md',
+  'bench/components.md',
+];
 
 test.each(pages)('%s: links lead to existing files and headings', (path) => {
   const broken = localLinks(read(path)).filter(({ target }) => {

@@ -64,14 +64,13 @@ it('failoverTable: lists traps, skipped trials, and trials without figures', () 
   const trap = { holder: 'm1', holdersAfter: ['m1'], seconds: 20.2, livezGapMs: 20000, recovered: false };
   const failures = [{ trial: 2, error: 'not served' }];
   const sets = [
-    { ...set('guide B nopreempt', [3000]), trap, failures, mends: ['a', 'b'] },
+    { ...set('guide B nopreempt', [3000]), trap, failures },
     { ...set('kube-vip', []), skipped: 'there is no kube-vip on PATH, so it was not run' },
   ];
   const table = failoverTable(failoverSchema.parse({ sets }));
   expect(table).toContain('(**it never left m1**); /livez did not answer for the remaining 20.00 s.');
   expect(table).toContain('| guide B nopreempt | 1 (+ 1 without figures) |');
   expect(table).toContain('kube-vip: there is no kube-vip on PATH, so it was not run.');
-  expect(table).toContain('Fixes of guide B nopreempt: a; b.');
 });
 
 it('matrixPage: has a row for each case and each loss, and marks failures', () => {
