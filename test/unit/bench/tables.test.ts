@@ -42,7 +42,7 @@ function set(name: string, livezMs: readonly number[]) {
 
 it('failoverTable: compares medians with goals, and shows the worst', () => {
   const table = failoverTable(failoverSchema.parse({ sets: [set('local-proxy/haproxy', [500, 600, 2000])] }));
-  expect(table).toContain('| **local-proxy/haproxy** | 3 | 0.60 s | 2.00 s | at most 0.7 s: met |');
+  expect(table).toContain('| **local-proxy/haproxy** | 3 | 0.60 s | at most 0.7 s: met | 2.00 s |');
   expect(table).toContain(
     '| **local-proxy/haproxy** | 9 of 24 | 0.90 s | at most 1.2 s: met | 1.10 s | 7.00 s | 7.00 s | at most 10 s: met |',
   );
