@@ -136,7 +136,7 @@ describe('watch-clients.sh', () => {
   const url = 'https://api.example:6443/readyz?exclude=etcd&exclude=etcd-readiness\n';
 
   test('ends with the command that started it, or as soon as the API has not answered for long enough', async () => {
-    expect(await Promise.all(['200', '401', 'a'].map(watch))).toEqual([
+    expect(await Promise.all(['200', '401', '000'].map(watch))).toEqual([
       [0, 'watching\n', url],
       [0, 'watching\n', url],
       [3, 'watching\n', url],
