@@ -50,7 +50,7 @@ export function alarmProblems(cluster: Cluster, members: readonly MemberDetail[]
   const revision = `$($e endpoint status -w fields | sed -n 's/^"Revision" : //p' | head -n 1)`;
   const noSpace = problem(
     `etcd has the alarm NOSPACE at ${mebibytes(size)}: it refuses all writes`,
-    hasRoom(size, presentQuota(members))
+    members.some(({ healthy }) => healthy) && hasRoom(size, presentQuota(members))
       ? `there is room again, so only the alarm is left: ${cluster.etcd.name === 'foreign' ? '' : 'run trivet up, or '}${there}; $e alarm disarm`
       : `${raise}. Or free space, ${there}; $e compact ${revision}; $e defrag --cluster; $e alarm disarm`,
   );
@@ -80,7 +80,7 @@ function problem(message: string, remedy: string): Problem {
   return { severity: 'error', check: 'etcd-state', message, remedy };
 }
 
-/** The smallest one of the members that answer. */
+/** The smallest quota among the healthy members; Infinity without any. */
 function presentQuota(members: readonly MemberDetail[]): number {
   return Math.min(...members.filter(({ healthy }) => healthy).map((member) => member.quotaBytes || defaultQuota));
 }

@@ -228,7 +228,7 @@ describe('judgeRestore', () => {
     expect(judge(one(480_000_000), large)).toMatchObject({ members: 'm1,m2,m3' });
     const reserved = (reserveBytes: number) => on(...one(480_000_000).m2.disks.map((each) => ({ ...each, reserveBytes })));
     expect(judge(reserved(5_000_000), large).diskWarnings).toEqual([]);
-    expect(judge(reserved(9_000_000), large).diskWarnings).toEqual([expect.stringMatching(/^m2 has 480 MB.*Below 9 MB.*evict pods/)]);
+    expect(judge(reserved(9_000_000), large).diskWarnings).toEqual([expect.stringMatching(/^m2 has 480 MB.*less than 9 MB.*evict pods/)]);
     const two = on(disk('/var/lib/trivet-backup', '/', 106_000_000), disk('/var/lib/etcd', '/var/lib/etcd', 369_000_000));
     expect(judge(two, large)).toMatchObject({ members: 'm1,m2,m3' });
     const kept = { ...one(1), m2: { ...one(1).m2, restore: { ...dead.m2.restore, kept: ['/var/lib/etcd/before-20261218T100000Z'] } } };

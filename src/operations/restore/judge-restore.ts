@@ -24,7 +24,7 @@ import type { HostFacts, RestoreSurvey } from './survey-restore.ts';
 import { newestDisk, sameDisk } from './surviving-disks.ts';
 
 export interface RestoreDecision {
-  /** About nodes whose kubelet may evict pods, as the restore fills their disks. */
+  /** One for each disk that the restore would leave nearly full. */
   readonly diskWarnings?: readonly string[];
   /** existing: onto installed control-plane nodes. new: no control-plane node is installed. */
   readonly onto: 'existing' | 'new';

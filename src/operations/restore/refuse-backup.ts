@@ -73,7 +73,7 @@ function missingKeys(files: readonly string[]): readonly string[] {
 
 /**
  * As restore.sh needs it: the unpacked backup, the restored data beside the present ones, and a reserve for etcd. Returns warnings for
- * nodes whose kubelet would evict pods: those must not prevent a restore.
+ * disks that would be nearly full, which must not prevent a restore.
  */
 export function refuseFullDisks({ survey, backup, content }: RestoreRequest, changed: readonly Host[]): readonly string[] {
   const warnings = new Set<string>();
@@ -92,8 +92,10 @@ export function refuseFullDisks({ survey, backup, content }: RestoreRequest, cha
           ? 'delete the data that earlier restores have kept: trivet restore --delete-old-data'
           : `free some space on ${host.name}: du -xh ${mountPoint} | sort -h | tail`;
       if (freeBytes < bytes) throw refused(found, remedy);
-      if (freeBytes - bytes < reserveBytes && host.roles.includes('master'))
-        warnings.add(`${found}. Below ${mb(reserveBytes)} MB, its kubelet may evict pods and delete images. To avoid that, ${remedy}`);
+      if (freeBytes - bytes < reserveBytes)
+        warnings.add(
+          `${found}. With less than ${mb(reserveBytes)} MB left, etcd may run out of space, or a kubelet may evict pods and delete images. First ${remedy}`,
+        );
     }
   }
   return [...warnings];

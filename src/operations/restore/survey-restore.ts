@@ -27,7 +27,7 @@ export interface Disk {
   readonly directory: string;
   readonly mountPoint: string;
   readonly freeBytes: number;
-  /** With less free, the kubelet evicts pods and deletes images. Absent: unknown. */
+  /** What should stay free for etcd and the kubelet, as during a backup. Absent: unknown. */
   readonly reserveBytes?: number;
 }
 

@@ -48,7 +48,7 @@ export function fullEtcdSuite({ step, cluster }: BackupSuite): void {
   });
 }
 
-/** Needs about 25 GB of disk, and half an hour. 1900 values of 1 MB are just below etcd's default quota of 2 GiB. */
+/** Needs a quota above etcd's default: 1900 values of 1 MB may take more than 2 GiB. */
 export function largeEtcdSuite({ step, cluster }: BackupSuite, megabytes = 1900): void {
   const { on, ok, backUp } = commands(cluster);
 
