@@ -38,7 +38,7 @@ test('restoreText: says what is lost, rebuilt and kept', () => {
   lost     654 changes made after 2026-12-18T16:50:03Z
            created since then: configmaps shop/c1, configmaps shop/c2, configmaps shop/c3, configmaps shop/c4, configmaps shop/c5, configmaps shop/c6 and 2 more
            changed since then: deployments shop/web
-  rebuilt  etcd on m1, m2; apiservers and controllers restart, and the API is down for about 20 s
+  rebuilt  etcd on m1, m2; apiservers and controllers restart; no API for about 20 s, or minutes with gigabytes of data
   kept     the present data, in /var/lib/etcd/before-* on m1, m2; to delete them: trivet restore --delete-old-data
   left out m3: cannot be reached
 `);

@@ -42,7 +42,10 @@ export function restoreText({ cluster, manifest, decision, unfinished, now, obje
     ['', objects.incomplete === undefined ? '' : `the list is incomplete: ${objects.incomplete}`],
     onto === 'new'
       ? ['new', `${names(hosts)} starts with the ${keepsData ? 'keys' : 'data and keys'} of the backup; the other hosts join it`]
-      : ['rebuilt', `etcd on ${names(members)}; apiservers and controllers restart, and the API is down for about 20 s`],
+      : [
+          'rebuilt',
+          `etcd on ${names(members)}; apiservers and controllers restart; no API for about 20 s, or minutes with gigabytes of data`,
+        ],
     ['kept', onto === 'new' ? '' : `the present data, in ${keptData(cluster, decision)}; to delete them: trivet restore --delete-old-data`],
     ['left out', unreachable.length === 0 ? '' : `${names(unreachable)}: cannot be reached`],
     ['next', onto === 'new' || joining.length === 0 ? '' : `${joining.join(', ')} ${joining.length === 1 ? 'joins' : 'join'} (trivet up)`],
