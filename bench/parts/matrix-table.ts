@@ -49,23 +49,13 @@ ${markdownTable(
   ]),
 )}
 
-Watches observe an object that changes ten times a second, each on its own connection. The advertised address in the certificate shows which API server a watch was connected to. It is not valid for results from before commit f2c97ed.
+Watches observe an object that changes ten times a second, each on its own connection. [The benchmark](../bench/README.md#failover-under-every-scheme) tells those of the lost API server apart.
 
 ${markdownTable(
-  [
-    'case',
-    'lost',
-    'connected to the lost API server',
-    'closed within',
-    'all closed within',
-    'longest time without changes',
-    'kubelet’s watch',
-  ],
+  ['case', 'lost', 'all closed within', 'longest time without changes', 'kubelet’s watch'],
   losses.map(({ result, loss }) => [
     result.case,
     lostText(result, loss),
-    `${loss.outside.watch?.onVictim ?? '–'} / ${loss.worker.watch?.onVictim ?? '–'} of ${loss.outside.watch?.clients ?? '–'}`,
-    both(loss, ({ watch }) => milliseconds(watch?.slowestCutOnVictimMs)),
     both(loss, ({ watch }) => milliseconds(watch?.slowestCutMs)),
     both(loss, ({ watch }) => milliseconds(watch?.gapMs)),
     seconds(gapSeconds(loss.outside, 'kubelet')),
