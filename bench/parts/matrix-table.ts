@@ -49,7 +49,7 @@ ${markdownTable(
   ]),
 )}
 
-Watches observe an object that changes ten times a second, each on its own connection. [The benchmark](../bench/README.md#failover-under-every-scheme) tells those of the lost API server apart.
+Watches observe an object that changes ten times a second, each on its own connection. [The benchmark](../bench/README.md#failover-under-every-scheme) has separate figures for watches that were connected to the lost API server.
 
 ${markdownTable(
   ['case', 'lost', 'all closed within', 'longest time without changes', 'kubelet’s watch'],
