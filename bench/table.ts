@@ -17,7 +17,16 @@ import { drillReportSchema, drillReportTable } from './parts/drill-report-result
 import { endpointMoveSchema, endpointMoveTable } from './parts/endpoint-move-result.ts';
 import { failoverSchema } from './parts/failover-result.ts';
 import { failoverTable } from './parts/failover-table.ts';
-import { alarmSchema, alarmTable, guardSchema, guardTable, storySchema, storyTable } from './parts/in-use-results.ts';
+import {
+  alarmSchema,
+  alarmTable,
+  guardSchema,
+  guardTable,
+  largeEtcdSchema,
+  largeEtcdTable,
+  storySchema,
+  storyTable,
+} from './parts/in-use-results.ts';
 import { insertTable } from './parts/insert-table.ts';
 import { membersSchema, membersTable } from './parts/members-result.ts';
 import { operationsSchema, operationsTable } from './parts/operations-result.ts';
@@ -36,6 +45,7 @@ const tables = {
   planning: (result: unknown) => planningTable(planningSchema.parse(result)),
   guard: (result: unknown) => guardTable(guardSchema.parse(result)),
   'backup-alarm': (result: unknown) => alarmTable(alarmSchema.parse(result)),
+  'large-etcd': (result: unknown) => largeEtcdTable(largeEtcdSchema.parse(result)),
   'in-use': (result: unknown) => storyTable(storySchema.parse(result)),
   'care-start': (result: unknown) => careStartTable(careStartSchema.parse(result)),
   'care-idle': (result: unknown) => careIdleTable(careIdleSchema.parse(result)),

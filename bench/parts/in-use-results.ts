@@ -1,4 +1,4 @@
-/** The results of guard.ts, backup-alarm.ts and test/matrix/in-use.test.ts, and their tables. */
+/** The results of guard.ts, backup-alarm.ts and the matrix tests in-use and large-etcd, and their tables. */
 
 import { z } from 'zod';
 import { figure, goal, markdownTable, median, seconds } from './figures.ts';
@@ -24,6 +24,18 @@ export const alarmSchema = z.object({ on: environmentSchema, without: times, ala
 export function alarmTable({ on, without, alarm }: z.infer<typeof alarmSchema>): string {
   const row = ['median', seconds(median(without), 1), seconds(median(alarm), 1), figure(median(alarm) / median(without), 2)];
   return `${markdownTable(['`trivet backup now`', 'no alarm', 'NOSPACE', 'ratio'], [row])}\n\n${describeEnvironment(on)}`;
+}
+
+export const largeEtcdSchema = z.object({
+  on: environmentSchema,
+  megabytes: z.number(),
+  backupSeconds: z.number(),
+  restoreSeconds: z.number(),
+});
+
+export function largeEtcdTable({ on, megabytes, backupSeconds, restoreSeconds }: z.infer<typeof largeEtcdSchema>): string {
+  const row = [`${megabytes} MB`, seconds(backupSeconds, 0), seconds(restoreSeconds, 0)];
+  return `${markdownTable(['data', '`trivet backup now`', '`trivet restore`'], [row])}\n\n${describeEnvironment(on)}`;
 }
 
 export const storySchema = z.object({

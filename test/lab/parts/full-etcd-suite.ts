@@ -4,6 +4,8 @@ import { rm } from 'node:fs/promises';
 import { expect } from 'vitest';
 import { etcdctl } from '../../../bench/parts/cluster-state.ts';
 import { raiseAlarm } from '../../../bench/parts/raise-alarm.ts';
+import { saveResult } from '../../../bench/parts/results.ts';
+import { surroundings } from '../../../bench/parts/surroundings.ts';
 import { healthyStatus, onHost, outputOf, trivet, trivetOk } from '../on-lab.ts';
 import type { BackupSuite } from './backup-suite.ts';
 
@@ -48,7 +50,7 @@ export function fullEtcdSuite({ step, cluster }: BackupSuite): void {
   });
 }
 
-/** Needs a quota above etcd's default: 1900 values of 1 MB may take more than 2 GiB. */
+/** Needs a quota above etcd's default: 1900 values of 1 MB may take more than 2 GiB. Writes bench/results/large-etcd.json. */
 export function largeEtcdSuite({ step, cluster }: BackupSuite, megabytes = 1900): void {
   const { on, ok, backUp } = commands(cluster);
 
@@ -63,11 +65,12 @@ export function largeEtcdSuite({ step, cluster }: BackupSuite, megabytes = 1900)
     const digest = (prefix: string) => `${patient} get --prefix ${prefix} | sha256sum`;
     await each((prefix) => `for n in $(seq 100); do head -c 750000 /dev/urandom | base64 -w 0 | ${patient} put ${prefix}$n || exit; done`);
     const before = await each(digest);
-    const { name, host, path } = await backUp();
+    const [{ name, host, path }, backupSeconds] = await timed(backUp);
     await on('m1', `${patient} del --prefix /large/0/`);
-    await ok('restore', name, '--discard-changes', '-y');
+    const [, restoreSeconds] = await timed(() => ok('restore', name, '--discard-changes', '-y'));
     expect(await each(digest, 'm3')).toEqual(before);
     expect(new Set(before).size).toBe(parts.length);
+    await saveResult('large-etcd', { on: await surroundings(), megabytes, backupSeconds, restoreSeconds });
 
     await ok('restore', '--delete-old-data', '-y');
     await Promise.all([rm(path), on(host, `rm ${directory}/snapshots/${name}.tar.gz`)]);
@@ -75,6 +78,11 @@ export function largeEtcdSuite({ step, cluster }: BackupSuite, megabytes = 1900)
     await on('m1', `${patient} compaction --physical ${revision}; ${patient} defrag --cluster`);
     await healthyStatus(cluster().file);
   });
+}
+
+async function timed<T>(work: () => Promise<T>): Promise<readonly [result: T, seconds: number]> {
+  const started = performance.now();
+  return [await work(), Math.round((performance.now() - started) / 1000)];
 }
 
 function commands(cluster: BackupSuite['cluster']) {
