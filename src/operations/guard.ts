@@ -69,9 +69,9 @@ export function guarded<Request, Outcome>(
   };
 }
 
-/** Exempts an operation from all checks but that of the cluster's name. */
+/** Exempts an operation from all checks but those of the cluster's name and CA. */
 export function everyCheck(reason: string): Exemptions {
-  return Object.fromEntries([...fileChecks, 'writes'].map((name) => [name, reason]));
+  return Object.fromEntries([...fileChecks.filter((name) => name !== 'authority'), 'writes'].map((name) => [name, reason]));
 }
 
 function report({ emit }: Site, problems: readonly Problem[], summary: string): void {

@@ -58,7 +58,7 @@ export const decideRestore = guarded(async (site, wish: RestoreWish): Promise<Gu
   const cluster: Cluster = { ...(await site.files.bind(await site.files.spec())), hosts: site.cluster.hosts };
   const operation = restoreOntoNewHosts(restoring);
   if (unfinished === undefined) await runPreflight({ ...site, cluster }, operation);
-  return { operation, cluster, agreedState, outcome, exempt: everyCheck('the hosts are new') };
+  return { operation, cluster, agreedState, outcome, exempt: { ...everyCheck('the hosts are new'), authority } };
 });
 
 export const decideDeleteOldData = guarded(async (site, _: undefined, read): Promise<Guarded<undefined>> => {
@@ -69,8 +69,10 @@ export const decideDeleteOldData = guarded(async (site, _: undefined, read): Pro
   return { operation: deleteOldData, cluster, outcome: undefined, exempt: everyCheck('only directories of earlier restores are deleted') };
 });
 
+const authority = 'judgeRestore() compares the CA of each host with that of the backup';
+
 const ontoExisting: Exemptions = {
-  authority: 'judgeRestore() compares the CA of each host with that of the backup',
+  authority,
   version: 'judgeRestore() compares the version on the hosts with that of the backup',
   members: 'judgeRestore() checks them without the API, which may be down',
   settings: 'a restore applies none',

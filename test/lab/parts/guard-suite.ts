@@ -35,6 +35,18 @@ export function guardSuite({ step, cluster }: GuardSuite): void {
     await until('sshd runs again', 30, async () => (await on('w1', 'echo back')) === 'back');
   });
 
+  step('remove, replace and reset refuse a host that has the CA of another cluster', async () => {
+    const ca = '/etc/kubernetes/pki/ca.crt';
+    const other = await on('m1', 'cat /etc/kubernetes/pki/front-proxy-ca.crt');
+    await on('w1', `cp ${ca} /run/ca.crt && echo ${quote([other])} > ${ca}`);
+    try {
+      for (const command of [['remove', 'w1'], ['replace', 'w1'], ['reset']])
+        expect(await refused(...command)).toContain('foreign-cluster: w1');
+    } finally {
+      await on('w1', `mv /run/ca.crt ${ca}`);
+    }
+  });
+
   step('replace names a webhook that is down and a finalizer, and their remedies work', async () => {
     const rules = [{ apiGroups: [''], apiVersions: ['v1'], operations: ['CREATE'], resources: ['secrets', 'pods/eviction'] }];
     const clientConfig = { service: { namespace: 'default', name: 'absent' } };

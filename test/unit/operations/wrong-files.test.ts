@@ -109,6 +109,18 @@ async function withRecord<T>({ path, record }: { path: string; record: object },
   });
 }
 
+/** The host at this address is now a node of another cluster with the same name; `byHand`: of one that trivet has not set up. */
+async function withOtherCa<T>(name: string, work: () => Promise<T>, { byHand = false } = {}): Promise<T> {
+  const machine = [...living.fake.machines.values()].find(({ host }) => host.name === name);
+  if (machine === undefined) throw new Error(`no host ${name}`);
+  const before = [...machine.files];
+  machine.put('/etc/kubernetes/pki/ca.crt', { content: 'another CA' });
+  if (byHand) for (const [path] of before) if (path.startsWith('/var/lib/trivet/')) machine.files.delete(path);
+  return work().finally(() => {
+    for (const [path, file] of before) machine.files.set(path, file);
+  });
+}
+
 /** `runs`, or the checks that refuse, or else the code of the refusal. */
 async function verdict(decide: (site: Site) => Promise<unknown>, file: string): Promise<string> {
   try {
@@ -130,11 +142,22 @@ test('every changing command with every kind of wrong cluster file', async () =>
     lines.push(name);
     const add = (what: string, result: string) => lines.push(`  ${what.padEnd(30)}${result}`);
     for (const [what, file] of Object.entries(files)) add(what, await verdict(decide, file));
+    add('a host with another CA', await withOtherCa('worker-4', () => verdict(decide, right)));
     add('during an upgrade', await withRecord(upgrading, () => verdict(decide, right)));
     add('during a move', await withRecord(moving, () => verdict(decide, right)));
   }
   expect(changes()).toEqual(before);
   expectGolden('guard/wrong-files.txt', `${lines.join('\n')}\n`);
+});
+
+test.each([
+  ['worker-4', 'the right file', true],
+  ['worker-5', 'a worker less', false],
+  ['m3', 'the right file', false],
+] as const)('remove does not clean %s once it serves another cluster: %s, by hand: %s', async (name, file, byHand) => {
+  const remove = (site: Site) => decideRemove(site, { names: [name], drainSeconds });
+  expect(await verdict(remove, files[file])).toBe('runs');
+  expect(await withOtherCa(name, () => verdict(remove, files[file]), { byHand })).toBe('refused: foreign-cluster');
 });
 
 test('the table has every decision', async () => {

@@ -16,10 +16,12 @@ export const sameCluster: Judge<Pick<Survey, 'cluster'> & { readonly hosts: read
       host: host.name,
       check: 'foreign-cluster',
       message: `its cluster CA (${short(traces?.caSha256)}) differs from that of ${reference.host.name} (${short(reference.traces?.caSha256)}): there are two clusters named ${cluster.name}`,
-      remedy: 'find out which one is in use, and reset the other: trivet reset with a cluster file of its hosts only',
+      remedy: `list the hosts of only one of them in the cluster file; ${damagedAuthority}`,
       code: 'FOREIGN_CLUSTER',
     }));
 };
+
+export const damagedAuthority = 'if only its /etc/kubernetes/pki/ca.crt is damaged, copy that file from a control-plane node';
 
 /** A host with the CA of most control-plane nodes; the first in the file if there is a tie. */
 function commonest(members: readonly Traced[]): Traced | undefined {
