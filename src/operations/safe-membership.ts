@@ -68,7 +68,7 @@ export function newVoters(cluster: Cluster, hosts: readonly Host[], staying: rea
 }
 
 export const lostRemedy =
-  'start enough control-plane nodes (trivet status lists them); if their disks are lost for good, rebuild etcd from a backup: trivet restore';
+  'start enough control-plane nodes (trivet status lists them); if their disks are lost for good, rebuild etcd from the last disk or a backup: trivet restore';
 
 export function lastControlPlane(cluster: Pick<Cluster, 'name'>, names: readonly string[]): Failure {
   return new Failure('UNSAFE_REMOVAL', `without ${names.join(' and ')}, the cluster ${cluster.name} would have no control plane`, {

@@ -14,7 +14,7 @@ export const upgrade: Subcommand = {
           flags.cluster(
             command.argument(
               '[version]',
-              `a minor, such as ${newestMinor}, or a complete version; see trivet versions (default: the next minor)`,
+              `a minor, such as ${newestMinor}, or a complete version; see trivet versions (default: that of the cluster file if it is newer, else the next minor)`,
             ),
           ),
         ),

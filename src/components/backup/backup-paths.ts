@@ -2,7 +2,7 @@
 
 export const backupDirectory = '/var/lib/trivet-backup';
 
-/** One file for each backup. A continuous archive will be beside it, in `archive`. */
+/** One file for each backup. */
 export const snapshotDirectory = `${backupDirectory}/snapshots`;
 
 /** Ends the name of a backup's file. */

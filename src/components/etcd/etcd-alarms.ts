@@ -43,10 +43,12 @@ export function alarmProblems(cluster: Cluster, members: readonly MemberDetail[]
   if (master === undefined || full.length + corrupt.length === 0) return [];
   const there = `on a control-plane node: e='${etcdctl(cluster.etcd.access(cluster, master))} --command-timeout=10m'`;
   const size = Math.max(...members.map(({ dbBytes }) => dbBytes));
+  const down = members.filter(({ healthy }) => !healthy).map(({ name }) => name);
+  const start = down.length === 0 ? '' : `bring ${down.join(' and ')} back, `;
   const raise =
     cluster.etcd.name === 'foreign'
       ? 'raise --quota-backend-bytes of your etcd, and disarm the alarm'
-      : `set spec.etcd.quota to ${enough(size)} or more in the cluster file, and run trivet up`;
+      : `${start}set spec.etcd.quota to ${enough(size)} or more in the cluster file, and run trivet up`;
   const revision = `$($e endpoint status -w fields | sed -n 's/^"Revision" : //p' | head -n 1)`;
   const noSpace = problem(
     `etcd has the alarm NOSPACE at ${mebibytes(size)}: it refuses all writes`,
