@@ -6,16 +6,17 @@ import type { Restore } from '../components/backup/restore-steps.ts';
 import { fencing } from '../components/fencing/fencing.ts';
 import { firstMaster } from '../components/kubeadm/first-master.ts';
 import { type Operation, parallel } from '../model/operation.ts';
+import type { Phase } from '../model/phase.ts';
 import { up } from './up.ts';
 
-/** All members stop before the first one starts with the restored data. */
-export function restoreMembers(restore: Restore): Operation {
+/** All members stop before the first one starts with the restored data. `lastCheck` runs in between. */
+export function restoreMembers(restore: Restore, lastCheck?: Phase): Operation {
   const { prepare, stop, start, finish } = restorePhases(restore);
   return {
     name: 'restore',
     summary: 'rebuild etcd on all control-plane nodes from one backup',
     needs: 'quorum',
-    stages: [parallel(prepare), parallel(stop), parallel(start), parallel(finish), parallel(fencing)],
+    stages: [prepare, stop, lastCheck, start, finish, fencing].flatMap((phase) => (phase === undefined ? [] : [parallel(phase)])),
   };
 }
 

@@ -20,6 +20,8 @@ export interface RestoreRecord {
   readonly objects?: LostObjects;
   /** Absent: unknown. */
   readonly removals?: Removals | undefined;
+  /** It began without --discard-changes. Absent: unknown. */
+  readonly lossless?: boolean | undefined;
 }
 
 export interface RestoreState {

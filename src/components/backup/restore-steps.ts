@@ -35,6 +35,8 @@ export interface Restore {
   readonly objects: LostObjects;
   /** The hosts that were removed before the restore; undefined: no member of etcd answered. */
   readonly removals: Removals | undefined;
+  /** The operator has not accepted the loss of changes that a member has. */
+  readonly lossless?: boolean | undefined;
 }
 
 export type MakeStep = (id: string, title: string, action: Action) => Step;
@@ -76,8 +78,8 @@ function fileOn({ backup, stored }: Restore, host: Host): string {
 
 export function bringBackup(restore: Restore, host: Host, phase: string): readonly Step[] {
   const step = stepOf(host, phase);
-  const { id, backup, members, stored, objects, removals } = restore;
-  const record: RestoreRecord = { id, backup: backup.manifest.name, members: members.map(({ name }) => name), objects, removals };
+  const { id, backup, members, stored, objects, removals, lossless } = restore;
+  const record: RestoreRecord = { id, backup: backup.manifest.name, members: members.map(({ name }) => name), objects, removals, lossless };
   const { path: source, sha256, bytes } = backup;
   return [
     step('record', 'record the restore', {

@@ -17,6 +17,7 @@ import { deleteOldData, restoreMembers, restoreOntoNewHosts } from '../restore.t
 import { stateOf } from '../skipped-hosts.ts';
 import { chooseSource, type Source } from './choose-source.ts';
 import { judgeRestore, type RestoreDecision, restoreId, stateOfSurvey, unfinishedRestore } from './judge-restore.ts';
+import { compareDisks } from './late-writes.ts';
 import { lossSince } from './loss-since.ts';
 import { surveyRestore } from './survey-restore.ts';
 import { survivingDisks } from './surviving-disks.ts';
@@ -52,7 +53,8 @@ export const decideRestore = guarded(async (site, wish: RestoreWish): Promise<Gu
     const { unreachable } = decision;
     const cluster: Cluster = unreachable.length === 0 ? site.cluster : { ...site.cluster, skipped: unreachable };
     const lockOn = masters(cluster).filter((host) => !wish.lost.includes(host.name));
-    return { operation: restoreMembers(restoring), cluster, lockOn, agreedState, outcome, exempt: ontoExisting };
+    const lastCheck = site.agreed && restoring.lossless && unfinished === undefined ? compareDisks(restoring, site.emit) : undefined;
+    return { operation: restoreMembers(restoring, lastCheck), cluster, lockOn, agreedState, outcome, exempt: ontoExisting };
   }
   // New hosts need the bundle, which a restore onto existing ones does not wait for.
   const cluster: Cluster = { ...(await site.files.bind(await site.files.spec())), hosts: site.cluster.hosts };
@@ -113,8 +115,9 @@ async function choose(
   const found = await lossSince(source.backup.manifest, unfinished, survey, disks, read);
   const { backup, stored } = site.agreed && source.save ? await source.save() : source;
   const loss = decision.keepsData ? { ...found, objects: noObjects } : found;
+  const lossless = unfinished === undefined ? !discardChanges : unfinished.lossless;
   return {
-    restoring: { ...decision, id: unfinished?.id ?? restoreId(survey, backup.manifest, Date.now()), backup, stored, ...loss },
+    restoring: { ...decision, id: unfinished?.id ?? restoreId(survey, backup.manifest, Date.now()), backup, stored, lossless, ...loss },
     decision,
     unfinished,
     agreedState: stateOfSurvey(survey, unfinished),

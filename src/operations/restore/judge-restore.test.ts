@@ -291,6 +291,16 @@ describe('unfinishedRestore', () => {
     expect(judge(facts, { unfinished: record })).toMatchObject({ members: 'm1,m2,m3', hosts: 'm1,m2', unreachable: 'm3' });
   });
 
+  test('is refused if the old members have accepted writes since, unless their loss is accepted', () => {
+    const at = (revision: number) => ({ ...with_(undefined), etcd: { answers: true, revision } });
+    const facts = (revision: number) => ({ m1: with_(record.id), m2: at(revision), m3: at(revision) });
+    const unfinished = { ...record, lossless: true };
+    refuses(() => judge(facts(1001), { unfinished }), 'etcd on m2, m3 has accepted writes', 'trivet replace m1');
+    expect(judge(facts(1000), { unfinished }).hosts).toBe('m1,m2,m3');
+    expect(judge(facts(1001), { unfinished, discardChanges: true }).hosts).toBe('m1,m2,m3');
+    expect(judge(facts(1001), { unfinished: record }).hosts).toBe('m1,m2,m3');
+  });
+
   test('does not continue once a host has joined the restored etcd: the data of its member would be replaced', () => {
     const restoredAt = Date.parse('2026-12-18T17:00:00Z');
     const joined = { ...installed(restoredAt + 500, true), restore: { record: undefined, restored: undefined, kept: [] } };

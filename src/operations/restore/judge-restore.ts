@@ -7,6 +7,7 @@ import type { RestoreRecord } from '../../components/backup/restore-record.ts';
 import { type Cluster, masters, nodes } from '../../model/cluster.ts';
 import type { Host } from '../../model/host.ts';
 import { majority } from '../../model/quorum.ts';
+import { refuseLateWrites } from './late-writes.ts';
 import { refuseAdopted } from './refuse-adopted.ts';
 import { refuseFullDisks, refuseNewerVersion, refuseOtherCluster, refuseUnfitBackup } from './refuse-backup.ts';
 import {
@@ -73,6 +74,7 @@ export function judgeRestore(request: RestoreRequest): RestoreDecision {
   const keepsData = onto === 'new' && cluster.etcd.name === 'hosted';
   if (keepsData) refuseLostEtcd(request, newestRevision);
   else if (unfinished === undefined) refuseLoss(request, newestRevision);
+  else refuseLateWrites(request);
   const members =
     unfinished === undefined ? membersOf(request, installed) : cluster.hosts.filter(({ name }) => unfinished.members.includes(name));
   const founding = keepsData ? firstMaster(request) : members;

@@ -68,9 +68,11 @@ export function refuseHalfInstalled({ survey: { cluster, hosts }, unfinished }: 
   if (unfinished !== undefined) return;
   const half = masters(cluster).filter((host) => isHalfInstalled(hosts.get(host)));
   if (half.length > 0) {
+    const hasData = half.some((host) => hosts.get(host)?.kubernetes.hasEtcdData);
+    const save = hasData ? 'first run trivet backup now, because the next step deletes data of etcd; then ' : '';
     throw refused(
       `the installation of ${list(half)} is incomplete, so a restore cannot tell what belongs to the cluster`,
-      `on ${half.length === 1 ? 'that host' : 'those hosts'}: kubeadm reset -f && rm -rf /etc/kubernetes; then run the same command again`,
+      `${save}on ${half.length === 1 ? 'that host' : 'those hosts'}: kubeadm reset -f && rm -rf /etc/kubernetes; then run the same command again`,
     );
   }
 }

@@ -6,11 +6,19 @@ import { expect } from 'vitest';
 import { shellProgram } from '../../../src/components/shell-program.ts';
 import { powerOff, powerOn } from '../../../src/lab/power.ts';
 import { quote } from '../../../src/model/quote.ts';
-import { emit, healthyStatus, outputOf, trivet, trivetOk } from '../on-lab.ts';
+import { emit, healthyStatus, outputOf, trivet, trivetOk, until } from '../on-lab.ts';
 import type { BackupSuite } from './backup-suite.ts';
 import { bootRemoved } from './returning-host.ts';
 
 const admin = 'kubectl --kubeconfig /etc/kubernetes/admin.conf';
+
+const cutPeers = 'table inet cut-peers { chain input { type filter hook input priority 0; tcp dport 2380 drop; tcp sport 2380 drop; }; }';
+
+/** In place of chown, it holds a restore after its preparation for as long as /run/held exists. */
+const holdRestore = `#!/bin/sh
+case $* in */trivet-restore) touch /run/held; timeout 300 sh -c 'while [ -e /run/held ]; do sleep 1; done' ;; esac
+exec /usr/bin/chown "$@"
+`;
 
 /** The cluster of m1, m2, m3 and workers is healthy before and after. */
 export function lastDiskSuite({ step, cluster }: BackupSuite): void {
@@ -19,6 +27,27 @@ export function lastDiskSuite({ step, cluster }: BackupSuite): void {
   const run = (...args: readonly string[]) => trivet([...args, '-f', cluster().file]);
   const ok = (...args: readonly string[]) => trivetOk(...args, '-f', cluster().file);
   const lost = ['--lost', 'm2', '--lost', 'm3'];
+
+  step('restore: keeps a write that is acknowledged when the quorum returns in the middle of it', async () => {
+    const peers = (command: string) => Promise.all(['m1', 'm2'].map((host) => outputOf(lab(), host, command)));
+    const own = `${admin} --server=https://127.0.0.1:6443 --tls-server-name=kubernetes`;
+    await on(`printf %s ${quote([holdRestore])} > /usr/local/sbin/chown; chmod +x /usr/local/sbin/chown`);
+    await peers(`nft ${quote([cutPeers])}; sleep 5`);
+    const restore = run('restore', '-y');
+    try {
+      await until('the restore has chosen its source', 45, async () => (await on('ls /run/held')) !== '', 2000).finally(() =>
+        peers('nft delete table inet cut-peers'),
+      );
+      const write = `${own} create configmap late-write || ${own} get configmap late-write`;
+      await until('a write is acknowledged', 30, async () => (await on(write)) !== '');
+    } finally {
+      await on('rm -f /usr/local/sbin/chown /run/held');
+    }
+    expect(await restore).toMatchObject({ code: 1, stderr: expect.stringMatching(/has\s+accepted\s+writes/) });
+    await ok('restore', '-y');
+    await on(`${own} delete configmap late-write`);
+    await healthyStatus(cluster().file);
+  });
 
   step(
     'restore: the last disk has a write that no backup has',
