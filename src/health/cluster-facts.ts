@@ -81,7 +81,7 @@ export function hasBalancer({ scheme, ...cluster }: Cluster, host: Host): boolea
 }
 
 /** What each host would report alike if all is well: asks the first, and the others only if its answer is not complete. */
-export async function fromOneOrAll<T extends object>(
+async function fromOneOrAll<T extends object>(
   hosts: readonly Host[],
   ask: (host: Host) => Promise<T | string>,
   isComplete: (answer: T) => boolean,

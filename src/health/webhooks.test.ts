@@ -21,7 +21,8 @@ test("webhooks: one that blocks the cluster's own writes, or users' pods, is an 
   ]);
 });
 
-test('webhooks: asks another apiserver only if the first does not answer', async () => {
+test('webhooks: names the apiserver that cannot reach one, unless none can', async () => {
   const m3 = `answered\n${refusal(0, 'a.example.org')}`;
-  expect([await run({ m2: 'answered\n', m3 }), await run({ m3 })].map(({ length }) => length)).toEqual([0, 1]);
+  expect((await run({ m2: 'answered\n', m3 })).map(({ host }) => host)).toEqual(['m3']);
+  expect((await run({ m2: m3, m3 })).map(({ host }) => host)).toEqual([undefined]);
 });

@@ -1,30 +1,30 @@
 /** Check: no admission webhook that is down makes the cluster refuse writes. Tries them as dry runs, which store nothing. */
 
+import { restrictedContainer } from '../components/admission/writes.ts';
 import { ownApiCurl, ownApiserver } from '../components/kubeadm/api-curl.ts';
 import type { Check, Problem } from '../model/check.ts';
 import { masters } from '../model/cluster.ts';
 import type { Fact } from '../model/fact.ts';
 import type { Host } from '../model/host.ts';
 import { quote } from '../model/quote.ts';
-import { fromOneOrAll, valueOrReason } from './cluster-facts.ts';
+import { valueOrReason } from './cluster-facts.ts';
 
 /** Not among the checks of gates, which repeat theirs every second: a webhook that hangs takes its timeout. */
 export const webhooks: Check = {
   name: 'webhooks',
   run: async ({ cluster, hosts, read }) => {
     const controlPlane = masters(cluster).filter((host) => hosts.includes(host));
-    // The first and the last one answer for the nodes and for etcd.
-    const trials = await fromOneOrAll(
-      [...controlPlane.slice(1), ...controlPlane.slice(0, 1)],
-      (host) => valueOrReason(read(host, trial(host))),
-      ({ answered }) => answered,
+    // Each apiserver has its own route to a webhook.
+    const trials = await Promise.all(controlPlane.map((host) => valueOrReason(read(host, trial(host)))));
+    const answers = trials.flatMap((one) => (typeof one !== 'string' && one.answered ? [one.problems] : []));
+    return [...Map.groupBy(answers.flat(), ({ message }) => message).values()].flatMap((same) =>
+      same.length < answers.length ? same : same.slice(0, 1).map(({ host: _, ...everywhere }) => everywhere),
     );
-    return trials.find(({ answered }) => answered)?.problems ?? [];
   },
 };
 
 const metadata = { generateName: 'trivet-status-' };
-const pod = { metadata, spec: { containers: [{ name: 'status', image: 'registry.k8s.io/pause:3.10' }] } };
+const pod = { metadata, spec: { containers: [restrictedContainer] } };
 const leases = '/apis/coordination.k8s.io/v1/namespaces';
 
 /** The cluster's own writes, and one that stands for those of its users. */
@@ -82,6 +82,7 @@ grep -H 'failed calling webhook' *`;
         return {
           severity: 'error',
           check: 'webhooks',
+          host: name,
           message: `the admission webhook ${webhook} does not answer, so the cluster refuses to write ${what.join(', ')}`,
           remedy: `find its configuration: kubectl get validatingwebhookconfigurations,mutatingwebhookconfigurations -o 'custom-columns=KIND:.kind,NAME:.metadata.name,WEBHOOKS:.webhooks[*].name'. Repair its pods, or let writes pass: kubectl patch KIND NAME -p '{"webhooks":[{"name":"${webhook}","failurePolicy":"Ignore"}]}'`,
         };

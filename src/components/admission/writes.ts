@@ -76,14 +76,18 @@ const startPod: Write = {
 };
 
 /** Conforms to the strictest Pod Security Standard, which is checked before validating webhooks are asked. */
-export function successorOf(pod: { readonly id: string; readonly namespace: string; readonly labels: JsonObject }): Write {
-  const securityContext = {
+export const restrictedContainer = {
+  ...pause,
+  securityContext: {
     allowPrivilegeEscalation: false,
     runAsNonRoot: true,
     capabilities: { drop: ['ALL'] },
     seccompProfile: { type: 'RuntimeDefault' },
-  };
-  const body = { metadata: { name: 'trivet-trial', labels: pod.labels }, spec: { containers: [{ ...pause, securityContext }] } };
+  },
+};
+
+export function successorOf(pod: { readonly id: string; readonly namespace: string; readonly labels: JsonObject }): Write {
+  const body = { metadata: { name: 'trivet-trial', labels: pod.labels }, spec: { containers: [restrictedContainer] } };
   const path = `/api/v1/namespaces/${pod.namespace}/pods`;
   return { what: `start a successor of the pod ${pod.id}`, method: 'POST', path, body, onlyAsks: true };
 }

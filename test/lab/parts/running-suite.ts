@@ -43,11 +43,14 @@ webhooks:
 END
 sleep 2`);
     try {
+      // Pod Security answers before any validating webhook is asked.
+      await onM1(`${admin} label namespace default pod-security.kubernetes.io/enforce=restricted`);
       await webhook('default');
       expect(await status()).toMatchObject({ code: 1, stdout: expect.stringContaining('down.example.org') });
       await webhook('kube-system');
       expect(await status()).toMatchObject({ code: 1, stdout: expect.stringContaining('down.example.org') });
     } finally {
+      await onM1(`${admin} label namespace default pod-security.kubernetes.io/enforce-`);
       await onM1(`${admin} delete validatingwebhookconfiguration down`);
     }
   });
