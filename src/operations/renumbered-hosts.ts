@@ -1,5 +1,6 @@
 /** Finds hosts whose address has changed in the cluster file: they leave the cluster, and join again with the new one. */
 
+import { type DrainEffects, removalEffects, turnEffects } from '../components/drain/drain-effects.ts';
 import { etcdMemberState } from '../components/etcd/etcd-member-state.ts';
 import { clusterTraces } from '../components/host/cluster-traces.ts';
 import { hostsFile } from '../components/host/hosts-file.ts';
@@ -26,6 +27,8 @@ export interface Renumbering {
   readonly problems: readonly Problem[];
   /** Names of the hosts that further runs renumber. */
   readonly later: readonly string[];
+  /** What those runs destroy: the operator is asked only once. */
+  readonly destroys?: readonly string[];
   /** The hosts of this run that still have their former address, with it: m1 (192.0.2.11). */
   readonly twofold: readonly string[];
 }
@@ -58,7 +61,20 @@ export async function renumberedHosts(cluster: Cluster, drainSeconds: number, re
     const seconds = hasFormer ? one.drainSeconds : 0;
     return { ...one, drainSeconds: seconds, reason: `has the new address ${host.internalAddress} instead of ${former}` };
   });
-  return { ...rest, hosts, problems: [] };
+  const effects = await laterEffects(asKnown, rest.later, drainSeconds, read);
+  // A budget may be used up only because a host is cut off, which this run repairs.
+  return { ...rest, hosts, destroys: effects.destroys, problems: cutOff.length > 0 ? [] : effects.problems };
+}
+
+/** Each of these hosts is cleaned, and drained on its own. */
+async function laterEffects(cluster: Cluster, names: readonly string[], drainSeconds: number, read: ReadFact): Promise<DrainEffects> {
+  if (names.length === 0) return { destroys: [], problems: [] };
+  const leaving = cluster.hosts.flatMap((host) => (names.includes(host.name) ? [{ host, state: 'serving', drainSeconds } as const] : []));
+  const [{ destroys }, { problems }] = await Promise.all([
+    removalEffects({ ...cluster, leaving }, leaving, read),
+    turnEffects(cluster, ({ metadata }) => names.includes(metadata.name), drainSeconds, read),
+  ]);
+  return { destroys, problems: problems.filter(({ severity }) => severity === 'error') };
 }
 
 function fail({ name }: Host): never {

@@ -43,7 +43,7 @@ export const decideUp = guarded(proposeUp, { preflight: true });
 export async function proposeUp(given: Site, request: UpRequest, read: ReadFact): Promise<Guarded<UpOutcome | MoveOutcome>> {
   await refuseUnreachable(given, given.cluster.hosts, request.joining);
   requestSurvey({ hosts: given.cluster.hosts, read });
-  const { cluster, later, twofold, ...renumbered } = await renumberedHosts(given.cluster, request.drainSeconds, read);
+  const { cluster, later, twofold, destroys = [], ...renumbered } = await renumberedHosts(given.cluster, request.drainSeconds, read);
   refuse(renumbered.problems);
   const returning = await returningHosts(cluster, read);
   const others = returning.hosts.filter(({ host }) => !renumbered.hosts.some((one) => one.host.name === host.name));
@@ -53,7 +53,7 @@ export async function proposeUp(given: Site, request: UpRequest, read: ReadFact)
     const checked = await runPreflight({ ...given, cluster: { ...cluster, leaving: rejoining } }, up, read);
     const leaving = rejoining.map(({ host }) => host);
     const quorum = membershipAfterUp(checked.cluster, returning.members, rejoining);
-    return { ...checked, operation: withBackup(replace, leaving), outcome: { ...outcome, quorum } };
+    return { ...checked, destroys, operation: withBackup(replace, leaving), outcome: { ...outcome, quorum } };
   }
   await refuseEmptyCluster(cluster, read);
   try {

@@ -11,6 +11,7 @@ import { renumberedHosts } from '../../../src/operations/renumbered-hosts.ts';
 import { returningHosts } from '../../../src/operations/returning-hosts.ts';
 import { up } from '../../../src/operations/up.ts';
 import { crashing } from '../../fake-host/crash.ts';
+import { fakePod } from '../../fake-host/drain-answers.ts';
 import { fakeBundle } from '../../fake-host/fake-bundle.ts';
 import { livingCluster } from '../../fake-host/living-cluster.ts';
 import { clusterFile } from '../../fake-host/rehearsal.ts';
@@ -117,6 +118,17 @@ describe('renumberedHosts', () => {
     expect(await renumberAll(living, living.target)).toEqual(['m2,w2', 'm1', 'm3', 'w1']);
     expect(addresses(living).members).toEqual({ m1: '192.0.2.111', m2: '192.0.2.112', m3: '192.0.2.113' });
     expect((await living.run(up, living.target)).result?.changed).toBe(0);
+  });
+
+  test('the first run names what the later ones destroy, and what would block them', async () => {
+    const living = await moved(['w1', 'w2']);
+    living.fake.objects.set('pods', [fakePod('debug', 'w2', { metadata: { ownerReferences: [] } }), fakePod('db-0', 'w2')]);
+    const destroys = [expect.stringContaining('shop/debug on w2')];
+    expect(await find(living, living.target)).toMatchObject({ later: ['w2'], destroys, problems: [] });
+    const spec = { selector: { matchLabels: { app: 'db' } }, minAvailable: 1 };
+    const status = { observedGeneration: 1, currentHealthy: 1, desiredHealthy: 1, expectedPods: 1 };
+    living.fake.objects.set('poddisruptionbudgets', [{ metadata: { name: 'db', namespace: 'shop' }, spec, status }]);
+    expect((await find(living, living.target)).problems).toMatchObject([{ message: expect.stringContaining('shop/db') }]);
   });
 
   test('continues after being killed at any call on any host', async () => {
