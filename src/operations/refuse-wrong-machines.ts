@@ -6,6 +6,7 @@ import type { ClusterNode } from '../components/nodes/cluster-nodes.ts';
 import type { Cluster, LeavingHost } from '../model/cluster.ts';
 import type { ReadFact } from '../model/fact.ts';
 import { Failure } from '../model/failure.ts';
+import type { Host } from '../model/host.ts';
 
 /** `known`: the nodes as the cluster lists them. Throws UNSAFE_REMOVAL. */
 export async function refuseWrongMachines(
@@ -15,6 +16,7 @@ export async function refuseWrongMachines(
   read: ReadFact,
 ): Promise<void> {
   for (const { host } of leaving.filter(({ state }) => state === 'serving')) {
+    refuseSuccessor(host, known);
     const [{ addresses }, machine] = await Promise.all([read(host, hostNetwork), read(host, machineId)]);
     if (addresses.includes(host.internalAddress)) continue;
     const node = known.find(({ name, internalAddress }) => name === host.name && internalAddress === host.internalAddress);
@@ -29,6 +31,17 @@ export async function refuseWrongMachines(
       { host: host.name, remedy: `correct the address of ${host.name} in the cluster file: it would be cleaned there` },
     );
   }
+}
+
+/** DHCP and autoscalers give the address of a dead node to a new one. */
+function refuseSuccessor({ name, internalAddress }: Host, known: readonly ClusterNode[]): void {
+  const there = known.filter((node) => node.internalAddress === internalAddress);
+  const successor = there.find((node) => node.name !== name && node.ready);
+  if (successor === undefined || !there.some((node) => node.name === name)) return;
+  throw new Failure('UNSAFE_REMOVAL', `the node ${successor.name} runs at ${internalAddress}, and would be cleaned in place of ${name}`, {
+    host: name,
+    remedy: `to delete only the old node: kubectl delete node ${name}`,
+  });
 }
 
 function sharesId(known: readonly ClusterNode[], machine: string): boolean {

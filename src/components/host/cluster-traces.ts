@@ -18,6 +18,8 @@ export interface ClusterTraces {
   readonly cni: readonly string[];
   /** SHA-256 of the file with the cluster's CA certificate. */
   readonly caSha256: string | undefined;
+  /** The same for the CA of an external etcd. Absent: the host has no member with data. */
+  readonly etcdCaSha256?: string;
   /** The apiserver that the kubelet connects to. */
   readonly kubeletServer: string | undefined;
   /** The apiserver's image, and the record of an upgrade that is under way. Only compared: the cluster may be upgraded while an operator is asked. */
@@ -37,6 +39,7 @@ export const clusterTraces: Fact<ClusterTraces> = {
       'ls -d /etc/kubernetes/*.conf /etc/kubernetes/manifests/*.yaml /var/lib/etcd/member /var/lib/kubelet/config.yaml /var/lib/trivet-etcd/member /etc/trivet/etcd-client/client.key',
     cni: 'ls -d /etc/cni/net.d/*.conf /etc/cni/net.d/*.conflist /etc/cni/net.d/*.json',
     ca: 'sha256sum /etc/kubernetes/pki/ca.crt',
+    etcd: 'test -d /var/lib/trivet-etcd/member && sha256sum /etc/trivet/pki/etcd/ca.crt',
     version: `cat ${receiptDirectory}/upgrade.json; grep -m 1 'image:' /etc/kubernetes/manifests/kube-apiserver.yaml`,
     endpoint: `cksum ${moveRecordPath} ${leftEndpointPath}`,
     server: "grep -m 1 'server:' /etc/kubernetes/kubelet.conf",
@@ -51,6 +54,7 @@ export const clusterTraces: Fact<ClusterTraces> = {
       cni: lines(section('cni')),
       caSha256: /^[0-9a-f]{64}/.exec(section('ca'))?.[0],
       kubeletServer: /server:\s*(\S+)/.exec(section('server'))?.[1],
+      ...(section('etcd') === '' ? {} : { etcdCaSha256: section('etcd').slice(0, 64) }),
       ...(section('endpoint') === '' ? {} : { endpoint: section('endpoint') }),
       ...(section('version') === '' ? {} : { version: section('version') }),
       ...(section('hand') === '' ? {} : { byHand: true }),

@@ -23,6 +23,8 @@ while [ $# -gt 1 ]; do
     # shellcheck disable=SC2046,SC2086 # Words without spaces.
     find "$directory/" -mindepth 1 -maxdepth 1 $(printf '! -name %s ' lost+found $patterns)
     set +f
+    # etcd's log may have a disk of its own, which cannot be unmounted while the member runs.
+    mounts_below "$PWD/member" | sed 's/$/ (a mount: the cleaning stops there until you umount it and run the same command again)/'
     continue
   fi
   for name in $patterns; do

@@ -8,14 +8,13 @@ import { clusterMembers } from '../../components/nodes/cluster-members.ts';
 import { fixedSettings } from '../../components/settings/fixed-settings.ts';
 import { settingsChecks } from '../../health/checks.ts';
 import { etcdTopology } from '../../health/preflight/checks/etcd-topology.ts';
-import { damagedAuthority, sameCluster } from '../../health/preflight/checks/same-cluster.ts';
 import { endpointIsMoving, schemeChange } from '../../health/preflight/checks/scheme-change.ts';
 import { type CheckInput, type Problem, runChecks } from '../../model/check.ts';
 import { type Cluster, masters, reachableHosts } from '../../model/cluster.ts';
 import type { Fact, ReadFact } from '../../model/fact.ts';
-import { Failure, unlessUnreadable } from '../../model/failure.ts';
-import type { Host } from '../../model/host.ts';
+import { Failure } from '../../model/failure.ts';
 import { refuse } from '../preflight/run-preflight.ts';
+import { otherAuthorities, withTraces } from './other-authorities.ts';
 
 const checks = {
   authority: otherAuthorities,
@@ -68,32 +67,6 @@ export async function endpointDifferences(cluster: Cluster, read: ReadFact): Pro
     }),
   );
   return schemeChange({ cluster, hosts });
-}
-
-/** Two clusters may have one name. A leaving host is cleaned whoever has set it up, so it must have the CA of a host that stays. */
-async function otherAuthorities({ cluster, hosts, read }: CheckInput): Promise<readonly Problem[]> {
-  const cleaned = (cluster.leaving ?? []).flatMap(({ host, state }) => (state === 'serving' ? [host] : []));
-  const others = hosts.filter(({ address }) => !cleaned.some((host) => host.address === address));
-  const [staying, leaving] = await Promise.all([withTraces(others, read), withTraces(cleaned, read)]);
-  const authorities = new Set(staying.flatMap(({ traces }) => traces?.caSha256 ?? []));
-  if (authorities.size === 0) return [];
-  const foreign = leaving.filter(({ traces }) => traces?.caSha256 !== undefined && !authorities.has(traces.caSha256));
-  return [...sameCluster({ cluster, hosts: staying }), ...foreign.map(({ host }) => servesAnother(host))];
-}
-
-function servesAnother({ name, address }: Host): Problem {
-  return {
-    severity: 'error',
-    host: name,
-    check: 'foreign-cluster',
-    code: 'FOREIGN_CLUSTER',
-    message: `the host at ${address} has the CA of another cluster, whose data would be deleted there`,
-    remedy: `switch it off while you run trivet remove ${name}; ${damagedAuthority}`,
-  };
-}
-
-function withTraces(hosts: readonly Host[], read: ReadFact) {
-  return Promise.all(hosts.map(async (host) => ({ host, traces: await unlessUnreadable(read(host, clusterTraces)) })));
 }
 
 async function isMoving({ cluster, read }: CheckInput): Promise<boolean> {

@@ -160,6 +160,16 @@ test.each([
   expect(await withOtherCa(name, () => verdict(remove, files[file]), { byHand })).toBe('refused: foreign-cluster');
 });
 
+test('remove does not clean the node that has taken the address of a dead one', async () => {
+  const { nodes } = living.fake;
+  const successor = nodes.get('worker-5');
+  if (successor !== undefined) nodes.set('old', { ...successor });
+  const site = living.siteOfFile(right);
+  const connect: Site['connect'] = (host, signal) => site.connect(host.name === 'old' ? { ...host, name: 'worker-5' } : host, signal);
+  const removal = decideRemove({ ...site, connect }, { names: ['old'], drainSeconds }).finally(() => nodes.delete('old'));
+  await expect(removal).rejects.toMatchObject({ code: 'UNSAFE_REMOVAL', remedy: expect.stringContaining('kubectl delete node old') });
+});
+
 test('the table has every decision', async () => {
   const sources = await Promise.all(globSync(join(packageRoot(), 'src/operations/**/*.ts')).map((path) => readFile(path, 'utf8')));
   const decisions = sources.flatMap((text) => [...text.matchAll(/const (\w+) = guarded\(/g)].map(([, name]) => name));

@@ -21,7 +21,7 @@ export const sameCluster: Judge<Pick<Survey, 'cluster'> & { readonly hosts: read
     }));
 };
 
-export const damagedAuthority = 'if only its /etc/kubernetes/pki/ca.crt is damaged, copy that file from a control-plane node';
+export const damagedAuthority = 'if only its /etc/kubernetes/pki/ca.crt is damaged or outdated, copy that file from a control-plane node';
 
 /** A host with the CA of most control-plane nodes; the first in the file if there is a tie. */
 function commonest(members: readonly Traced[]): Traced | undefined {
