@@ -380,6 +380,7 @@ describe('discover, with invalid answers', () => {
     const other = throwawayPki();
     const { next, lines } = start([m1], { caFile: other.caFile });
     expect(await nothingWithin(200, next)).toBe('nothing');
+    await expect.poll(() => lines.length, { timeout: 30_000 }).toBeGreaterThan(0);
     expect(m1.urls).toEqual([]);
     expect(lines).toEqual([
       expect.stringMatching(/^warn discovery: the certificate of .* cannot be verified against the cluster's CA.* → openssl s_client/),
