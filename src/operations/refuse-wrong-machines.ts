@@ -15,8 +15,9 @@ export async function refuseWrongMachines(
   leaving: readonly LeavingHost[],
   read: ReadFact,
 ): Promise<void> {
+  const staying = known.filter(({ name }) => !leaving.some(({ host }) => host.name === name));
   for (const { host } of leaving.filter(({ state }) => state === 'serving')) {
-    refuseSuccessor(host, known);
+    refuseSuccessor(host, staying);
     const [{ addresses }, machine] = await Promise.all([read(host, hostNetwork), read(host, machineId)]);
     if (addresses.includes(host.internalAddress)) continue;
     const node = known.find(({ name, internalAddress }) => name === host.name && internalAddress === host.internalAddress);
@@ -34,13 +35,12 @@ export async function refuseWrongMachines(
 }
 
 /** DHCP and autoscalers give the address of a dead node to a new one. */
-function refuseSuccessor({ name, internalAddress }: Host, known: readonly ClusterNode[]): void {
-  const there = known.filter((node) => node.internalAddress === internalAddress);
-  const successor = there.find((node) => node.name !== name && node.ready);
-  if (successor === undefined || !there.some((node) => node.name === name)) return;
+function refuseSuccessor({ name, internalAddress }: Host, staying: readonly ClusterNode[]): void {
+  const successor = staying.find((node) => node.internalAddress === internalAddress && node.ready);
+  if (successor === undefined) return;
   throw new Failure('UNSAFE_REMOVAL', `the node ${successor.name} runs at ${internalAddress}, and would be cleaned in place of ${name}`, {
     host: name,
-    remedy: `to delete only the old node: kubectl delete node ${name}`,
+    remedy: `to delete only the old node: kubectl delete node ${name}; and delete its line, if the cluster file has one`,
   });
 }
 

@@ -39,7 +39,8 @@ function reusedHosts(staying: readonly Traced[], leaving: readonly Traced[]): re
     }));
 }
 
-function twoEtcds(hosts: readonly Traced[]): readonly Problem[] {
+/** Members of an external etcd have a CA of their own. */
+export function twoEtcds(hosts: readonly Traced[]): readonly Problem[] {
   const members = hosts.filter(({ traces }) => traces?.etcdCaSha256 !== undefined);
   const groups = [...Map.groupBy(members, ({ traces }) => traces?.etcdCaSha256).values()];
   if (groups.length < 2) return [];

@@ -10,8 +10,9 @@ import { factReader } from '../../engine/fact-reader.ts';
 import { type Cluster, masters } from '../../model/cluster.ts';
 import { refuseUserEtcd } from '../backup.ts';
 import type { Site } from '../decision.ts';
+import { twoEtcds } from '../guard/other-authorities.ts';
 import { type Exemptions, everyCheck, type Guarded, guarded } from '../guard.ts';
-import { runPreflight } from '../preflight/run-preflight.ts';
+import { refuse, runPreflight } from '../preflight/run-preflight.ts';
 import { refuseUnreachableCluster } from '../refuse-unreachable-cluster.ts';
 import { deleteOldData, restoreMembers, restoreOntoNewHosts } from '../restore.ts';
 import { stateOf } from '../skipped-hosts.ts';
@@ -95,9 +96,14 @@ async function choose(
   const read = factReader({ connect, signal, mode: 'apply' });
   const survey = await surveyRestore(site.cluster, read);
   if ([...survey.hosts.values()].every((facts) => facts === undefined)) await refuseUnreachableCluster(site.cluster, read);
+  refuse(twoEtcds([...survey.hosts].map(([host, facts]) => ({ host, traces: facts?.traces }))));
   const unfinished = unfinishedRestore(survey, wanted);
-  const skipped = site.cluster.hosts.filter((host) => survey.hosts.get(host) === undefined);
-  const survivors = unfinished === undefined ? await survivingDisks({ ...site.cluster, skipped }, read, emit) : undefined;
+  const skipped = site.cluster.hosts.filter((host) => {
+    const facts = survey.hosts.get(host);
+    return facts === undefined || (unfinished !== undefined && facts.restore.restored === unfinished.id);
+  });
+  const readsDisks = unfinished === undefined || (unfinished.lossless && !discardChanges);
+  const survivors = readsDisks ? await survivingDisks({ ...site.cluster, skipped }, read, emit) : undefined;
   const disks = survivors?.disks ?? [];
   const source: Source =
     file === undefined

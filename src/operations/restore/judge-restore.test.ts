@@ -296,6 +296,9 @@ describe('unfinishedRestore', () => {
     const facts = (revision: number) => ({ m1: with_(record.id), m2: at(revision), m3: at(revision) });
     const unfinished = { ...record, lossless: true };
     refuses(() => judge(facts(1001), { unfinished }), 'etcd on m2, m3 has accepted writes', 'trivet replace m1');
+    const state = { revision: 1001, keys: 1, bytes: 1 };
+    const disks = cluster.hosts.slice(1, 2).map((host) => ({ host, data: '', bytes: 1, state, problem: undefined, damaged: false }));
+    refuses(() => judge(facts(1000), { unfinished, disks }), 'etcd on m2 has accepted writes', '--discard-changes');
     expect(judge(facts(1000), { unfinished }).hosts).toBe('m1,m2,m3');
     expect(judge(facts(1001), { unfinished, discardChanges: true }).hosts).toBe('m1,m2,m3');
     expect(judge(facts(1001), { unfinished: record }).hosts).toBe('m1,m2,m3');

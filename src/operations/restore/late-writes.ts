@@ -1,8 +1,9 @@
 /** Keeps a restore from losing what the old members acknowledge after its source was chosen: their quorum may return at any time. */
 
-import { timeOf } from '../../components/backup/backup-paths.ts';
+import { restoreDirectory, restoredMarker, timeOf } from '../../components/backup/backup-paths.ts';
 import type { Restore } from '../../components/backup/restore-steps.ts';
 import type { Emit } from '../../model/event.ts';
+import { Failure } from '../../model/failure.ts';
 import type { Phase } from '../../model/phase.ts';
 import { list, type RestoreRequest, refused } from './restore-request.ts';
 import { newestDisk, survivingDisks } from './surviving-disks.ts';
@@ -16,28 +17,47 @@ export function compareDisks({ members, backup: { manifest } }: Pick<Restore, 'm
     hosts: () => members.slice(0, 1),
     adopted: true,
     plan: async ({ cluster, read }) => {
-      const newer = newestDisk((await survivingDisks(cluster, read, emit)).disks, manifest);
-      if (newer === undefined || newer.state.revision === manifest.revision) return [];
-      throw refused(
-        `etcd on ${newer.host.name} has accepted writes since the restore began; the control plane is stopped, and no data were replaced`,
-        'run the same command again, without the name of a backup: it takes the newest state from the disks',
+      const { disks } = await survivingDisks(cluster, read, emit);
+      const newer = newestDisk(disks, manifest);
+      if (newer !== undefined && newer.state.revision !== manifest.revision) {
+        throw stopped(
+          `etcd on ${newer.host.name} has accepted writes since the restore began`,
+          'run the same command again, without the name of a backup: it takes the newest state from the disks',
+        );
+      }
+      const unread = disks.find(({ state, damaged }) => state === undefined && !damaged);
+      if (unread === undefined) return [];
+      throw stopped(
+        `the disk of ${unread.host.name} cannot be checked for writes since the restore began: ${unread.problem}`,
+        `fix that, and run the same command again; with --discard-changes, it restores ${manifest.name} without this check`,
       );
     },
   };
 }
 
+function stopped(reason: string, remedy: string): Failure {
+  return new Failure('STEP_FAILED', `${reason}; the control plane is stopped, and no data were replaced`, { remedy });
+}
+
 /** Throws if members that an interrupted restore has not reached have run the old cluster since, as they do after a reboot. */
-export function refuseLateWrites({ survey, backup, unfinished, discardChanges }: RestoreRequest): void {
+export function refuseLateWrites({ survey, backup, disks, unfinished, discardChanges }: RestoreRequest): void {
   if (discardChanges || unfinished?.lossless !== true) return;
   const members = [...survey.hosts].filter(([{ name }]) => unfinished.members.includes(name));
   const restored = members.flatMap(([host, facts]) => (facts?.restore.restored === unfinished.id ? [host] : []));
   // Restored data begin at the time of the restore, and any host of an external etcd may report them.
   const isLate = (revision = 0): boolean => revision > backup.revision && revision < (timeOf(unfinished.id) ?? 0);
-  const ahead = members.flatMap(([host, facts]) => (!restored.includes(host) && isLate(facts?.etcd.revision) ? [host] : []));
+  const lateDisks = disks.filter(({ state }) => isLate(state?.revision));
+  const newer = newestDisk(lateDisks, backup)?.host;
+  const ahead = members.flatMap(([host, facts]) =>
+    host === newer || (!restored.includes(host) && isLate(facts?.etcd.revision)) ? [host] : [],
+  );
   if (ahead.length === 0) return;
-  const replacements = restored.map(({ name }) => `trivet replace ${name}`).join('; ');
+  const abandon = [
+    `rm -rf ${restoreDirectory} ${restoredMarker} on every control-plane node and etcd host`,
+    ...restored.map(({ name }) => `trivet replace ${name}`),
+  ];
   throw refused(
     `etcd on ${list(ahead)} has accepted writes since the restore was interrupted, and continuing would lose them`,
-    `to keep them, let ${list(ahead)} run, then: ${replacements}. To lose them, run the same command with --discard-changes`,
+    `to keep them, let the old members run, and abandon the restore: ${abandon.join('; ')}. To lose them, run the same command with --discard-changes`,
   );
 }
