@@ -12,6 +12,7 @@ import { mountedFiles } from '../components/kubeadm/mounted-files.ts';
 import { kubernetesVersion } from '../components/kubeadm/running-version.ts';
 import { clusterMembers } from '../components/nodes/cluster-members.ts';
 import { encryptionKeys } from '../components/settings/encryption.ts';
+import { evictingTaints } from '../components/settings/evicting-taints.ts';
 import { fixedSettings } from '../components/settings/fixed-settings.ts';
 import { kubeletRoom } from '../components/settings/kubelet-room.ts';
 import { type Check, checksOf, type Judge } from '../model/check.ts';
@@ -117,7 +118,7 @@ export const preflightChecks: readonly Check[] = checksOf(gatherSurvey, {
 });
 
 /** Before changed settings are applied. */
-export const settingsChecks: readonly Check[] = [fixedSettings, kubeletRoom, encryptionKeys, mountedFiles];
+export const settingsChecks: readonly Check[] = [fixedSettings, kubeletRoom, evictingTaints, encryptionKeys, mountedFiles];
 
 /** Preflight checks that belong to components. They read their own facts, and throw if they cannot. */
 export const componentChecks: readonly Check[] = [

@@ -101,7 +101,7 @@ function lastObstacle(rules: readonly Rule[], nodes: readonly KubeNode[]): strin
   return '';
 }
 
-function tolerates({ tolerations }: Pod, taint: Taint): boolean {
+export function tolerates({ tolerations }: Pod, taint: Taint): boolean {
   return tolerations.some(
     ({ key, operator = 'Equal', value = '', effect }) =>
       (!effect || effect === taint.effect) && (!key || key === taint.key) && (operator !== 'Equal' || value === (taint.value ?? '')),

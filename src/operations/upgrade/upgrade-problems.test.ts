@@ -10,7 +10,7 @@ import type { Fact, ReadFact } from '../../model/fact.ts';
 import type { Host } from '../../model/host.ts';
 import { versionsToBuild } from '../../versions/versions.ts';
 import { planRollback, planUpgrade } from './plan-upgrade.ts';
-import { apiProblems, cgroupProblems, diskProblems, kubeletProblems, upgradeProblems } from './upgrade-problems.ts';
+import { apiProblems, cgroupProblems, diskProblems, healthzProblems, kubeletProblems, upgradeProblems } from './upgrade-problems.ts';
 
 const [v135 = '', v136 = '', v137 = ''] = ['1.35', '1.36', '1.37'].map((minor) => versionsToBuild(minor).kubernetes);
 const file = clusterFile({ masters: 3, workers: 1, version: 'v1.34.4' });
@@ -191,4 +191,13 @@ describe('problems of a start', () => {
     expect(await found('failCgroupV1: false', true)).toBe(0);
     expect(await found('{}', false, 'cgroup2fs\nnone\nN\n')).toBe(0);
   });
+});
+
+test.each([
+  ['maxPods: 50', 0],
+  ['healthzBindAddress: 0.0.0.0', 0],
+  ['healthzPort: 0', 1],
+])('healthzProblems: %s gives %i', (setting, count) => {
+  const text = file.replace('kubernetes: {', `kubernetes: { kubeadm: { kubeletConfiguration: { ${setting} } },`);
+  expect(healthzProblems(bind(specOf(text), undefined))).toHaveLength(count);
 });

@@ -38,7 +38,15 @@ export async function upgradeProblems(start: UpgradeStart, read: ReadFact): Prom
   if (master === undefined) return [];
   const view = await read(master, apiserverView(master.internalAddress));
   const found = await Promise.all([diskProblems(start, read), cgroupProblems(start, master, read), apiProblems(start, read)]);
-  return [...kubeletProblems(start, view), ...memberProblems(cluster), ...found.flat()];
+  return [...kubeletProblems(start, view), ...memberProblems(cluster), ...healthzProblems(cluster), ...found.flat()];
+}
+
+/** An upgrade checks each new kubelet at its default address, and does so only after the apiservers have changed. */
+export function healthzProblems({ kubernetes }: Cluster): readonly Problem[] {
+  const { healthzPort: port = 10_248, healthzBindAddress: address = '127.0.0.1' } = kubernetes.kubeadm.kubelet;
+  if (port === 10_248 && ['127.0.0.1', '0.0.0.0', '::', ''].includes(String(address))) return [];
+  const remedy = 'remove healthzPort and healthzBindAddress from spec.kubernetes.kubeadm.kubeletConfiguration, and run trivet up';
+  return [problem('upgrade-kubelets', 'the kubelets do not answer health checks at 127.0.0.1:10248', remedy)];
 }
 
 /** The last version of the upgrade. */

@@ -170,6 +170,12 @@ test('remove does not clean the node that has taken the address of a dead one', 
   await expect(removal).rejects.toMatchObject({ code: 'UNSAFE_REMOVAL', remedy: expect.stringContaining('kubectl delete node old') });
 });
 
+test('up refuses a new taint that would delete pods', async () => {
+  const tainted = (effect: string) => right.replace('labels: { rack: r4 }', `taints: [{ key: a, effect: ${effect} }]`);
+  const up = (site: Site) => decideUp(site, { drainSeconds });
+  expect([await verdict(up, tainted('NoExecute')), await verdict(up, tainted('NoSchedule'))]).toEqual(['refused: evicting-taints', 'runs']);
+});
+
 test('the table has every decision', async () => {
   const sources = await Promise.all(globSync(join(packageRoot(), 'src/operations/**/*.ts')).map((path) => readFile(path, 'utf8')));
   const decisions = sources.flatMap((text) => [...text.matchAll(/const (\w+) = guarded\(/g)].map(([, name]) => name));
