@@ -13,7 +13,7 @@ const manifestsMatter = /^\/(etc\/kubernetes\/manifests|var\/lib\/kubelet)\//;
 export function settingsAnswers(cluster: FakeCluster): Answer {
   return (argv, machine, stdin) => {
     const [shell, flags, script = '', name = '', ...args] = argv;
-    if (shell !== 'sh' || flags !== '-c') return undefined;
+    if (shell !== 'sh' || flags !== '-c' || name === 'restart-pods') return undefined;
     if (argv.join('\n') === endpointAsBuilt(machine.host.internalAddress).argv.join('\n')) {
       return { stdout: `\n==section certificate\n${machine.files.get('/etc/kubernetes/pki/apiserver.crt')?.content ?? ''}` };
     }
@@ -34,7 +34,7 @@ export function settingsAnswers(cluster: FakeCluster): Answer {
       const end = stdin.indexOf('\n');
       storeSettings(cluster, documentsOf(stdin.slice(end + 1)));
       patchConfigMap(cluster, 'kubeadm-config', stdin.slice(0, end));
-    } else patchConfigMap(cluster, 'kube-proxy', stdin);
+    } else patchConfigMap(cluster, /patch configmap (\S+)/.exec(script)?.[1] ?? '', stdin);
     return {};
   };
 }

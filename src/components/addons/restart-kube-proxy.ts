@@ -19,12 +19,13 @@ export function rolloutSeconds(cluster: ClusterSpec): number {
   return 2 * stall + 60 * nodes(cluster).length;
 }
 
-/** `version`: a patch that changes the pod template. None if all pods have it. */
+/** `version`: a patch that changes the pod template. None if all pods have it. `back`: the patches to apply if they do not start. */
 export function restartSteps(
   { cluster, host }: PlanInput,
   phase: string,
   kubeProxy: AddonWorkload | undefined,
   version: JsonObject,
+  back?: { readonly configMap: string; readonly version: JsonObject },
 ): readonly Step[] {
   if (kubeProxy === undefined || (isPatched({ spec: kubeProxy.spec }, version) && !(marker in kubeProxy.annotations))) return [];
   const target = 'daemonset/kube-proxy';
@@ -39,8 +40,9 @@ export function restartSteps(
       action: {
         kind: 'command',
         argv,
+        stdin: back === undefined ? '' : `${back.configMap}\n${JSON.stringify(back.version)}\n`,
         check: [...argv, 'check'],
-        timeoutSeconds: rolloutSeconds(cluster),
+        timeoutSeconds: 2 * rolloutSeconds(cluster),
         hint: 'kubectl -n kube-system logs -l k8s-app=kube-proxy --tail 5; correct spec.kubernetes.kubeadm.kubeProxyConfiguration and run the same command again',
       },
     },

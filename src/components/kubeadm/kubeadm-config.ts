@@ -184,7 +184,7 @@ function clusterConfiguration(cluster: Cluster): JsonObject {
 }
 
 /** A cluster file from before an upgrade may name them. */
-function withoutLockedGates({ featureGates, ...settings }: JsonObject, version: string): JsonObject {
+export function withoutLockedGates({ featureGates, ...settings }: JsonObject, version: string): JsonObject {
   if (!isObject(featureGates)) return featureGates === undefined ? settings : { ...settings, featureGates };
   const gates = Object.entries(featureGates).filter(([gate]) => !isLockedGate(gate, version));
   return gates.length === 0 ? settings : { ...settings, featureGates: Object.fromEntries(gates) };

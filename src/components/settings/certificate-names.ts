@@ -2,6 +2,7 @@
 
 import type { PlanInput } from '../../model/phase.ts';
 import type { Step } from '../../model/step.ts';
+import { asList, asObject } from '../apply-difference.ts';
 import { replacePair } from '../certificates/renewal-script.ts';
 import { endpointAsBuilt } from '../host/endpoint-as-built.ts';
 import { completedMaster } from '../kubeadm/joining.ts';
@@ -10,7 +11,7 @@ import { shellProgram } from '../shell-program.ts';
 import { currentSettings } from './cluster-settings.ts';
 import { wantedSettings } from './settings.ts';
 
-/** Names that the file no longer has stay in the certificate until it is issued again. */
+/** The certificate keeps its other names: clients may use one that was added by hand. */
 export async function certificateSteps({ cluster, host, read }: PlanInput): Promise<readonly Step[]> {
   if (cluster.endpoint.extraSans.length === 0) return [];
   const { certificate } = await read(host, endpointAsBuilt(host.internalAddress));
@@ -18,7 +19,9 @@ export async function certificateSteps({ cluster, host, read }: PlanInput): Prom
   const master = await completedMaster(cluster, read);
   if (missing.length === 0 || master === undefined) return [];
   const settings = wantedSettings(cluster, await currentSettings(cluster, master, read));
-  const documents = settingsDocuments(host, { ...settings, cluster: { ...settings.cluster, certificatesDir: '@DIRECTORY@' } });
+  const wanted = asObject(settings.cluster.apiServer);
+  const apiServer = { ...wanted, certSANs: [...new Set([...asList(wanted.certSANs), ...(certificate?.names ?? [])])] };
+  const documents = settingsDocuments(host, { ...settings, cluster: { ...settings.cluster, apiServer, certificatesDir: '@DIRECTORY@' } });
   const names = missing.map((name) => name.replace(/^\*\./, 'any.'));
   const parameters = { address: host.internalAddress, replace_pair: replacePair() };
   const program = ['sh', '-c', shellProgram('components/settings/issue-certificate.sh', parameters), 'certificate'];

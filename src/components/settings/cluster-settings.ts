@@ -15,7 +15,7 @@ import { withoutDefaults } from './kubeadm-defaults.ts';
 export const settingsAnnotation = 'trivet.dev/settings';
 
 export interface StoredSettings {
-  /** From the annotation; undefined: never changed since the cluster was created. */
+  /** From the annotation; undefined: not recorded yet. */
   readonly given: ClusterSettings | undefined;
   /** From the ConfigMaps, without kubeadm's defaults. `kubeProxy` is empty if there is none. */
   readonly complete: ClusterSettings;
@@ -31,7 +31,7 @@ export interface StoredKubeProxy {
 }
 
 /**
- * `master`: a complete control-plane node. Until the settings are changed for the first time, the file of kubeadm init has them, on the node
+ * `master`: a complete control-plane node. Until the settings are recorded in the cluster, the file of kubeadm init has them, on the node
  * where the cluster was created. If that one is gone, kubeadm's ConfigMaps have them.
  */
 export async function currentSettings(cluster: Cluster, master: Host, read: ReadFact): Promise<ClusterSettings> {

@@ -3,16 +3,18 @@
 import { createHash } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import { parse, stringify } from 'yaml';
-import { type Json, type JsonObject, nodes, reachableHosts } from '../../model/cluster.ts';
+import { isAdopted, type Json, type JsonObject, nodes, reachableHosts } from '../../model/cluster.ts';
 import type { Host } from '../../model/host.ts';
 import type { Phase, PlanInput } from '../../model/phase.ts';
-import type { Step } from '../../model/step.ts';
+import type { Action, Step } from '../../model/step.ts';
 import { asGoReads, yamlStyle } from '../../model/yaml-style.ts';
 import { addonWorkloads } from '../addons/addon-workloads.ts';
 import { restartSteps } from '../addons/restart-kube-proxy.ts';
 import { applyDifference, asObject } from '../apply-difference.ts';
+import { hostEnvironment } from '../host/environment.ts';
+import { founder } from '../kubeadm/first-master.ts';
 import { completedMaster } from '../kubeadm/joining.ts';
-import { type ClusterSettings, settingsDocuments } from '../kubeadm/kubeadm-config.ts';
+import { type ClusterSettings, clusterSettings, settingsDocuments, withoutLockedGates } from '../kubeadm/kubeadm-config.ts';
 import { kubectl } from '../kubeadm/kubectl.ts';
 import { shellProgram } from '../shell-program.ts';
 import { currentSettings, type StoredKubeProxy, settingsAnnotation, storedSettings } from './cluster-settings.ts';
@@ -32,19 +34,42 @@ export const publishSettings: Phase = {
   adopted: true,
   plan: async ({ cluster, host, read }) => {
     const master = await completedMaster(cluster, read);
-    if (master === undefined || host !== master) return [];
+    if (host !== (master ?? (await founder(cluster, read)))) return [];
+    // A dry run of a cluster that does not exist yet.
+    if (master === undefined) return [recordStep(host, clusterSettings(cluster, await read(host, hostEnvironment)))];
     const before = await currentSettings(cluster, master, read);
     const after = wantedSettings(cluster, before);
-    const { kubeProxy } = await read(master, storedSettings);
+    const { kubeProxy, given, complete: live } = await read(master, storedSettings);
     const proxy = kubeProxy === undefined ? [] : await kubeProxySteps({ cluster, host, read }, kubeProxy, before, after);
-    const complete = reachableHosts(cluster, nodes(cluster)).length === nodes(cluster).length;
-    return complete && !sameSettings({ ...before }, { ...after }) ? [...proxy, publishStep(master, after)] : proxy;
+    if (reachableHosts(cluster, nodes(cluster)).length < nodes(cluster).length) return proxy;
+    if (sameSettings({ ...before }, { ...after }))
+      return given === undefined && !isAdopted(cluster) ? [...proxy, recordStep(master, before)] : proxy;
+    const uploaded = {
+      ...after,
+      cluster: withoutLockedGates(withEdits(live.cluster, before.cluster, after.cluster), cluster.kubernetes.version),
+      kubelet: withEdits(live.kubelet, before.kubelet, after.kubelet),
+    };
+    return [...proxy, publishStep(master, after, uploaded)];
   },
 };
 
-function publishStep(host: Host, settings: ClusterSettings): Step {
+/** `live` lacks kubeadm's defaults. A changed value that nobody has edited is taken whole, so a list keeps its order. */
+function withEdits(live: JsonObject, before: JsonObject, after: JsonObject): JsonObject {
+  const unedited = Object.entries(after).filter(
+    ([key, value]) => !sameSettings(value, before[key]) && sameSettings(live[key] ?? before[key], before[key]),
+  );
+  return { ...asObject(applyDifference(live, before, after)), ...Object.fromEntries(unedited) };
+}
+
+/** Without it, only the first control-plane node could tell trivet's settings from changes made by hand. */
+function recordStep(host: Host, settings: ClusterSettings): Step {
+  const action = { ...patchAction('kubeadm-config', JSON.stringify(settings)), optional: true } as const;
+  return { id: 'publish-settings/record', host: host.name, title: 'record the settings in the cluster', action };
+}
+
+/** `uploaded`: `settings` with the changes that were made by hand in the ConfigMaps. */
+function publishStep(host: Host, settings: ClusterSettings, uploaded: ClusterSettings): Step {
   const given = JSON.stringify(settings);
-  const patch = JSON.stringify({ metadata: { annotations: { [settingsAnnotation]: given } } });
   return {
     id: 'publish-settings/store',
     host: host.name,
@@ -52,7 +77,7 @@ function publishStep(host: Host, settings: ClusterSettings): Step {
     action: {
       kind: 'command',
       argv: ['sh', '-c', shellProgram('components/settings/publish-settings.sh', {})],
-      stdin: `${patch}\n${settingsDocuments(host, settings)}`,
+      stdin: `${patchOf(given)}\n${settingsDocuments(host, uploaded)}`,
       check: hasAnnotation('kubeadm-config', given),
       timeoutSeconds: 180,
       hint: `${kubectl} -n kube-system get configmap kubeadm-config -o yaml`,
@@ -75,11 +100,12 @@ async function kubeProxySteps(
   // Never changed since the cluster was created.
   if (latest === undefined) return [];
   const record = JSON.stringify(latest);
-  const version = { spec: { template: { metadata: { annotations: { [settingsAnnotation]: digest(record) } } } } };
+  const formerRecord = JSON.stringify(former.kubeProxy);
+  const back = text === undefined ? undefined : { configMap: patchOf(formerRecord, config), version: versionOf(formerRecord) };
   const { kubeProxy } = await read(host, addonWorkloads);
   return [
     ...(text === undefined ? [] : [changeStep(host, record, config, text)]),
-    ...restartSteps({ cluster, host, read }, 'publish-settings', kubeProxy, version),
+    ...restartSteps({ cluster, host, read }, 'publish-settings', kubeProxy, versionOf(record), back),
   ];
 }
 
@@ -88,15 +114,29 @@ function changeStep(host: Host, record: string, config: string, text: string): S
     id: 'publish-settings/kube-proxy',
     host: host.name,
     title: `change kube-proxy: ${describeDifference(parse(config, asGoReads), parse(text)).join(', ')}`,
-    action: {
-      kind: 'command',
-      argv: ['sh', '-c', `${kubectl} -n kube-system patch configmap kube-proxy --type merge --patch-file /dev/stdin`],
-      stdin: JSON.stringify({ metadata: { annotations: { [settingsAnnotation]: record } }, data: { 'config.conf': text } }),
-      check: hasAnnotation('kube-proxy', record),
-      timeoutSeconds: 60,
-      hint: `${kubectl} -n kube-system get configmap kube-proxy -o yaml`,
-    },
+    action: patchAction('kube-proxy', record, text),
   };
+}
+
+function patchAction(configMap: string, record: string, proxyConfig?: string): Extract<Action, { kind: 'command' }> {
+  return {
+    kind: 'command',
+    argv: ['sh', '-c', `${kubectl} -n kube-system patch configmap ${configMap} --type merge --patch-file /dev/stdin`],
+    stdin: patchOf(record, proxyConfig),
+    check: hasAnnotation(configMap, record),
+    timeoutSeconds: 60,
+    hint: `${kubectl} -n kube-system get configmap ${configMap} -o yaml`,
+  };
+}
+
+function patchOf(record: string, proxyConfig?: string): string {
+  const data = proxyConfig === undefined ? undefined : { 'config.conf': proxyConfig };
+  return JSON.stringify({ metadata: { annotations: { [settingsAnnotation]: record } }, data });
+}
+
+/** A patch of the DaemonSet that replaces its pods whenever the record changes. */
+function versionOf(record: string): JsonObject {
+  return { spec: { template: { metadata: { annotations: { [settingsAnnotation]: digest(record) } } } } };
 }
 
 /** undefined: it stays. */

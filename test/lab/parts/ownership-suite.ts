@@ -1,8 +1,10 @@
 /** Proves that trivet leaves what others have put on a host, or changed in the cluster. */
 
+import { readFile, writeFile } from 'node:fs/promises';
 import { expect } from 'vitest';
+import { parseDocument } from 'yaml';
 import { kubectl } from '../../../src/components/kubeadm/kubectl.ts';
-import { outputOf, trivet } from '../on-lab.ts';
+import { expectNothingToChange, healthyStatus, outputOf, trivet } from '../on-lab.ts';
 import type { MemberSuite } from './member-suite.ts';
 
 const files = [
@@ -22,6 +24,37 @@ export function ownershipSuite({ step, cluster }: MemberSuite, hosts: readonly s
   const k = (words: string) => on('m1', `${kubectl} -n kube-system ${words}`);
   const addons = () => k("get deployment/coredns daemonset/kube-proxy -o 'jsonpath={.items[*].spec}'");
   const strategy = (type: string) => k(`patch daemonset kube-proxy -p '{"spec":{"updateStrategy":{"type":"${type}"}}}'`);
+
+  const upWith = async (path: readonly (string | number)[], value: unknown) => {
+    const document = parseDocument(await readFile(cluster().file, 'utf8'));
+    document.setIn(['spec', ...path], value);
+    await writeFile(`${cluster().file}.changed`, document.toString());
+    return trivet(['up', '-f', `${cluster().file}.changed`, '-y'], { env: { COLUMNS: '1000' } });
+  };
+
+  step('a change keeps the other names of a certificate, and what was edited by hand in a ConfigMap', async () => {
+    await k(
+      `get configmap kubelet-config -o yaml | sed '/containerLogMaxFiles/d; s/^    kind: Kubelet.*/&\\n    containerLogMaxFiles: 7/' | ${kubectl} replace -f -`,
+    );
+    // A lab that was kept has the names of the last run.
+    const names = ['first', 'second'].map((word) => `n${Date.now()}.${word}.example.org`);
+    for (const name of names) expect(await upWith(['controlPlaneEndpoint', 'extraSANs'], [name])).toMatchObject({ code: 0 });
+    await on('m2', `curl -sf --cacert /etc/kubernetes/pki/ca.crt --connect-to ::192.0.2.12: https://${names[0]}:6443/livez`);
+    expect(await k('get configmap kubeadm-config kubelet-config -o jsonpath={..data}')).toMatch(/second\.example.*containerLogMaxFiles: 7/);
+  });
+
+  step('a change that would delete pods by a taint is refused, and one that breaks kube-proxy goes back', async () => {
+    const tainted = await upWith(['hosts', 3, 'taints'], [{ key: 'example.org/away', effect: 'NoExecute' }]);
+    expect(tainted).toMatchObject({ code: 1, stderr: expect.stringContaining('evicting-taints: w1') });
+    const config = () => k('get configmap kube-proxy -o jsonpath={.data}');
+    const before = await config();
+    const broken = await upWith(['kubernetes', 'kubeadm', 'kubeProxyConfiguration'], { featureGates: { Nonsense: true } });
+    expect(broken).toMatchObject({ code: 1, stderr: expect.stringMatching(/former settings again[\s\S]*Nonsense/) });
+    expect(await config()).toBe(before);
+    expect(await trivet(['up', '-f', cluster().file, '-y'])).toMatchObject({ code: 0 });
+    await healthyStatus(cluster().file);
+    await expectNothingToChange(cluster().file);
+  });
 
   for (const host of hosts) {
     step(`replace ${host} keeps the files, links, routes and tables of others, and add-ons that were changed by hand`, async () => {

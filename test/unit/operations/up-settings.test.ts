@@ -12,7 +12,7 @@ import type { Operation } from '../../../src/model/operation.ts';
 import { up } from '../../../src/operations/up.ts';
 import { crashing } from '../../fake-host/crash.ts';
 import { fakeBundle } from '../../fake-host/fake-bundle.ts';
-import { fakeCluster } from '../../fake-host/fake-cluster.ts';
+import { type FakeCluster, fakeCluster } from '../../fake-host/fake-cluster.ts';
 import type { FakeMachine } from '../../fake-host/fake-machine.ts';
 import { kubernetesMachine } from '../../fake-host/kubernetes-answers.ts';
 import { bind, clusterFile, rehearse, specOf } from '../../fake-host/rehearsal.ts';
@@ -187,6 +187,25 @@ describe('up with a changed cluster file', () => {
     expect((await run(proxy)).result?.changed).toBe(0);
   });
 
+  test('changes by hand in the ConfigMaps stay, also without the node where the cluster was created', async () => {
+    const { fake, run } = await living();
+    const edits = { 'kube-proxy': ['config.conf', 'portRange: 1-2\n'], 'kubelet-config': ['kubelet', 'maxPods: 77\n'] } as const;
+    const data = (name: string) => fake.configMaps.get(name)?.data ?? {};
+    for (const [name, [key, line]] of Object.entries(edits)) Object.assign(data(name), { [key]: `${data(name)[key]}${line}` });
+    fake.machines.get('m1')?.files.delete(initConfigPath);
+    expect((await run(plain)).result?.changed).toBe(0);
+    expect((await run(profiling)).restarts).toEqual(everywhere('kube-apiserver'));
+    for (const [name, [key, line]] of Object.entries(edits)) expect(data(name)[key]).toContain(line);
+    expect(data('kubeadm-config').ClusterConfiguration).toContain('profiling');
+  });
+
+  test('a list is stored whole and in its order, also if it had the default of kubeadm', async () => {
+    const servers = (list: string) => withKubernetes(`kubeadm: { kubeletConfiguration: { clusterDNS: [${list}] } }`);
+    const { fake, run } = await living(servers('10.96.0.10'));
+    await run(servers('169.254.20.10, 10.96.0.10'));
+    expect(fake.configMaps.get('kubelet-config')?.data.kubelet).toMatch(/169\.254\.20\.10\W+10\.96\.0\.10/);
+  });
+
   test('labels and taints that the file no longer has are removed; others stay', async () => {
     const labelled = plain.replace(
       'roles: [worker]',
@@ -204,6 +223,10 @@ describe('up with a changed cluster file', () => {
 });
 
 describe('up with a newer trivet', () => {
+  function withoutRecord({ configMaps }: FakeCluster): void {
+    configMaps.set('kubeadm-config', { annotations: {}, data: configMaps.get('kubeadm-config')?.data ?? {} });
+  }
+
   /** As if trivet had not set client-go's timeouts when the cluster was created. */
   function withoutTimeouts(machine: FakeMachine | undefined): void {
     const file = machine?.files.get(initConfigPath);
@@ -213,16 +236,18 @@ describe('up with a newer trivet', () => {
     machine?.put(initConfigPath, { ...file, content });
   }
 
-  test('changes nothing in a cluster that was created without today’s defaults, until the file changes', async () => {
+  test('only records the settings of a cluster that was created without today’s defaults, until the file changes', async () => {
     const { fake, run } = await living();
     withoutTimeouts(fake.machines.get('m1'));
-    expect((await run(plain)).result?.changed).toBe(0);
+    withoutRecord(fake);
+    expect((await run(plain)).steps('changed')).toEqual(['m1 publish-settings/record']);
     expect((await run(profiling)).restarts).toEqual(everywhere('kube-apiserver'));
   });
 
   test('restarts nothing if the node where the cluster was created is gone', async () => {
     const { fake, run } = await living();
     fake.machines.get('m1')?.files.delete(initConfigPath);
+    withoutRecord(fake);
     expect(await run(plain)).toMatchObject({ error: undefined, restarts: [] });
     expect((await run(plain)).result?.changed).toBe(0);
   });
