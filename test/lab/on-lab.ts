@@ -127,14 +127,20 @@ export async function vipHolders(lab: string, machines: readonly string[]): Prom
   return found.flat();
 }
 
-/** Waits until exactly one host holds the VIP, and returns it: while it moves, there may be none or two. */
+/** While the VIP moves, one reading may find it on two hosts. Drills allow VRRP the same time to settle. */
+const settleMs = 3000;
+
+/** Waits until a host holds the VIP, and returns it. Throws if several keep it: waiting for one of them to give up would hide that. */
 export async function vipHolder(lab: string, machines: readonly string[]): Promise<string> {
   let found: readonly string[] = [];
-  await until('one holder of the VIP', 30, async () => {
+  let since = 0;
+  await until('a holder of the VIP', 30, async () => {
+    const [before, asked] = [found.join(), performance.now()];
     found = await vipHolders(lab, machines);
-    if (found.length !== 1) throw new Error(`holders: ${found.join(', ')}`);
-    return true;
+    if (found.join() !== before) since = performance.now();
+    return found.length === 1 || (found.length > 1 && asked - since > settleMs);
   });
+  if (found.length > 1) throw new Error(`${found.join(' and ')} hold the VIP at once`);
   return found[0] ?? '';
 }
 
