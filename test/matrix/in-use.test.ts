@@ -143,10 +143,9 @@ step('2: a working node is replaced, with the webhook and a local volume', nothi
 
 step('3: a setting changes', nothing, async () => {
   const maxPods = Number((await ofNodes('status.capacity.pods'))[0]) + 10;
-  await editFile(['kubeadm'], {
-    clusterConfiguration: { apiServer: { extraArgs: [{ name: 'max-requests-inflight', value: String(maxPods * 4) }] } },
-    kubeletConfiguration: { maxPods },
-  });
+  const extraArgs = [{ name: 'max-requests-inflight', value: String(maxPods * 4) }];
+  await editFile(['kubeadm', 'clusterConfiguration', 'apiServer'], { extraArgs });
+  await editFile(['kubeadm', 'kubeletConfiguration', 'maxPods'], maxPods);
   await run('up');
   await healthyStatus(file);
   expect(await outputOf(name, 'm2', 'cat /proc/$(pgrep -x kube-apiserver)/cmdline')).toContain(`--max-requests-inflight=${maxPods * 4}`);

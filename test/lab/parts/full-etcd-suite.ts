@@ -50,7 +50,7 @@ export function fullEtcdSuite({ step, cluster }: BackupSuite): void {
   });
 }
 
-/** Needs a quota above etcd's default: 1900 values of 1 MB may take more than 2 GiB. Writes bench/results/large-etcd.json. */
+/** Needs a quota above etcd's default, and leaves its 1900 values of 1 MB there. Writes bench/results/large-etcd.json. */
 export function largeEtcdSuite({ step, cluster }: BackupSuite, megabytes = 1900): void {
   const { on, ok, backUp } = commands(cluster);
 
@@ -63,21 +63,30 @@ export function largeEtcdSuite({ step, cluster }: BackupSuite, megabytes = 1900)
     };
     const patient = `${etcdctl} --command-timeout=200s`;
     const digest = (prefix: string) => `${patient} get --prefix ${prefix} | sha256sum`;
-    await each((prefix) => `for n in $(seq 100); do head -c 750000 /dev/urandom | base64 -w 0 | ${patient} put ${prefix}$n || exit; done`);
-    const before = await each(digest);
+    const before = await each(writeValues);
     const [{ name, host, path }, backupSeconds] = await timed(backUp);
     await on('m1', `${patient} del --prefix /large/0/`);
     const [, restoreSeconds] = await timed(() => ok('restore', name, '--discard-changes', '-y'));
-    expect(await each(digest, 'm3')).toEqual(before);
+    expect(await each(digest, 'm2')).toEqual(before);
     expect(new Set(before).size).toBe(parts.length);
     await saveResult('large-etcd', { on: await surroundings(), megabytes, backupSeconds, restoreSeconds });
 
     await ok('restore', '--delete-old-data', '-y');
     await Promise.all([rm(path), on(host, `rm ${directory}/snapshots/${name}.tar.gz`)]);
-    const revision = /"revision":(\d+)/.exec(await on('m1', `${patient} del --prefix /large/ -w json`))?.[1];
-    await on('m1', `${patient} compaction --physical ${revision}; ${patient} defrag --cluster`);
     await healthyStatus(cluster().file);
   });
+}
+
+/** A command that writes 100 values, and prints their digest in the form of `etcdctl get`. curl starts faster than etcdctl. */
+function writeValues(prefix: string): string {
+  return `cd /etc/kubernetes/pki/etcd; : > /run/values
+for n in $(seq -w 100); do
+  head -c 750000 /dev/urandom | base64 -w 0 > /run/value
+  { printf '{"key":"%s","value":"' "$(printf ${prefix}$n | base64)"; base64 -w 0 /run/value; echo '"}'; } |
+    curl -sSf --retry 3 -o /dev/null --cacert ca.crt --cert server.crt --key server.key --data-binary @- https://127.0.0.1:2379/v3/kv/put || exit
+  { echo ${prefix}$n; cat /run/value; echo; } >> /run/values
+done
+sha256sum < /run/values; rm /run/value /run/values`;
 }
 
 async function timed<T>(work: () => Promise<T>): Promise<readonly [result: T, seconds: number]> {
