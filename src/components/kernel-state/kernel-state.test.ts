@@ -1,6 +1,7 @@
 /** kernel-state on a simulated kernel: a file of nftables tables, a file of routes, a directory of sysctls. */
 
-import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { chmodSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
@@ -47,7 +48,8 @@ beforeEach(() => {
   write('good-routes', readFileSync(at('routes'), 'utf8'));
   write('log', '');
 });
-afterEach(() => rmSync(directory, { recursive: true }));
+// A child of the killed watcher may still be writing there.
+afterEach(() => rm(directory, { recursive: true, maxRetries: 5 }));
 
 function run(verb: string) {
   const env = { PATH: `${at('bin')}:/usr/bin:/bin`, sysctls: at('sysctls') };
