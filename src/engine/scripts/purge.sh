@@ -5,7 +5,7 @@
 removable() {
   names=
   for name; do
-    case $(dpkg-query -W -f '${db:Status-Status}' "$name" 2> /dev/null) in installed | unpacked | half-* | config-files) ;; *) continue ;; esac
+    case $(dpkg-query -W -f '${db:Status-Status}' "$name" 2> /dev/null) in installed | unpacked | half-* | triggers-* | config-files) ;; *) continue ;; esac
     dpkg-query -W -f '${Conffiles}\n' "$name" | awk 'NF > 1 { print $2 "  " $1 }' | LC_ALL=C md5sum -c 2> /dev/null | grep -q 'FAILED$' && continue
     [ "$name" = nginx-common ] && find /etc/nginx -type f -exec dpkg-query -S {} + 2>&1 | grep -q '^dpkg-query: ' && continue
     names="$names $name"
