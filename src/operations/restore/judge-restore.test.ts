@@ -299,6 +299,8 @@ describe('unfinishedRestore', () => {
     const state = { revision: 1001, keys: 1, bytes: 1 };
     const disks = cluster.hosts.slice(1, 2).map((host) => ({ host, data: '', bytes: 1, state, problem: undefined, damaged: false }));
     refuses(() => judge(facts(1000), { unfinished, disks }), 'etcd on m2 has accepted writes', '--discard-changes');
+    const unread = disks.map((disk) => ({ ...disk, state: undefined, problem: 'No space left on device' }));
+    refuses(() => judge(facts(1000), { unfinished, disks: unread }), 'the disk of m2 cannot be checked', '--discard-changes');
     expect(judge(facts(1000), { unfinished }).hosts).toBe('m1,m2,m3');
     expect(judge(facts(1001), { unfinished, discardChanges: true }).hosts).toBe('m1,m2,m3');
     expect(judge(facts(1001), { unfinished: record }).hosts).toBe('m1,m2,m3');

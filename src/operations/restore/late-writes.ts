@@ -6,7 +6,7 @@ import type { Emit } from '../../model/event.ts';
 import { Failure } from '../../model/failure.ts';
 import type { Phase } from '../../model/phase.ts';
 import { list, type RestoreRequest, refused } from './restore-request.ts';
-import { newestDisk, survivingDisks } from './surviving-disks.ts';
+import { newestDisk, survivingDisks, unreadDisk } from './surviving-disks.ts';
 
 /** Runs when all members have stopped, and before any data are replaced. Only reads. */
 export function compareDisks({ members, backup: { manifest } }: Pick<Restore, 'members' | 'backup'>, emit: Emit): Phase {
@@ -25,7 +25,7 @@ export function compareDisks({ members, backup: { manifest } }: Pick<Restore, 'm
           'run the same command again, without the name of a backup: it takes the newest state from the disks',
         );
       }
-      const unread = disks.find(({ state, damaged }) => state === undefined && !damaged);
+      const unread = unreadDisk(disks);
       if (unread === undefined) return [];
       throw stopped(
         `the disk of ${unread.host.name} cannot be checked for writes since the restore began: ${unread.problem}`,
@@ -42,6 +42,13 @@ function stopped(reason: string, remedy: string): Failure {
 /** Throws if members that an interrupted restore has not reached have run the old cluster since, as they do after a reboot. */
 export function refuseLateWrites({ survey, backup, disks, unfinished, discardChanges }: RestoreRequest): void {
   if (discardChanges || unfinished?.lossless !== true) return;
+  const unread = unreadDisk(disks);
+  if (unread !== undefined) {
+    throw refused(
+      `the disk of ${unread.host.name} cannot be checked for writes since the restore was interrupted: ${unread.problem}`,
+      'fix that, and run the same command again; with --discard-changes, it continues without this check',
+    );
+  }
   const members = [...survey.hosts].filter(([{ name }]) => unfinished.members.includes(name));
   const restored = members.flatMap(([host, facts]) => (facts?.restore.restored === unfinished.id ? [host] : []));
   // Restored data begin at the time of the restore, and any host of an external etcd may report them.
@@ -52,12 +59,10 @@ export function refuseLateWrites({ survey, backup, disks, unfinished, discardCha
     host === newer || (!restored.includes(host) && isLate(facts?.etcd.revision)) ? [host] : [],
   );
   if (ahead.length === 0) return;
-  const abandon = [
-    `rm -rf ${restoreDirectory} ${restoredMarker} on every control-plane node and etcd host`,
-    ...restored.map(({ name }) => `trivet replace ${name}`),
-  ];
+  const replace = restored.map(({ name }) => `trivet replace ${name}`).join('; ');
+  // The command that deletes is last, so that no other word is pasted with it.
   throw refused(
     `etcd on ${list(ahead)} has accepted writes since the restore was interrupted, and continuing would lose them`,
-    `to keep them, let the old members run, and abandon the restore: ${abandon.join('; ')}. To lose them, run the same command with --discard-changes`,
+    `to lose them, run the same command with --discard-changes. To keep them, let the old members run, and replace the others (${replace}). Before that, abandon the restore on every control-plane node and etcd host: rm -rf ${restoreDirectory} ${restoredMarker}`,
   );
 }

@@ -9,7 +9,7 @@ import { majority } from '../../model/quorum.ts';
 import { isUnpackedByHalf } from './refuse-backup.ts';
 import { list, type RestoreRequest, refused } from './restore-request.ts';
 import type { HostFacts } from './survey-restore.ts';
-import { newestDisk } from './surviving-disks.ts';
+import { newestDisk, unreadDisk } from './surviving-disks.ts';
 
 export function refuseUnknownLosses({ survey: { cluster, hosts, unlistedMajority = [] }, lost }: RestoreRequest): void {
   for (const name of lost.filter((one) => !unlistedMajority.includes(one))) {
@@ -118,7 +118,7 @@ export function refuseLostEtcd(
 export function refuseLoss({ survey, backup, disks, lost, discardChanges }: RestoreRequest, newestRevision: number | undefined): void {
   if (discardChanges) return;
   const discard = 'run the same command with --discard-changes';
-  const unread = disks.find(({ state, damaged }) => state === undefined && !damaged);
+  const unread = unreadDisk(disks);
   if (unread !== undefined) {
     throw refused(
       `the disk of ${unread.host.name} may have the newest state, and cannot be read: ${unread.problem}`,

@@ -53,6 +53,11 @@ export function diskToSave({ disks, answering }: Survivors, backup: State | unde
   return disk !== undefined && disk.state.revision >= answering ? disk : undefined;
 }
 
+/** A disk that may have any state, and that another try may read. */
+export function unreadDisk(disks: readonly MemberDisk[]): MemberDisk | undefined {
+  return disks.find(({ state, damaged }) => state === undefined && !damaged);
+}
+
 type State = Pick<DiskState, 'revision' | 'disk'>;
 
 /** The disk with the newest state, unless `backup` is as new. */
