@@ -32,3 +32,16 @@ test(`openConnections: ${hosts} workers need a bounded number of ssh processes`,
   expect(Math.max(...counts)).toBeLessThanOrEqual(272);
   expect(events).toEqual([]);
 }, 120_000);
+
+test('openConnections: works with OpenSSH 8.4, which lacks three options', async () => {
+  const directory = mkdtempSync(join(tmpdir(), 'trivet-ssh-'));
+  const refuse = 'echo "command-line: line 0: Bad configuration option: sessiontype" >&2; exit 255';
+  const ssh = `#!/bin/sh\nfor last do case $last in SessionType=* | ForkAfter* | StdinNull=*) ${refuse} ;; esac; done\neval "$last"\n`;
+  writeFileSync(join(directory, 'ssh'), ssh, { mode: 0o755 });
+  const { connect, closeAll } = openConnections({ environment: { PATH: `${directory}:/usr/bin:/bin`, SHELL: '/bin/sh' } });
+  try {
+    expect(await (await connect(fakeHost('m1'))).run(['printf', 'here'])).toMatchObject({ stdout: 'here' });
+  } finally {
+    await closeAll();
+  }
+});

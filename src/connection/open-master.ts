@@ -8,7 +8,7 @@ import { openAskpass } from './askpass.ts';
 import type { Passwords } from './read-passwords.ts';
 import { type SshProcess, spawnSsh, sshEnd } from './spawn-ssh.ts';
 import { formatSshCommand, masterArgv } from './ssh-argv.ts';
-import { asksForOtherUser, sshFailure } from './ssh-failure.ts';
+import { asksForOtherUser, isOldClient, sshFailure } from './ssh-failure.ts';
 import type { Link } from './start-session.ts';
 
 export interface MasterContext {
@@ -33,7 +33,14 @@ export interface Master {
 /** Limits the login, which would otherwise wait forever at an unanswered prompt. */
 const loginSeconds = 45;
 
-export async function openMaster(context: MasterContext, host: Host, signal?: AbortSignal): Promise<Master> {
+export function openMaster(context: MasterContext, host: Host, signal?: AbortSignal): Promise<Master> {
+  return open(context, host, false, signal).catch((error: unknown) => {
+    if (isOldClient(error)) return open(context, host, true, signal);
+    throw error;
+  });
+}
+
+async function open(context: MasterContext, host: Host, oldClient: boolean, signal?: AbortSignal): Promise<Master> {
   const directory = context.directory();
   const name = context.nextName();
   const password = await context.passwords(host);
@@ -45,7 +52,7 @@ export async function openMaster(context: MasterContext, host: Host, signal?: Ab
     // It also tries sudo, which saves a session for that.
     const sudo = host.ssh.user === 'root' || password !== undefined ? '' : `env LC_ALL=C sudo -k -n -- echo ${sudoMarker(context.token)}; `;
     const remote = `${sudo}echo ${context.token}-open $SHELL; exec cat >/dev/null`;
-    const argv = masterArgv({ host, prefix: context.prefix, socket, password: password !== undefined, remote });
+    const argv = masterArgv({ host, prefix: context.prefix, socket, password: password !== undefined, remote, oldClient });
     const child = spawnSsh({ argv, environment: { ...context.environment, ...askpass?.environment } });
     const sshCommand = formatSshCommand(host, context.prefix);
     const { shell, before } = await login({ child, host, sshCommand, marker: `${context.token}-open `, signal });

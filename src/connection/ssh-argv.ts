@@ -12,13 +12,15 @@ export interface MasterArgv {
   /** Whether an askpass program provides a password. */
   readonly password: boolean;
   readonly remote: string;
+  /** OpenSSH before 8.7. */
+  readonly oldClient: boolean;
 }
 
 /** Timeout for the TCP connection and the key exchange, for which a busy host needs seconds. */
 export const connectTimeoutSeconds = 15;
 
 /** Opens a connection for the sessions. The user's ssh_config applies to all options that are not set here. */
-export function masterArgv({ host, prefix, socket, password, remote }: MasterArgv): readonly string[] {
+export function masterArgv({ host, prefix, socket, password, remote, oldClient }: MasterArgv): readonly string[] {
   const options = [
     'ControlMaster=yes',
     `ControlPath=${socket}`,
@@ -33,9 +35,8 @@ export function masterArgv({ host, prefix, socket, password, remote }: MasterArg
     'NumberOfPasswordPrompts=1',
     'LogLevel=ERROR',
     'RemoteCommand=none',
-    'SessionType=default',
-    'ForkAfterAuthentication=no',
-    'StdinNull=no',
+    // Not IgnoreUnknown, which would override that of the user's ssh_config.
+    ...(oldClient ? [] : ['SessionType=default', 'ForkAfterAuthentication=no', 'StdinNull=no']),
     'ClearAllForwardings=yes',
     'ForwardAgent=no',
     'ForwardX11=no',

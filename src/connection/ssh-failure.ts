@@ -59,7 +59,8 @@ const known: readonly Known[] = [
     phrase: /Permission denied/,
     code: 'AUTHENTICATION',
     cause: 'it rejects the user, the key or the password',
-    advice: 'name the user, the key or the password (--user, --pk, --ask-passwd, or spec.ssh of the cluster file)',
+    advice:
+      'name the user, the key or the password (--user, --pk, --ask-passwd, or spec.ssh of the cluster file). A key with a passphrase needs ssh-add first',
   },
   { phrase: /Could not resolve hostname/, code: 'CONNECTION_REFUSED', cause: 'its name cannot be resolved' },
   {
@@ -124,6 +125,11 @@ export function asksForOtherUser(output: string): boolean {
  */
 export function wasDropped(error: unknown): boolean {
   return error instanceof Failure && /kex_exchange_identification|by UNKNOWN port|System is booting up/.test(String(error.cause));
+}
+
+/** Whether ssh has ended before it connected, because it is older than 8.7. */
+export function isOldClient(error: unknown): boolean {
+  return error instanceof Failure && /^command-line:? line 0: Bad configuration option: sessiontype/m.test(String(error.cause));
 }
 
 /** Whether the host refused another session on a working connection (MaxSessions of sshd). */
