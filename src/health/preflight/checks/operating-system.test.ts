@@ -12,8 +12,11 @@ test('operatingSystem: no problem on Debian 13 with systemd', () => {
   expect(operatingSystem(healthySurvey())).toEqual([]);
 });
 
-test('operatingSystem: an untested system is a warning', () => {
-  const os = { id: 'rocky', version: '9.4', codename: '', pretty: 'Rocky Linux 9.4 (Blue Onyx)' };
+test.each([
+  ['rocky', '9.4'],
+  ['ubuntu', '24.04'],
+])('operatingSystem: %s %s is untested, which is a warning', (id, version) => {
+  const os = { id, version, codename: '', pretty: '' };
   expect(operatingSystem(healthySurvey({ m1: identity({ os }) }))).toMatchObject([{ severity: 'warning', check: 'operating-system' }]);
 });
 

@@ -4,7 +4,7 @@ import type { Judge, Problem } from '../../../model/check.ts';
 import { type Cluster, nodes } from '../../../model/cluster.ts';
 import type { Survey, SurveyedHost } from '../survey.ts';
 
-const tested: Readonly<Record<string, readonly string[]>> = { debian: ['12', '13'], ubuntu: ['22.04', '24.04'] };
+const tested: Readonly<Record<string, readonly string[]>> = { debian: ['12', '13'] };
 
 export const operatingSystem: Judge<Survey> = ({ cluster, hosts }) =>
   hosts.flatMap((surveyed) => [
@@ -23,7 +23,7 @@ function system({ host, identity: { os } }: SurveyedHost): readonly Problem[] {
       host: host.name,
       check: 'operating-system',
       message: `${name} is not tested with trivet`,
-      remedy: 'use Debian 12 or 13, or Ubuntu 22.04 or 24.04; or continue at your own risk',
+      remedy: 'use Debian 12 or 13; or continue at your own risk',
     },
   ];
 }

@@ -89,13 +89,13 @@ test('programs: packages are recognized by their programs, nginx’s TCP module 
   });
 });
 
-test('programs: the command to install them is that of the distribution', () => {
+test.each(['rocky', 'openEuler'])('programs: the command to install them is that of the distribution: %s', (id) => {
   const m1 = having(
     'm1',
     runtimePrograms.filter((name) => name !== 'conntrack'),
   );
-  const rocky = { id: 'rocky', version: '9.4', codename: '', pretty: 'Rocky Linux 9.4' };
-  const identity = m1.identity && { ...m1.identity, os: rocky };
+  const os = { id, version: '9.4', codename: '', pretty: id };
+  const identity = m1.identity && { ...m1.identity, os };
   expect(programs(healthySurvey({ m1: identity === undefined ? {} : { identity } }, withBundle('trixie')))).toMatchObject([
     { host: 'm1', remedy: expect.stringMatching(/dnf install -y conntrack-tools keepalived;/) },
   ]);

@@ -88,7 +88,7 @@ const ofNodes: Readonly<Record<string, string>> = {
 /** `distribution`: ID in /etc/os-release. `packages`: as Debian names them. */
 function installCommand(distribution: string, packages: readonly string[]): string {
   const named = (names: Readonly<Record<string, string>>) => [...new Set(packages.map((name) => names[name] ?? name))].join(' ');
-  if (/^(rhel|centos|rocky|almalinux|ol|fedora|amzn|openeuler|anolis|kylin)/.test(distribution))
+  if (/^(rhel|centos|rocky|almalinux|ol|fedora|amzn|openeuler|anolis|kylin)/i.test(distribution))
     return `dnf install -y ${named({ conntrack: 'conntrack-tools', iproute2: 'iproute', 'nginx-light': 'nginx', 'libnginx-mod-stream': 'nginx-mod-stream' })}`;
   if (/^(opensuse|sles)/.test(distribution))
     return `zypper install -y ${named({ conntrack: 'conntrack-tools', 'containernetworking-plugins': 'cni-plugins', 'nginx-light': 'nginx' })}`;
