@@ -23,7 +23,7 @@ const create: Subcommand = {
         flags.commaList,
       )
       .addOption(command.createOption('--version <version>', 'former name of --kubernetes').hideHelp())
-      .option('--release <name>', 'Debian release of the hosts, repeatable (default: trixie)', flags.list)
+      .option('--release <name>', 'Debian release of the hosts, repeatable (default: trixie)', flags.commaList)
       .option('--output <path>', 'a directory, or a file that ends in .tar (default: in the cache)')
       .option('--refresh', 'fetch the packages again, for security updates')
       .option('--containerd', 'with containerd 2, runc and the CNI plugins (default: for official releases)')
