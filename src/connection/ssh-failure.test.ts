@@ -103,5 +103,5 @@ test('sshFailure: a temporary directory with noexec is not a wrong password', ()
 });
 
 test('masterArgv: offers only the key file, so that an agent with many keys causes no failure', () => {
-  expect(masterArgv({ host, prefix: [], socket: '/s', password: false, remote: 'true' })).toContain('IdentitiesOnly=yes');
+  expect(masterArgv({ host, prefix: [], socket: '/s', password: false, oldClient: false, remote: 'true' })).toContain('IdentitiesOnly=yes');
 });

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { installedPackages } from './installed-packages.ts';
 
-test.skipIf(spawnSync('dpkg-query', ['--version']).status !== 0).each([
+test.skipIf(spawnSync('dpkg', ['--version']).status !== 0).each([
   ['install ok installed', true],
   ['deinstall ok installed', true],
   ['install ok triggers-pending\nTriggers-Pending: /etc/dbus-1', true],
