@@ -11,11 +11,13 @@ import type { BackupManifest } from '../../../src/components/backup/backup-manif
 import { recoveredSnapshot } from '../../../src/components/backup/backup-paths.ts';
 import { storedBackups } from '../../../src/components/backup/stored-backups.ts';
 import { clusterTraces } from '../../../src/components/host/cluster-traces.ts';
+import { factReader } from '../../../src/engine/fact-reader.ts';
 import type { Bundle } from '../../../src/model/bundle.ts';
 import type { Connect } from '../../../src/model/connection.ts';
 import type { Host } from '../../../src/model/host.ts';
 import { backUpNow } from '../../../src/operations/backup.ts';
 import { decideRestore } from '../../../src/operations/restore/decide.ts';
+import { compareDisks } from '../../../src/operations/restore/late-writes.ts';
 import { fakeBundle } from '../../fake-host/fake-bundle.ts';
 import { fakeMachine } from '../../fake-host/fake-machine.ts';
 import { livingCluster } from '../../fake-host/living-cluster.ts';
@@ -51,6 +53,7 @@ async function afterPowerFailure(text: string, off: readonly string[], holder: s
   const stored = [first];
   const done: string[] = [];
   const recovered = new Set<string>();
+  const disk = { stdout: 'state 1001 801 20480 a 2 1101\n' };
   const answer = ({ name }: Host, argv: readonly string[]) => {
     const [program, , script = '', zero, verb, ...args] = argv;
     if (script === storedBackups.argv[2]) return { stdout: stored.map((one) => `${one.name} 1 ${JSON.stringify(one)}\n`).join('') };
@@ -61,7 +64,7 @@ async function afterPowerFailure(text: string, off: readonly string[], holder: s
     done.push(`${name} ${verb}`);
     if (args.includes('lost-objects')) return { stdout: '1001 1001 "/registry/configmaps/default/last-write"\ncomplete\n' };
     if (verb === 'recover') recovered.add(name);
-    if (verb !== 'pack') return { stdout: 'state 1001 801 20480 a 2 1101\n' };
+    if (verb !== 'pack') return disk;
     expect(recovered.delete(name)).toBe(true);
     stored.push({ ...first, name: args[0] ?? '', revision: 1001, disk: JSON.parse(args[2] ?? '') });
     return {};
@@ -87,7 +90,13 @@ async function afterPowerFailure(text: string, off: readonly string[], holder: s
       },
     };
   };
-  return { site: siteOf(cluster, connect), done, recovered };
+  return {
+    site: siteOf(cluster, connect),
+    done,
+    recovered,
+    disk,
+    read: () => factReader({ connect, mode: 'apply', signal: new AbortController().signal }),
+  };
 }
 
 async function archive(manifest: BackupManifest): Promise<Buffer> {
@@ -112,6 +121,19 @@ test('restore: takes the disk, and saves it only once the operator has agreed', 
   const again = await decideRestore({ ...site, agreed: true }, wish);
   expect([again.outcome.restoring.backup, again.outcome.decision.fromDisk]).toEqual([outcome.restoring.backup, 'm1']);
   expect(done.filter((line) => line !== 'm1 inspect')).toEqual(['m1 recover', 'm1 pack']);
+});
+
+test.each([
+  ['has accepted writes', { stdout: 'state 1002 802 20480 a 2 1102\n' }],
+  ['cannot be checked', { code: 1, stderr: 'No space left on device' }],
+])('restore: stops before it replaces data if a disk %s', async (reason, later) => {
+  const { site, disk, read } = await stacked();
+  const { restoring } = (await decideRestore({ ...site, agreed: true }, wish)).outcome;
+  const input = { cluster: site.cluster, host: restoring.members[0] ?? expect.unreachable() };
+  const compare = () => compareDisks(restoring, site.emit).plan({ ...input, read: read() });
+  expect(await compare()).toEqual([]);
+  Object.assign(disk, later);
+  await expect(compare()).rejects.toThrow(reason);
 });
 
 test('restore: an older backup needs --discard-changes, and what the disk loses is named', async () => {
