@@ -7,6 +7,13 @@ const members = (count: number) => Array.from({ length: count }, (_, index) => `
 const urls = (count: number) => Array.from({ length: count }, (_, index) => `https://192.0.2.${31 + index}:2379`).join(', ');
 const files = 'caFile: ca.crt, certFile: ~/client.crt, keyFile: /etc/client.key';
 
+test('a quota alone is that of a stacked etcd, and does not hide hosts of role etcd', () => {
+  const spec = `${endpoint}etcd: {quota: 4Gi}`;
+  expect(sampleResult({ spec })).toMatchObject({ kind: 'ok', spec: { etcdOptions: { kind: 'stacked', quota: '4Gi' } } });
+  expect(sampleProblems({ spec: spec.replace('4Gi', '8GB') })).toEqual([expect.stringContaining('a size such as 4Gi')]);
+  expect(sampleProblems({ spec, hosts: [...threeMasters, ...members(3)] }).join()).toContain('external');
+});
+
 describe('etcdFindings: members on hosts of role etcd', () => {
   test.each(['etcd: external', 'etcd: {topology: external}'])('%s is complete', (etcd) => {
     expect(sampleResult({ spec: endpoint + etcd, hosts: [...threeMasters, ...members(3)] })).toMatchObject({

@@ -21,7 +21,8 @@ export interface Validated {
   readonly warnings: readonly string[];
 }
 
-export function validate(data: unknown, options: ValidateOptions): Validated {
+export function validate(given: unknown, options: ValidateOptions): Validated {
+  const data = withDefaultTopology(given);
   const { hosts } = record(record(data).spec);
   if (Array.isArray(hosts) && hosts.length > mostHosts) {
     const message = `${hosts.length} hosts are too many for one cluster`;
@@ -33,4 +34,11 @@ export function validate(data: unknown, options: ValidateOptions): Validated {
   const findings = [...shape, ...meaning.findings];
   const spec = parsed.success && findings.length === 0 ? toClusterSpec(parsed.data, options) : undefined;
   return { spec, findings, warnings: meaning.warnings };
+}
+
+/** Whoever only raises the quota need not name the default. The schema cannot say so: the topology selects among its maps. */
+function withDefaultTopology(data: unknown): unknown {
+  const spec = record(record(data).spec);
+  const etcd = record(spec.etcd);
+  return Object.keys(etcd).join() === 'quota' ? { ...record(data), spec: { ...spec, etcd: { topology: 'stacked', ...etcd } } } : data;
 }
