@@ -46,7 +46,7 @@ const effectNames = ['NoSchedule', 'PreferNoSchedule', 'NoExecute'] as const;
 const taint = z.strictObject(
   {
     key: text('a taint key such as example.org/dedicated', qualifiedPattern).describe('Taint key, with or without a prefix.'),
-    value: text('a label value, at most 63 characters', labelValuePattern).optional().describe('Taint value.'),
+    value: text('a label value: at most 63 letters, digits, -, _ and .', labelValuePattern).optional().describe('Taint value.'),
     effect: z
       .enum(effectNames, expects('NoSchedule, PreferNoSchedule or NoExecute'))
       .describe('Effect on pods that do not tolerate the taint.'),

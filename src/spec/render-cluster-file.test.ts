@@ -176,7 +176,7 @@ test.each([
 });
 
 test('renderClusterFile: with default settings, the short file has only the version and the hosts', () => {
-  expect(exampleClusterFile()).toBe(`# trivet plan shows what would be done, trivet up does it. trivet init --full lists all settings.
+  expect(exampleClusterFile()).toBe(`# trivet plan shows what would be done, trivet up does it. trivet explain spec lists all settings.
 apiVersion: trivet.dev/v1alpha1
 kind: Cluster
 metadata:

@@ -34,7 +34,7 @@ export function renderClusterFile(spec: ClusterSpec, { full = false, schema, ssh
     // One line for each host, unless it has nested settings.
     if (isMap(host)) host.flow = !['ssh', 'labels', 'taints'].some((key) => host.has(key));
   }
-  const hint = full ? '' : ' trivet init --full lists all settings.';
+  const hint = full ? '' : ' trivet explain spec lists all settings.';
   const editors = schema === undefined ? '' : `${schemaComment}${schema}\n`;
   return `${editors}# trivet plan shows what would be done, trivet up does it.${hint}\n${document.toString(yamlStyle)}`;
 }

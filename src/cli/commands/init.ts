@@ -11,7 +11,7 @@ export const init: Subcommand = {
       .cluster(command.argument('[address...]', 'control-plane nodes: [USER@]IP[:PORT], also IP-IP or NAME=IP'), 'creates-file')
       .option('--from <path>', 'file or folder of sealos, kubeasz, k0sctl, kubespray or kubeadm to read the cluster from')
       .option('-o, --output <file>', 'file to create; - only prints it (default: cluster.yaml)')
-      .option('--full', 'include every setting, with its description')
+      .option('--full', 'include the defaults, with their descriptions')
       .action(async (addresses, options) => {
         const actions = await import('../actions/init.ts');
         await actions.init(addresses, options);

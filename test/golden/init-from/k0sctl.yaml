@@ -12,7 +12,7 @@
 # - uploadBinary, k0s: network.controlPlaneLoadBalancing: not needed: trivet does this by itself
 # - Namespace: apply it with kubectl once the cluster runs
 #
-# trivet plan shows what would be done, trivet up does it. trivet init --full lists all settings.
+# trivet plan shows what would be done, trivet up does it. trivet explain spec lists all settings.
 apiVersion: trivet.dev/v1alpha1
 kind: Cluster
 metadata:

@@ -26,7 +26,7 @@
 #   InitConfiguration.certificateKey: not needed: trivet does this by itself
 # - Secret: does not belong to kubeadm: apply it with kubectl once the cluster runs
 #
-# trivet plan shows what would be done, trivet up does it. trivet init --full lists all settings.
+# trivet plan shows what would be done, trivet up does it. trivet explain spec lists all settings.
 apiVersion: trivet.dev/v1alpha1
 kind: Cluster
 metadata:

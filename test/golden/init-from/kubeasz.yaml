@@ -13,7 +13,7 @@
 # - calico_ver: of the network plugin
 # - group chrony (192.0.2.11): trivet leaves the clocks of the hosts to you
 #
-# trivet plan shows what would be done, trivet up does it. trivet init --full lists all settings.
+# trivet plan shows what would be done, trivet up does it. trivet explain spec lists all settings.
 apiVersion: trivet.dev/v1alpha1
 kind: Cluster
 metadata:

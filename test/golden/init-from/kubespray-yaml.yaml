@@ -10,7 +10,7 @@
 # - container_manager crio: trivet installs containerd, which runs the same images
 # - group calico_rr: hosts that are only route reflectors are left out
 #
-# trivet plan shows what would be done, trivet up does it. trivet init --full lists all settings.
+# trivet plan shows what would be done, trivet up does it. trivet explain spec lists all settings.
 apiVersion: trivet.dev/v1alpha1
 kind: Cluster
 metadata:

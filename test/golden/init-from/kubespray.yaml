@@ -20,7 +20,7 @@
 # - vault_token: no counterpart in trivet
 # - ansible_become, bin_dir, etcd_member_name: not needed: trivet does this by itself
 #
-# trivet plan shows what would be done, trivet up does it. trivet init --full lists all settings.
+# trivet plan shows what would be done, trivet up does it. trivet explain spec lists all settings.
 apiVersion: trivet.dev/v1alpha1
 kind: Cluster
 metadata:

@@ -19,7 +19,7 @@
 # - spec.env: variables for the images of sealos: they have no meaning for trivet
 # - Config calico: sealos writes it into an image: use it with kubectl or helm once the cluster runs
 #
-# trivet plan shows what would be done, trivet up does it. trivet init --full lists all settings.
+# trivet plan shows what would be done, trivet up does it. trivet explain spec lists all settings.
 apiVersion: trivet.dev/v1alpha1
 kind: Cluster
 metadata:

@@ -14,7 +14,7 @@
 # - repo: images come from an offline bundle: trivet bundle create has --mirror and --registry
 # - certpath, lvscarename, lvscaretag: not needed: trivet does this by itself
 #
-# trivet plan shows what would be done, trivet up does it. trivet init --full lists all settings.
+# trivet plan shows what would be done, trivet up does it. trivet explain spec lists all settings.
 apiVersion: trivet.dev/v1alpha1
 kind: Cluster
 metadata:
