@@ -6,6 +6,7 @@
 import type { BackupRequest } from '../components/backup/take-backup.ts';
 import { certificateRenewal } from '../components/certificates/certificate-renewal.ts';
 import { clusterFile } from '../components/cluster-file/cluster-file.ts';
+import { unpinImages } from '../components/containerd/pin-images.ts';
 import { nodeTurns } from '../components/drain/node-turns.ts';
 import type { KubeNode } from '../components/drain/objects.ts';
 import { etcdAuthority } from '../components/etcd/etcd-phases.ts';
@@ -68,7 +69,7 @@ function operationOf(summary: string, parts: readonly Pick<UpgradePart, 'stages'
 
 /** The table of contents. */
 export function upgradeParts(cluster: ClusterSpec, options: UpgradeOptions): readonly UpgradePart[] {
-  return [prepare(options), apiservers(cluster), controllers, kubelets(cluster, options), complete(cluster)];
+  return [prepare(options), apiservers(cluster), controllers, kubelets(cluster, options), complete(cluster, options)];
 }
 
 /** In the other direction, the apiservers come last: nothing may be newer than they are. */
@@ -79,7 +80,7 @@ export function rollbackParts(cluster: ClusterSpec, options: UpgradeOptions): re
     kubelets(cluster, options),
     controllers,
     apiservers(cluster),
-    complete(cluster),
+    complete(cluster, options),
   ];
 }
 
@@ -165,12 +166,12 @@ const onEveryHost = clusterChecks.map(
   (check): Check => ({ ...check, run: (input) => check.run({ ...input, hosts: input.cluster.hosts }) }),
 );
 
-function complete(cluster: ClusterSpec): UpgradePart {
+function complete(cluster: ClusterSpec, { bundles }: UpgradeOptions): UpgradePart {
   return {
     title: 'replace CoreDNS, and store the version in the cluster and in the cluster file',
     stages: [
       parallel(upgradeDns),
-      parallel(publishUpgrade),
+      parallel(publishUpgrade, unpinImages(bundles)),
       parallel(upgradeRights, certificateRenewal, clusterFile, ...(hasOwnMembers(cluster) ? [etcdAuthority] : [])),
       // The next version begins with a healthy cluster.
       rolling([forgetUpgrade], onEveryHost),

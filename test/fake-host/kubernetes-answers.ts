@@ -208,6 +208,7 @@ const containerd: Answer = (argv, machine) => {
   if (shell === 'sh' && flags === '-c' && script.startsWith('have=$(ctr -n k8s.io images ls -q)')) {
     return { code: runs && references.every((reference) => have.includes(reference)) ? 0 : 1 };
   }
+  if (argv[3] === 'pin-images') return runs ? pinImages(machine, argv.slice(4)) : { code: 1 };
   if (shell === 'ctr' && is(argv.slice(0, 5), ['ctr', '-n', 'k8s.io', 'images', 'import'])) {
     if (!runs || !machine.files.has(argv[5] ?? '')) return { code: 1, stderr: 'ctr: nothing to import, or nowhere\n' };
     machine.put(images, { content: [...new Set([...have, ...importedFrom(machine)])].map((image) => `${image}\n`).join('') });
@@ -215,6 +216,16 @@ const containerd: Answer = (argv, machine) => {
   }
   return undefined;
 };
+
+function pinImages(machine: FakeMachine, words: readonly string[]) {
+  const path = '/var/lib/containerd/pinned';
+  const [mode, ...references] = words.filter((word) => word !== 'check');
+  const before = machine.files.get(path)?.content.split(' ') ?? [];
+  const after = mode === 'pin' ? [...new Set([...before, ...references])] : before.filter((image) => references.includes(image));
+  if (words[0] === 'check') return { code: after.length === before.length ? 0 : 1 };
+  machine.put(path, { content: after.join(' ') });
+  return {};
+}
 
 function pluginsOf({ files }: FakeMachine): string {
   const found = [...files].filter(([path]) => path.startsWith('/opt/cni/bin/'));

@@ -89,6 +89,8 @@ step('upgrade, to a second build of the same source under the next patch number'
   expect(await kubelets()).toBe(new Array(4).fill(defaultKubernetesVersion).join(' '));
   const images = await get('pods -n kube-system', '{.items[*].spec.containers[*].image}');
   expect(images.split(' ').filter((image) => image.endsWith(`/kube-apiserver:${defaultKubernetesVersion}`))).toHaveLength(3);
+  const pinned = await outputOf(name, 'w1', `ctr -n k8s.io images ls -q 'labels."io.cri-containerd.pinned"==pinned'`);
+  expect(pinned.match(/kube-proxy:.*/g)).toEqual([`kube-proxy:${defaultKubernetesVersion}`]);
   await healthyStatus(file);
 });
 

@@ -8,6 +8,7 @@ import type { Step, UndoCommand } from '../../model/step.ts';
 import { founder } from '../kubeadm/first-master.ts';
 import { undoScript } from '../undo.ts';
 import { containerImages } from './container-images.ts';
+import { pinStep } from './pin-images.ts';
 
 /** The first control-plane node comes first: its kubeadm init runs while the other hosts import their images. */
 export const foundersImages: Phase = {
@@ -32,7 +33,7 @@ async function importSteps({ cluster, host, read }: PlanInput, phase: string): P
   const there = await read(host, containerImages);
   const isMaster = host.roles.includes('master');
   const archives = bundle.manifest.files.filter((file) => file.part === 'image' && (isMaster || !isForMasters(file)));
-  return archives.flatMap((file): readonly Step[] => {
+  const imports = archives.flatMap((file): readonly Step[] => {
     const name = file.path.slice(file.path.lastIndexOf('/') + 1);
     const path = `/var/lib/trivet/images/${name}`;
     const references = file.images ?? [];
@@ -81,6 +82,8 @@ async function importSteps({ cluster, host, read }: PlanInput, phase: string): P
       clean,
     ];
   });
+  const all = archives.flatMap((file) => file.images ?? []);
+  return all.length === 0 ? imports : [...imports, pinStep(`${phase}/pin`, host, all)];
 }
 
 /** Also removes the names by digest that containerd adds to an image: they would keep its layers. */
