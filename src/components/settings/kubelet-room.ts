@@ -15,6 +15,14 @@ import { sameSettings, wantedSettings } from './settings.ts';
 const reservations = ['kubeReserved', 'systemReserved'];
 const thresholds = ['evictionHard', 'evictionSoft'];
 
+/** The kubelet's signals for disks, and the directories that they watch. */
+export const diskSignals = { 'imagefs.available': '/var/lib/containerd', 'nodefs.available': '/var/lib/kubelet' } as const;
+
+/** The free bytes below which the kubelet evicts pods. */
+export function diskThreshold(kubelet: JsonObject, signal: string, totalBytes: number): number {
+  return threshold(kubelet, thresholds, signal, totalBytes * 1000) / 1000;
+}
+
 /** By resource: the settings that limit it. */
 const limiting = {
   pods: ['maxPods', 'podsPerCore'],
@@ -52,8 +60,8 @@ export const kubeletRoom: Check = {
       if (node?.status?.capacity === undefined) return [];
       const disks = changed.some((key) => thresholds.includes(key)) ? (await read(host, hostCapacity)).disks : [];
       const full = disks.flatMap(({ mount, paths, freeBytes, totalBytes }) =>
-        Object.entries({ 'nodefs.available': '/var/lib/kubelet', 'imagefs.available': '/var/lib/containerd' }).flatMap(([signal, path]) => {
-          const [had = 0, wants = 0] = [before.kubelet, kubelet].map((one) => threshold(one, thresholds, signal, totalBytes * 1000) / 1000);
+        Object.entries(diskSignals).flatMap(([signal, path]) => {
+          const [had = 0, wants = 0] = [before.kubelet, kubelet].map((one) => diskThreshold(one, signal, totalBytes));
           if (!paths.includes(path) || wants <= freeBytes || had > freeBytes) return [];
           return [
             problem(

@@ -10,7 +10,7 @@ function having(name: string, change: Partial<NonNullable<SurveyedHost['capacity
 }
 
 function disk(freeBytes: number) {
-  return { disks: [{ mount: '/', totalBytes: 100e9, freeBytes, paths: ['/', '/var/lib'] }] };
+  return { disks: [{ mount: '/', totalBytes: 20e9, freeBytes, paths: ['/', '/var/lib'] }] };
 }
 
 test('capacity: no problem on hosts with enough space', () => {
@@ -47,4 +47,20 @@ test('capacity: memory under 1 GB is an error, under 1.7 GB a warning on control
 test('capacity: one processor is a warning on control-plane nodes', () => {
   const findings = capacity(healthySurvey({ m1: having('m1', { processors: 1 }), w1: having('w1', { processors: 1 }) }));
   expect(findings).toMatchObject([{ severity: 'warning', host: 'm1', check: 'processors' }]);
+});
+
+test("capacity: a new node is refused below the kubelet's threshold for the disk that will have its directories", () => {
+  const large = (mount: string, freeBytes: number, ...paths: string[]) => ({ mount, totalBytes: 1000e9, freeBytes, paths });
+  const hosts = {
+    m1: having('m1', { disks: [large('/', 140e9, '/', '/var/lib')] }),
+    m2: having('m2', { disks: [large('/', 140e9, '/', '/var/lib'), large('/data', 160e9, '/var/lib/containerd')] }),
+    w1: having('w1', { disks: [large('/', 20e9, '/'), large('/var', 500e9, '/var/lib')] }),
+  };
+  expect(capacity(healthySurvey(hosts))).toMatchObject([
+    { severity: 'error', host: 'm1', message: expect.stringContaining('below 150.0 GB') },
+  ]);
+  const { kubernetes } = testCluster;
+  const kubelet = { mergeDefaultEvictionSettings: true, evictionHard: { 'nodefs.available': '2Gi', 'imagefs.available': '2Gi' } };
+  const lowered = { ...testCluster, kubernetes: { ...kubernetes, kubeadm: { ...kubernetes.kubeadm, kubelet } } };
+  expect(capacity(healthySurvey(hosts, lowered))).toEqual([]);
 });

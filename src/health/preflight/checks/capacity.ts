@@ -1,5 +1,7 @@
 /** Preflight check: free disk space, memory and processors. */
 
+import type { Disk } from '../../../components/host/capacity.ts';
+import { diskSignals, diskThreshold } from '../../../components/settings/kubelet-room.ts';
 import type { Judge, Problem } from '../../../model/check.ts';
 import type { Cluster } from '../../../model/cluster.ts';
 import type { Host } from '../../../model/host.ts';
@@ -32,6 +34,9 @@ function disks({ host, capacity, traces }: SurveyedHost, cluster: Cluster): read
       ];
     }
     const { least, enough, remedy } = spaceFor(host, disk.paths);
+    const isNew = isNode(host) && !belongs(cluster, traces);
+    const pressure = isNew && disk.freeBytes >= least ? diskPressure(cluster, disk, capacity?.disks ?? []) : undefined;
+    if (pressure !== undefined) return [pressure];
     // On a host of this cluster only a shortage counts: its own images fill the disk.
     if (disk.freeBytes >= (belongs(cluster, traces) ? least : enough)) return [];
     const short = disk.freeBytes < least;
@@ -45,6 +50,23 @@ function disks({ host, capacity, traces }: SurveyedHost, cluster: Cluster): read
       } as const,
     ];
   });
+}
+
+/** The kubelet counts in percent: it starts no pod on a disk of 1 TB with 140 GB free. */
+function diskPressure(cluster: Cluster, { mount, paths, freeBytes, totalBytes }: Disk, all: readonly Disk[]): Problem | undefined {
+  const limits = Object.entries(diskSignals)
+    .filter(([, path]) => paths.includes(all.some((disk) => disk.paths.includes(path)) ? path : '/var/lib'))
+    .map(([signal]) => diskThreshold(cluster.kubernetes.kubeadm.kubelet, signal, totalBytes));
+  const limit = Math.max(0, ...limits);
+  if (freeBytes >= limit) return undefined;
+  return {
+    severity: unlessIgnored(cluster, 'DiskPressure'),
+    check: 'disk',
+    message: `${(freeBytes / GB).toFixed(1)} GB free on ${mount}: below ${(limit / GB).toFixed(1)} GB, the kubelet evicts pods and starts none`,
+    remedy:
+      'free space there, or set lower thresholds in spec.kubernetes.kubeadm.kubeletConfiguration: {mergeDefaultEvictionSettings: true, evictionHard: {nodefs.available: 2Gi, imagefs.available: 2Gi}}',
+    code: 'DISK_FULL',
+  };
 }
 
 /** A load balancer host stores little but packages. etcd limits its own data to 2 GB. */
