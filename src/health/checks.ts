@@ -11,6 +11,7 @@ import { borrowedAddresses } from '../components/kubeadm/borrowed-addresses.ts';
 import { mountedFiles } from '../components/kubeadm/mounted-files.ts';
 import { kubernetesVersion } from '../components/kubeadm/running-version.ts';
 import { clusterMembers } from '../components/nodes/cluster-members.ts';
+import { tunnelReady } from '../components/pod-network/tunnel-ready.ts';
 import { encryptionKeys } from '../components/settings/encryption.ts';
 import { evictingTaints } from '../components/settings/evicting-taints.ts';
 import { fixedSettings } from '../components/settings/fixed-settings.ts';
@@ -21,6 +22,7 @@ import { clusterJudges } from './cluster-judges.ts';
 import { examine } from './doctor/examine.ts';
 import type { Examined } from './doctor/subject.ts';
 import { subjects } from './doctor/subjects.ts';
+import { podTraffic } from './pod-traffic.ts';
 import { addressRanges } from './preflight/checks/address-ranges.ts';
 import { adoptedHosts } from './preflight/checks/adopted-hosts.ts';
 import { capacity } from './preflight/checks/capacity.ts';
@@ -72,6 +74,7 @@ export const settledChecks: readonly Check[] = clusterChecks.filter(({ name }) =
 export const doctorChecks: readonly Check[] = [
   ...clusterChecks,
   webhooks,
+  podTraffic,
   ...checksOf(
     (input) => examine(input, Object.assign({}, ...Object.values(subjects).map(({ reads }) => reads))),
     Object.fromEntries(
@@ -130,6 +133,7 @@ export const componentChecks: readonly Check[] = [
   ...settingsChecks,
   authorityKey,
   borrowedAddresses,
+  tunnelReady,
 ];
 
 /** What trivet installs has requirements; on adopted hosts it installs nothing. */

@@ -145,6 +145,8 @@ export interface ClusterSpec {
     readonly serviceSubnet: string;
     readonly dnsDomain: string;
     readonly podNetwork: PodNetwork;
+    /** Of the built-in pod network. Absent: only between nodes that are not neighbours. */
+    readonly tunnel?: 'always';
   };
   /** Directory or tar of an offline bundle; undefined: the hosts have all programs and images installed. */
   readonly bundle: string | undefined;

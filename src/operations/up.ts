@@ -26,6 +26,7 @@ import { clearAlarm, etcdQuota } from '../components/settings/clear-alarm.ts';
 import { controlPlaneSettings, etcdSettings, kubeletSettings, workerSettings } from '../components/settings/phases.ts';
 import { publishSettings } from '../components/settings/publish-settings.ts';
 import { servingChecks, settledChecks } from '../health/checks.ts';
+import { podTraffic } from '../health/pod-traffic.ts';
 import { type Operation, parallel, rolling, type Stage, tenthOfWorkers } from '../model/operation.ts';
 import { endpoint, movableVip } from '../schemes/endpoint.ts';
 
@@ -41,7 +42,7 @@ export const up: Operation = {
   name: 'up',
   summary: 'create the cluster, or apply changes from the cluster file; removes nothing',
   needs: 'quorum',
-  settled: settledChecks,
+  settled: [...settledChecks, podTraffic],
   stages: [
     parallel(machine),
     parallel(packages, binaries),

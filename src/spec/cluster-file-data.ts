@@ -37,6 +37,7 @@ export function clusterFileData(spec: ClusterSpec, shared: Partial<Ssh> = common
         serviceSubnet: network.serviceSubnet,
         dnsDomain: network.dnsDomain,
         cni: network.podNetwork.kind === 'manifest' ? { manifest: network.podNetwork.path } : network.podNetwork.kind,
+        ...(network.tunnel === undefined ? {} : { tunnel: network.tunnel }),
       },
       drill: { budgets: spec.drillBudgets },
     },

@@ -49,7 +49,7 @@ const cni = z
   )
   .default('builtin')
   .describe(
-    'Pod network. builtin: plain routes, for hosts on one network. existing: the one that an adopted cluster has. Or {manifest: PATH}, for example of Calico or Cilium.',
+    'Pod network. builtin: plain routes, and a tunnel where they cannot work. existing: the one that an adopted cluster has. Or {manifest: PATH}, for example of Calico or Cilium.',
   );
 
 const filePathText = 'a path for the file, such as /etc/kubernetes/audit.yaml, but not below pki or manifests';
@@ -121,6 +121,12 @@ const network = z.strictObject(
     serviceSubnet: subnet().optional().describe('IP addresses of Services. Default: 10.96.0.0/12, or 10.96.0.0/16 with local-care.'),
     dnsDomain: domain().default('cluster.local').describe("The cluster's DNS domain."),
     cni,
+    tunnel: z
+      .enum(['auto', 'always'], expects('auto or always'))
+      .default('auto')
+      .describe(
+        'Where the built-in pod network uses its VXLAN tunnel (UDP port 8472). auto: between nodes that are not on one subnet. always: between all nodes, for networks that drop packets with the addresses of pods, as clouds do.',
+      ),
   },
   map(),
 );

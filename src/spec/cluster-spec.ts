@@ -67,6 +67,7 @@ export function toClusterSpec(file: ClusterFile, context: PathContext): ClusterS
       serviceSubnet: spec.network.serviceSubnet ?? serviceSubnetOf(scheme),
       dnsDomain: spec.network.dnsDomain,
       podNetwork: toPodNetwork(spec.network.cni, path),
+      ...(spec.network.tunnel === 'always' ? { tunnel: 'always' } : {}),
     },
     ...toBundle(spec.bundle, path),
     containerd: spec.containerd,

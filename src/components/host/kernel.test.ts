@@ -91,7 +91,7 @@ function parse(stdout: string) {
 test('hostKernel: built-in features are present', () => {
   expect(parse(monolithic)).toEqual({
     release: '6.18.44-fc-v657',
-    features: { overlay: 'present', br_netfilter: 'present', nf_tables: 'present', ip_vs: 'absent' },
+    features: { overlay: 'present', br_netfilter: 'present', nf_tables: 'present', ip_vs: 'absent', vxlan: 'absent' },
     cgroupVersion: 1,
     memoryCgroup: true,
     sysctls: [
@@ -112,7 +112,13 @@ test('hostKernel: installed modules are loadable; cgroup v2 lists its own contro
 
 test('hostKernel: ignores modules of another kernel than the running one', () => {
   const replaced = modular.replace(/kernel\/.*\n/g, '');
-  expect(parse(replaced).features).toEqual({ overlay: 'absent', br_netfilter: 'absent', nf_tables: 'present', ip_vs: 'absent' });
+  expect(parse(replaced).features).toEqual({
+    overlay: 'absent',
+    br_netfilter: 'absent',
+    nf_tables: 'present',
+    ip_vs: 'absent',
+    vxlan: 'absent',
+  });
 });
 
 test('hostKernel: a disabled memory cgroup', () => {

@@ -3,7 +3,7 @@
 import type { Fact } from '../../model/fact.ts';
 import { lines, readSections, sections } from './sections.ts';
 
-export const kernelFeatures = ['overlay', 'br_netfilter', 'nf_tables', 'ip_vs'] as const;
+export const kernelFeatures = ['overlay', 'br_netfilter', 'nf_tables', 'ip_vs', 'vxlan'] as const;
 export type KernelFeature = (typeof kernelFeatures)[number];
 
 export interface HostKernel {
@@ -21,6 +21,7 @@ const options: Record<KernelFeature, string> = {
   br_netfilter: 'CONFIG_BRIDGE_NETFILTER',
   nf_tables: 'CONFIG_NF_TABLES',
   ip_vs: 'CONFIG_IP_VS',
+  vxlan: 'CONFIG_VXLAN',
 };
 
 export const hostKernel: Fact<HostKernel> = {
@@ -57,6 +58,7 @@ export const hostKernel: Fact<HostKernel> = {
         br_netfilter: feature('br_netfilter'),
         nf_tables: feature('nf_tables'),
         ip_vs: feature('ip_vs'),
+        vxlan: feature('vxlan'),
       },
       cgroupVersion: version,
       memoryCgroup:

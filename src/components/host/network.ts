@@ -1,6 +1,6 @@
 /** A host's IPv4 addresses, the subnets of its interfaces, and its MAC addresses, from /proc and /sys. */
 
-import type { Fact } from '../../model/fact.ts';
+import { type Fact, parseOnce } from '../../model/fact.ts';
 import { lines, readSections, sections } from './sections.ts';
 import { formatIpv4, type Subnet, subnetContains } from './subnet.ts';
 
@@ -10,6 +10,8 @@ export interface HostNetwork {
   /** Every local address but loopback's, including a virtual IP that keepalived holds. */
   readonly addresses: readonly string[];
   readonly subnets: readonly (Subnet & { readonly interface: string })[];
+  /** What the host reaches without a router beside its subnets: routes to single addresses or to all, and gateways. Absent: nothing. */
+  readonly otherNeighbours?: HostNetwork['subnets'];
   /** Interface → MAC address; only network cards (no bridges, veth pairs or tunnels). */
   readonly macs: ReadonlyMap<string, string>;
 }
@@ -25,7 +27,7 @@ const argv = sections({
 export const hostNetwork: Fact<HostNetwork> = {
   name: 'host-network',
   argv,
-  parse: ({ stdout }) => parseNetwork(stdout),
+  parse: parseOnce(({ stdout }) => parseNetwork(stdout)),
 };
 
 /** Whether it belongs to a container engine or a pod network. */
@@ -54,12 +56,17 @@ export function subnetOf(network: HostNetwork, address: string): { readonly inte
 
 function parseNetwork(stdout: string): HostNetwork {
   const section = readSections(stdout);
+  const direct = lines(section('routes')).slice(1).flatMap(neighboursOf);
+  const subnets = direct.filter(({ prefixLength }) => prefixLength % 32 !== 0);
+  const otherNeighbours = direct.filter(
+    (one) =>
+      one.prefixLength % 32 === 0 && !isVirtualInterface(one.interface) && !subnets.some((subnet) => subnetContains(subnet, one.network)),
+  );
   return {
     interfaces: lines(section('interfaces')).filter((name) => name !== 'lo' && name !== 'bonding_masters'),
     addresses: localAddresses(section('trie')),
-    subnets: lines(section('routes'))
-      .slice(1)
-      .flatMap((line) => connectedSubnet(line)),
+    subnets,
+    ...(otherNeighbours.length === 0 ? {} : { otherNeighbours }),
     macs: new Map(
       lines(section('macs')).flatMap((line) => {
         const [name = '', type, mac = '', assigned] = line.split(' ');
@@ -81,14 +88,15 @@ function localAddresses(trie: string): readonly string[] {
   return [...found];
 }
 
-/** A route without a gateway is a subnet of the interface. The default route and routes to single addresses are not. */
-function connectedSubnet(line: string): readonly (Subnet & { readonly interface: string })[] {
+/** The gateway of a route, or its destination if it has none. */
+function neighboursOf(line: string): readonly (Subnet & { readonly interface: string })[] {
   const fields = line.split(/\s+/);
   const [name = '', destination = '', gateway = '', flags = ''] = fields;
   const prefixLength = [...littleEndian(fields[7] ?? '').toString(2)].filter((bit) => bit === '1').length;
   // Flag 1 is up, 0x200 a reject route.
   const usable = (Number.parseInt(flags, 16) & 0x201) === 1;
-  if (name === 'lo' || gateway !== '00000000' || !usable || prefixLength === 0 || prefixLength === 32) return [];
+  if (name === 'lo' || !usable) return [];
+  if (gateway !== '00000000') return [{ interface: name, network: formatIpv4(littleEndian(gateway)), prefixLength: 32 }];
   return [{ interface: name, network: formatIpv4(littleEndian(destination)), prefixLength }];
 }
 

@@ -1,4 +1,4 @@
-/** Phase: the pod network: the built-in one for flat networks, or the user's manifest. */
+/** Phase: the pod network: the built-in one, or the user's manifest. */
 
 import { isAdopted, nodes } from '../../model/cluster.ts';
 import type { Fact } from '../../model/fact.ts';
@@ -6,15 +6,17 @@ import { Failure } from '../../model/failure.ts';
 import type { Phase, PlanInput } from '../../model/phase.ts';
 import type { Step } from '../../model/step.ts';
 import { clusterTraces, cniPath } from '../host/cluster-traces.ts';
+import { hostNetwork } from '../host/network.ts';
 import { keepStep } from '../kernel-state/kernel-state.ts';
 import { completedMaster } from '../kubeadm/joining.ts';
 import { kubernetesState } from '../kubeadm/kubernetes-state.ts';
 import { joinedNodes } from '../nodes/cluster-nodes.ts';
 import { registersLater } from '../nodes/registered-nodes.ts';
 import { manifestSteps } from './network-manifest.ts';
+import { routesToOthers } from './other-nodes.ts';
 import { cniConfig, podRoutes, podRoutesProgram, podRoutesUnit, undoPodNetwork } from './pod-routes.ts';
 import { serviceRulesSteps } from './service-rules.ts';
-import { unlistedRoutes } from './unlisted-routes.ts';
+import { tunnelDevice, tunnelMtu } from './tunnel.ts';
 
 const routesFile = '/etc/trivet/pod-routes';
 const program = '/usr/local/lib/trivet/pod-routes';
@@ -28,10 +30,17 @@ const networkManager: Fact<boolean> = {
   parse: ({ stdout }) => stdout.trim() !== '',
 };
 
+/** A node keeps the MTU of its pods: a bridge silently drops the large packets of older pods for newer ones with a smaller MTU. */
+const configuredBridge: Fact<{ readonly mtu: number | undefined } | undefined> = {
+  name: 'configured-bridge',
+  argv: ['cat', cniPath],
+  parse: ({ code, stdout }) => (code === 0 ? { mtu: Number(/"mtu": (\d+)/.exec(stdout)?.[1]) || undefined } : undefined),
+};
+
 /** NetworkManager configures every interface that it finds when it starts. `+=` keeps the list of the distribution and the user. */
 const unmanagedInterfaces = `# Written by trivet.
 [keyfile]
-unmanaged-devices+=interface-name:cni0;interface-name:veth*
+unmanaged-devices+=interface-name:cni0;interface-name:veth*;interface-name:${tunnelDevice}
 `;
 
 export const podNetwork: Phase = {
@@ -55,14 +64,16 @@ async function hasOtherNetwork({ host, read }: PlanInput): Promise<boolean> {
 }
 
 async function builtin({ cluster, host, read }: PlanInput): Promise<readonly Step[]> {
-  const [ranges, hasNetworkManager] = await Promise.all([podRanges({ cluster, host, read }), read(host, networkManager)]);
+  const [ranges, hasNetworkManager, bridge] = await Promise.all([
+    podRanges({ cluster, host, read }),
+    read(host, networkManager),
+    read(host, configuredBridge),
+    read(host, hostNetwork),
+  ]);
   const own = ranges.get(host.name) ?? 'known once the node has joined';
   if (ranges.size > 0 && !ranges.has(host.name)) await refuseWithoutRange({ cluster, host, read });
-  const listed = nodes(cluster).flatMap((other) => {
-    const podCidr = ranges.get(other.name);
-    return other === host || podCidr === undefined ? [] : [{ podCidr, via: other.internalAddress }];
-  });
-  const others = [...listed, ...(await unlistedRoutes({ cluster, host, read }))];
+  const others = await routesToOthers({ cluster, host, read }, ranges);
+  const end = others.some(({ tunnel }) => tunnel) ? { address: host.internalAddress, mtu: await read(host, tunnelMtu(host)) } : undefined;
   const file = (id: string, path: string, content: string, mode: number, restarts?: string): Step => ({
     id: `pod-network/${id}`,
     host: host.name,
@@ -71,7 +82,7 @@ async function builtin({ cluster, host, read }: PlanInput): Promise<readonly Ste
   });
   return [
     file('program', program, podRoutesProgram(routesFile), 0o755, unit),
-    file('routes', routesFile, podRoutes(cluster.network, own, others), 0o644, unit),
+    file('routes', routesFile, podRoutes(cluster.network, own, others, end), 0o644, unit),
     file('unit', `/etc/systemd/system/${unit}`, podRoutesUnit(program), 0o644, unit),
     {
       id: 'pod-network/service',
@@ -84,7 +95,7 @@ async function builtin({ cluster, host, read }: PlanInput): Promise<readonly Ste
     keepStep(host, 'pod-network/keep', {
       name: 'pod-network',
       tables: ['ip trivet-pods'],
-      routes: others.map(({ podCidr, via }) => ({ cidr: podCidr, via })),
+      routes: others.map(({ podCidr, via, tunnel }) => ({ cidr: podCidr, via: tunnel ? podCidr.replace(/\/.*/, '') : via })),
       checks: [
         { what: 'a firewall rule that accepts pods', command: `${program} check` },
         // pod-routes adds one on hosts without a default route.
@@ -95,7 +106,7 @@ async function builtin({ cluster, host, read }: PlanInput): Promise<readonly Ste
       restore: `systemctl try-reload-or-restart ${unit}`,
     }),
     ...(hasNetworkManager ? [file('network-manager', `${networkManagerDirectory}/trivet.conf`, unmanagedInterfaces, 0o644)] : []),
-    file('cni', cniPath, cniConfig(own), 0o644, 'kubelet.service'),
+    file('cni', cniPath, cniConfig(own, (bridge ?? end)?.mtu), 0o644, 'kubelet.service'),
     // Only when the network is new: without a restart the kubelet may take more than 10 s to notice it.
     {
       id: 'pod-network/kubelet',

@@ -1,8 +1,9 @@
 #!/bin/sh
-# pod-routes up: sets the routes of $routes, removes earlier ones that are not in it, masquerades what leaves the pod network, and accepts
+# pod-routes up: sets the routes and the tunnel of $routes, removes earlier ones that are not in it, masquerades what leaves the pod network, and accepts
 #   pods in the chains of firewalls that drop by default.
 # pod-routes check: exits 1 if such a chain does not accept them.
 # pod-routes down: removes all of it.
+# uses: pod-network/tunnel.sh
 set -eu
 : "${routes:?file with the pod ranges}" "${protocol:?number that marks the routes of trivet}"
 
@@ -32,6 +33,7 @@ legacy_blocks() { legacy -S "$1" | grep -qE "^-P $1 DROP|^-A $1 -j (DROP|REJECT)
 case ${1:-} in
   down)
     ip route flush proto "$protocol"
+    tunnel_down
     nft delete table ip trivet-pods 2> /dev/null || true
     nft list chains | awk '/^table/ { table = $2 " " $3 } $1 == "chain" { print table, $2 }' | while read -r family table chain; do
       for handle in $(rules_in "$family" "$table" "$chain"); do nft delete rule "$family" "$table" "$chain" handle "$handle"; done
@@ -53,11 +55,14 @@ esac
 wanted=''
 services=''
 neighbour=''
+local_address=''
 while read -r kind cidr _ via; do
   case $kind in
     cluster) cluster=$cidr ;;
     self) self=$cidr ;;
     services) services=$cidr ;;
+    tunnel) local_address=$cidr mtu=$via ;;
+    peer) neighbour=$via wanted="$wanted $cidr " ;;
     route)
       neighbour=$via
       ip route replace "$cidr" via "$via" proto "$protocol"
@@ -89,8 +94,10 @@ table ip trivet-pods {
     type nat hook postrouting priority srcnat; policy accept;
     ip saddr ${self:?} ip daddr != ${cluster:?} masquerade
   }
+$([ -z "$local_address" ] || tunnel_chains)
 }
 END
+if [ -n "$local_address" ]; then tunnel_up "$local_address" "$mtu"; else tunnel_down; fi
 
 accept() { nft insert rule "$@" accept comment '"trivet-pods"'; }
 closed_chains | while read -r hook family table chain; do

@@ -1,17 +1,20 @@
-/** The built-in pod network for flat networks: a bridge on each node, and a route to the pods of every other node. */
+/** The built-in pod network: a bridge on each node, and a route or a tunnel to the pods of every other node. */
 
 import type { ClusterSpec } from '../../model/cluster.ts';
 import { routeProtocol } from '../kernel-state/kernel-state.ts';
 import { shellProgram } from '../shell-program.ts';
 import { undoScript } from '../undo.ts';
+import { tunnelDevice, tunnelPort } from './tunnel.ts';
 
 export interface PodRoute {
   readonly podCidr: string;
+  /** The address of the node. */
   readonly via: string;
+  readonly tunnel?: boolean;
 }
 
 /** The content of `cniPath`. */
-export function cniConfig(podCidr: string): string {
+export function cniConfig(podCidr: string, mtu?: number): string {
   const config = {
     cniVersion: '1.0.0',
     name: 'trivet',
@@ -19,6 +22,7 @@ export function cniConfig(podCidr: string): string {
       {
         type: 'bridge',
         bridge: 'cni0',
+        mtu,
         isGateway: true,
         // kubeadm reset leaves the bridge of an earlier cluster, with an address of another range: no pod would start.
         forceAddress: true,
@@ -38,13 +42,21 @@ export function podRoutes(
   { podSubnet, serviceSubnet }: Pick<ClusterSpec['network'], 'podSubnet' | 'serviceSubnet'>,
   own: string,
   others: readonly PodRoute[],
+  end?: { readonly address: string; readonly mtu: number },
 ): string {
-  return `# Written by trivet.\ncluster ${podSubnet}\nself ${own}\nservices ${serviceSubnet}\n${others.map(({ podCidr, via }) => `route ${podCidr} via ${via}\n`).join('')}`;
+  const lines = others.map(({ podCidr, via, tunnel }) => `${tunnel ? 'peer' : 'route'} ${podCidr} via ${via}\n`);
+  const tunnel = end === undefined ? '' : `tunnel ${end.address} mtu ${end.mtu}\n`;
+  return `# Written by trivet.\ncluster ${podSubnet}\nself ${own}\nservices ${serviceSubnet}\n${tunnel}${lines.join('')}`;
 }
 
 /** A program for sh: sets the kernel's routes as the file lists them. */
 export function podRoutesProgram(routesFile: string): string {
-  return shellProgram('components/pod-network/pod-routes.sh', { routes: routesFile, protocol: routeProtocol });
+  return shellProgram('components/pod-network/pod-routes.sh', {
+    routes: routesFile,
+    protocol: routeProtocol,
+    device: tunnelDevice,
+    port: tunnelPort,
+  });
 }
 
 /** Removes the kernel state. Otherwise a pod's bridge port would stay until the last socket in the pod has timed out. */
@@ -52,9 +64,11 @@ export const undoPodNetwork = undoScript(
   `ip route flush proto 201 2> /dev/null
 nft delete table ip trivet-pods 2> /dev/null
 for port in $(ip -o link show master cni0 2> /dev/null | cut -d : -f 2 | cut -d @ -f 1); do ip link delete "$port"; done
+ip link delete ${tunnelDevice} 2> /dev/null
 ip link delete cni0 2> /dev/null`,
   `ip route show proto 201 2> /dev/null
 if nft list table ip trivet-pods > /dev/null 2>&1; then echo 'nftables table ip trivet-pods'; fi
+ip -o link show ${tunnelDevice} 2> /dev/null
 ip -o link show cni0 2> /dev/null`,
 );
 

@@ -55,6 +55,10 @@ const ofStatus: Readonly<Record<string, Explanation>> = {
     means: 'An admission webhook with failurePolicy: Fail is down, so the apiserver refuses every write that the webhook should see.',
     see: 'kubectl get validatingwebhookconfigurations,mutatingwebhookconfigurations',
   },
+  'pod-traffic': {
+    means: 'Nodes are Ready, but pods do not reach those on other nodes, or the DNS.',
+    see: 'ip route show proto 201; tcpdump -ni any port 53 or udp port 8472',
+  },
   leaders: { means: 'No new pods are scheduled, or no controllers work.', see: 'kubectl -n kube-system get leases' },
 };
 

@@ -100,7 +100,7 @@ export function healthy(host: Host): SurveyedHost {
     },
     kernel: {
       release: '6.12.0',
-      features: { overlay: 'present', br_netfilter: 'loadable', nf_tables: 'loadable', ip_vs: 'absent' },
+      features: { overlay: 'present', br_netfilter: 'loadable', nf_tables: 'loadable', ip_vs: 'absent', vxlan: 'loadable' },
       cgroupVersion: 2,
       memoryCgroup: true,
       sysctls: [{ name: 'net.ipv4.ip_forward', value: '0', writable: true }],

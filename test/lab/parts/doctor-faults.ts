@@ -286,6 +286,7 @@ export const doctorFaults: readonly DoctorFault[] = [
     plant: "nft add table ip filter; nft 'add chain ip filter FORWARD { type filter hook forward priority 0; policy drop; }'",
     undo: 'nft delete table ip filter',
     check: 'forwarding',
+    also: ['pod-traffic'],
     says: /the firewall drops forwarded packets \(ip filter FORWARD\)/,
   },
   {

@@ -24,7 +24,7 @@ const small: Partial<SurveyedHost> = {
   },
   kernel: {
     release: '6.12.0',
-    features: { overlay: 'absent', br_netfilter: 'absent', nf_tables: 'absent', ip_vs: 'absent' },
+    features: { overlay: 'absent', br_netfilter: 'absent', nf_tables: 'absent', ip_vs: 'absent', vxlan: 'absent' },
     cgroupVersion: 1,
     memoryCgroup: false,
     sysctls: [{ name: 'net.bridge.bridge-nf-call-iptables', value: '', writable: false }],

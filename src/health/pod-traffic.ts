@@ -1,0 +1,84 @@
+/** Check: on every node of the built-in pod network, a pod reaches the DNS pods of other nodes, and their Service. */
+
+import { cniPath } from '../components/host/cluster-traces.ts';
+import { type Reach, reachable } from '../components/host/reachable.ts';
+import { apiList } from '../components/kubeadm/api-list.ts';
+import { tunnelDevice, tunnelPeers, tunnelPort } from '../components/pod-network/tunnel.ts';
+import { shellProgram } from '../components/shell-program.ts';
+import type { Check, CheckInput, Problem } from '../model/check.ts';
+import { isAdopted, masters, nodes } from '../model/cluster.ts';
+import type { Fact, ReadFact } from '../model/fact.ts';
+import type { Host } from '../model/host.ts';
+import { valueOrReason } from './cluster-facts.ts';
+
+interface Slice {
+  readonly endpoints?: readonly { addresses: readonly string[]; nodeName?: string; conditions?: { ready?: boolean } }[] | null;
+}
+
+interface DnsPod {
+  readonly address: string;
+  readonly host: Host;
+}
+
+/** Reports nothing about hosts or an API that do not answer: other checks do. */
+export const podTraffic: Check = {
+  name: 'pod-traffic',
+  run: async (input) => {
+    const { cluster, hosts, read } = input;
+    if (cluster.network.podNetwork.kind !== 'builtin' || isAdopted(cluster)) return [];
+    const present = nodes({ ...cluster, hosts });
+    const tunnels = new Map(await Promise.all(present.map(async (host) => [host, await valueOrReason(read(host, tunnelPeers))] as const)));
+    const answering = present.filter((host) => typeof tunnels.get(host) === 'object');
+    const { pods, service } = await dnsOf({ ...input, hosts: answering });
+    if (pods.length === 0) return [];
+    const found = answering.map((host) => problemsOn(host, pods.filter((pod) => pod.host !== host).slice(0, 3), service, read));
+    return (await Promise.all(found)).flat();
+  },
+};
+
+async function dnsOf({ cluster, hosts, read }: CheckInput): Promise<{ pods: readonly DnsPod[]; service: readonly string[] }> {
+  const [master] = masters({ ...cluster, hosts });
+  const list = async <Item>(path: string) => {
+    const found = master && (await valueOrReason(read(master, apiList<Item>(path))));
+    return typeof found === 'object' && found.kind === 'listed' ? found.items : [];
+  };
+  const [slices, services] = await Promise.all([
+    list<Slice>('/apis/discovery.k8s.io/v1/namespaces/kube-system/endpointslices?labelSelector=kubernetes.io/service-name%3Dkube-dns'),
+    list<{ spec: { clusterIP: string } }>('/api/v1/namespaces/kube-system/services?fieldSelector=metadata.name%3Dkube-dns'),
+  ]);
+  const ready = slices.flatMap(({ endpoints }) => endpoints ?? []).filter(({ conditions }) => conditions?.ready);
+  const pods = ready.flatMap(({ addresses: [address], nodeName }) => {
+    const host = hosts.find(({ name }) => name === nodeName);
+    return host === undefined || address === undefined ? [] : [{ address, host }];
+  });
+  // The Service leads to the pod of a dead node, too, until Kubernetes notices.
+  return { pods, service: pods.length < ready.length ? [] : services.map(({ spec }) => spec.clusterIP) };
+}
+
+async function problemsOn(host: Host, pods: readonly DnsPod[], service: readonly string[], read: ReadFact): Promise<readonly Problem[]> {
+  const outcomes = await valueOrReason(read(host, fromPod([...pods.map(({ address }) => address), ...service])));
+  if (typeof outcomes === 'string') return [];
+  const outcomeOf = (address: string) => outcomes.find((one) => one.address === address)?.outcome;
+  const common = { severity: 'error', check: 'pod-traffic', host: host.name } as const;
+  const lost = pods.find(({ address }) => outcomeOf(address) === 'silent');
+  if (lost !== undefined) {
+    const remedy = (await read(host, tunnelPeers)).has(lost.host.internalAddress)
+      ? `admit UDP port ${tunnelPort} between the nodes, in their firewalls and security groups: it carries the tunnel ${tunnelDevice}`
+      : 'if the network drops packets with the addresses of pods, as clouds do, set spec.network.tunnel: always and run trivet up; trivet doctor finds firewalls on the hosts';
+    return [{ ...common, message: `its pods do not reach those on ${lost.host.name} (${lost.address}, port 53)`, remedy, lasting: true }];
+  }
+  return service
+    .filter((address) => (outcomeOf(address) ?? 'open') !== 'open')
+    .map((address) => ({
+      ...common,
+      message: `its pods do not reach the Service of the DNS (${address}, port 53)`,
+      remedy: `see why kube-proxy does not forward it: kubectl -n kube-system logs -l k8s-app=kube-proxy --prefix; on ${host.name}: sysctl net.bridge.bridge-nf-call-iptables`,
+    }));
+}
+
+/** Empty on a node without the built-in network, or without a free address. */
+function fromPod(addresses: readonly string[]): Fact<readonly Reach[]> {
+  const { name, argv, parse } = reachable(addresses.map((address) => ({ address, port: 53 })));
+  const program = shellProgram('components/pod-network/as-pod.sh', { cni: cniPath });
+  return { name: `as-pod ${name}`, argv: ['unshare', '--net', 'sh', '-c', program, 'as-pod', ...argv], slow: true, parse };
+}
