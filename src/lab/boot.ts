@@ -56,7 +56,8 @@ export async function bootHost(input: BootInput): Promise<void> {
 }
 
 async function nspawnStart({ lab, host, cgroups }: BootInput): Promise<Start> {
-  await checkThere(lab, lab.image);
+  const image = lab.images?.[host.release ?? ''] ?? lab.image;
+  await checkThere(lab, image);
   const id = labHostId(lab.name, host.name);
   const { directory, upper, work, root } = hostDirectories(lab.name, host.name);
   const disk = lab.etcdDiskMb !== undefined && hasEtcdDisk(host) ? etcdDisk(lab.name, host.name) : undefined;
@@ -70,7 +71,7 @@ async function nspawnStart({ lab, host, cgroups }: BootInput): Promise<Start> {
     binds: [...binds.filter(({ path }) => disk?.binds.every((bind) => bind.path !== path) ?? true), ...(disk?.binds ?? [])],
     initArguments: cgroups.nspawn.initArguments,
   });
-  const overlay = `lowerdir=${lab.image},upperdir=${upper},workdir=${work}`;
+  const overlay = `lowerdir=${image},upperdir=${upper},workdir=${work}`;
   return {
     argv: [
       ...['unshare', '--mount', '--propagation', 'slave', '--', ...(disk?.before ?? [])],

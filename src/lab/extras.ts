@@ -2,7 +2,7 @@
 
 import { hostScript } from '../local/host-script.ts';
 import { Failure } from '../model/failure.ts';
-import { type LabHost, labNetwork } from './lab-plan.ts';
+import { gatewayOf, type LabHost, labNetwork } from './lab-plan.ts';
 import { labSshCommand } from './lab-ssh.ts';
 import { runInLab } from './run-in-lab.ts';
 
@@ -49,8 +49,7 @@ export function packagesOfExtras(names: readonly string[]): readonly string[] {
 /** The host must be reachable. Skips what is set up already. Throws LAB. */
 export async function setUpExtras(lab: string, host: LabHost, names: readonly string[], signal: AbortSignal | undefined): Promise<void> {
   if (names.length === 0) return;
-  const { prefixLength, controller } = labNetwork;
-  const argv = labSshCommand(lab, host, ['sh', '-s', `${host.address}/${prefixLength}`, controller, ...names]);
+  const argv = labSshCommand(lab, host, ['sh', '-s', `${host.address}/${labNetwork.prefixLength}`, gatewayOf(host), ...names]);
   const { code, stderr } = await runInLab(lab, argv, {
     stdin: hostScript('lab/extras.sh'),
     timeoutSeconds: 600,

@@ -4,15 +4,17 @@ import { randomBytes } from 'node:crypto';
 import { chmod, mkdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { hasEtcdDisk, makeEtcdImage } from './etcd-disk.ts';
+import type { Release } from './image-recipe.ts';
 import { boundDirectories, hostDirectories, hostDirectoriesIn, labDirectories } from './lab-directories.ts';
 import type { LabHost } from './lab-plan.ts';
+import { hasCgroupV1 } from './local-cgroups.ts';
 import { runTool } from './run-tool.ts';
 
 /** Creates the disk if it does not exist, and replaces an incomplete one. */
 export async function ensureHostDisk(
   lab: string,
   host: LabHost,
-  { etcdDiskMb }: { readonly etcdDiskMb?: number | undefined } = {},
+  { etcdDiskMb, release = 'trixie' }: { readonly etcdDiskMb?: number | undefined; readonly release?: Release } = {},
 ): Promise<void> {
   const { directory } = hostDirectories(lab, host.name);
   const there = await stat(directory).then(
@@ -35,6 +37,11 @@ export async function ensureHostDisk(
   await writeFile(join(upper, 'etc/hostname'), `${host.name}\n`);
   await writeFile(join(upper, 'etc/hosts'), `127.0.0.1 localhost\n::1 localhost ip6-localhost\n${host.address} ${host.name}\n`);
   await writeFile(join(upper, 'etc/machine-id'), `${randomBytes(16).toString('hex')}\n`, { mode: 0o444 });
+  // In a container on cgroup v1, an older systemd may miss that the last process of a unit has ended, and then waits for the whole timeout.
+  if (release !== 'trixie' && (await hasCgroupV1())) {
+    await mkdir(join(upper, 'etc/systemd/system.conf.d'), { recursive: true });
+    await writeFile(join(upper, 'etc/systemd/system.conf.d/10-lab.conf'), '[Manager]\nDefaultTimeoutStopSec=5s\n');
+  }
   const hostKey = join(upper, 'etc/ssh/ssh_host_ed25519_key');
   await runTool(['ssh-keygen', '-q', '-t', 'ed25519', '-N', '', '-C', host.name, '-f', hostKey]);
   await mkdir(join(upper, 'root/.ssh'), { recursive: true, mode: 0o700 });

@@ -3,7 +3,8 @@
 import { createHash } from 'node:crypto';
 import { hostScript } from '../local/host-script.ts';
 
-export const releases = ['trixie', 'bookworm'] as const;
+/** Debian 13, 12 and 11; and Debian 12 as a stand-in for other distributions: see strip-image.sh. */
+export const releases = ['trixie', 'bookworm', 'bullseye', 'stripped'] as const;
 export type Release = (typeof releases)[number];
 
 export interface ImageRecipe {
@@ -92,7 +93,8 @@ export const removedPaths = [
 
 /** Returns the directory name of the image in the cache, which depends on the recipe. */
 export function imageName(recipe: ImageRecipe): string {
-  const all = [minimalPackages, maskedUnits, imageFiles, removedPaths, [...recipe.packages].sort()];
+  const stripping = recipe.release === 'stripped' ? [hostScript('lab/strip-image.sh')] : [];
+  const all = [minimalPackages, maskedUnits, imageFiles, removedPaths, [...recipe.packages].sort(), ...stripping];
   const digest = createHash('sha256').update(JSON.stringify(all)).digest('hex').slice(0, 12);
   return `${recipe.release}-${recipe.packages.length === 0 ? 'minimal' : 'prepared'}-${digest}`;
 }

@@ -4,6 +4,7 @@ import { chmod, glob, mkdir, readFile, rename, rm, writeFile } from 'node:fs/pro
 import { basename, dirname, isAbsolute, join } from 'node:path';
 import { cacheDirectory } from '../local/directories.ts';
 import { exists } from '../local/exists.ts';
+import { hostScript } from '../local/host-script.ts';
 import type { Emit } from '../model/event.ts';
 import { buildSandbox } from './build-sandbox.ts';
 import { type ImageRecipe, imageFiles, imageName, maskedUnits, minimalPackages, preparationUnit, removedPaths } from './image-recipe.ts';
@@ -20,8 +21,9 @@ export async function cachedImage(recipe: ImageRecipe, context: Context): Promis
   const images = join(cacheDirectory(), 'images');
   const image = join(images, imageName(recipe));
   if (await exists(image)) return image;
-  // An image with packages is based on the minimal one, which has its own lock.
-  const minimal = recipe.packages.length === 0 ? undefined : await cachedImage({ ...recipe, packages: [] }, context);
+  // The image that this one is based on has its own lock.
+  const base = baseOf(recipe);
+  const minimal = base && (await cachedImage(base, context));
   const onWait = () =>
     context.emit({
       kind: 'progress',
@@ -30,6 +32,11 @@ export async function cachedImage(recipe: ImageRecipe, context: Context): Promis
       usualSeconds: 75,
     });
   return withLock(`${image}.lock`, () => buildUnlessThere(recipe, { image, minimal, context }), { onWait, signal: context.signal });
+}
+
+function baseOf(recipe: ImageRecipe): ImageRecipe | undefined {
+  if (recipe.release === 'stripped') return { ...recipe, release: 'bookworm' };
+  return recipe.packages.length === 0 ? undefined : { ...recipe, packages: [] };
 }
 
 async function buildUnlessThere(
@@ -49,6 +56,9 @@ async function buildUnlessThere(
       usualSeconds: 75,
     });
     await debootstrap(recipe.release, partial, log, context.signal);
+  } else if (recipe.release === 'stripped') {
+    await runTool(['cp', '-a', '--reflink=auto', minimal, partial], { logFile: log, ...withSignal(context.signal) });
+    await runTool(['sh', '-c', hostScript('lab/strip-image.sh'), 'strip-image', partial], { logFile: log });
   } else {
     context.emit({
       kind: 'progress',

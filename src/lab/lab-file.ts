@@ -19,6 +19,8 @@ const schema = z.object({
   extras: z.array(z.string()).readonly().optional(),
   /** Directory of the root file system. */
   image: z.string(),
+  /** The same by release, for hosts that name one. */
+  images: z.record(z.string(), z.string()).optional(),
   bundle: z.string().optional(),
   /** For hosts with their own kernel. */
   kernel: z
@@ -40,6 +42,8 @@ const schema = z.object({
         role: z.enum(['master', 'worker', 'etcd', 'lb']),
         // Absent in files of older versions, which had no other kind.
         kind: z.enum(hostKinds).default('nspawn'),
+        release: z.enum(releases).optional(),
+        filterSources: z.boolean().optional(),
       }),
     )
     .readonly(),

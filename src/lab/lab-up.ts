@@ -19,7 +19,7 @@ import { checkClaim, claimLab, labLockFile } from './lab-claims.ts';
 import { labDirectories } from './lab-directories.ts';
 import { type Lab, readLabFile, writeLabFile } from './lab-file.ts';
 import { checkLabName, labHostId } from './lab-names.ts';
-import { type LabHost, type LabShape, planHosts } from './lab-plan.ts';
+import { gatewayOf, type LabHost, type LabShape, labNetwork, planHosts } from './lab-plan.ts';
 import { waitForSsh } from './lab-ssh.ts';
 import { hasCgroupV1, localCgroups } from './local-cgroups.ts';
 import { withLock } from './local-lock.ts';
@@ -73,7 +73,10 @@ async function bringUp(input: LabUpInput, hosts: readonly LabHost[]): Promise<La
   if (earlier !== undefined) checkShape(earlier, input, hosts);
   const { release = 'trixie', packages = [] } = input;
   const recipe = { release, packages: [...packages, ...packagesOfExtras(extras)] };
-  const image = earlier?.image ?? (await cachedImage(recipe, { emit, signal }));
+  const images = { ...earlier?.images };
+  for (const { release: own } of hosts)
+    if (own !== undefined) images[own] ??= await cachedImage({ ...recipe, release: own }, { emit, signal });
+  const image = earlier?.image ?? Object.values(images)[0] ?? (await cachedImage(recipe, { emit, signal }));
   const kernel = earlier?.kernel ?? (await kernelOf(hosts, recipe, { emit, signal }));
   signal?.throwIfAborted();
   await claimLab(name);
@@ -90,13 +93,14 @@ async function bringUp(input: LabUpInput, hosts: readonly LabHost[]): Promise<La
     packages,
     ...(extras.length > 0 && { extras }),
     image,
+    ...(Object.keys(images).length > 0 && { images }),
     ...optional,
     machines: hosts,
   };
   await writeLabFile(lab);
   await ensureKey(directories.key);
   await ensureSwitch(name);
-  for (const host of hosts) await ensureHostDisk(name, host, diskOf(input));
+  for (const host of hosts) await ensureHostDisk(name, host, { ...diskOf(input), release: host.release ?? release });
   const knownHosts = await Promise.all(hosts.map((host) => knownHostsLine(name, host)));
   await writeFile(directories.knownHosts, `${knownHosts.join('\n')}\n`);
   if (bundle !== earlier?.bundle || !(await exists(directories.clusterFile)))
@@ -164,7 +168,9 @@ function checkShape(lab: Lab, input: LabUpInput, hosts: readonly LabHost[]): voi
   const text = (value: Pick<Lab, 'machines' | 'release' | 'packages' | 'extras' | 'etcdDiskMb'>) =>
     [
       value.machines.map(({ name, kind }) => (kind === 'uml' ? `${name} (own kernel)` : name)).join(' '),
-      `Debian ${value.release}`,
+      value.machines.flatMap(({ release }) => release ?? []).join(' ') || `Debian ${value.release}`,
+      ...(value.machines.some((host) => gatewayOf(host) !== labNetwork.controller) ? ['two subnets'] : []),
+      ...(value.machines.some(({ filterSources }) => filterSources) ? ['filtered sources'] : []),
       ...value.packages,
       ...(value.extras ?? []).map((extra) => `with ${extra}`),
       ...(value.etcdDiskMb === undefined ? [] : [`disks of ${value.etcdDiskMb} MB for etcd`]),

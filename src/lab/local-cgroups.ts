@@ -24,5 +24,6 @@ export async function localCgroups(): Promise<Cgroups> {
 export function parseCgroupMounts(mounts: string): { readonly v1: readonly string[]; readonly v2: readonly string[] } {
   const fields = mounts.split('\n').map((line) => line.split(' '));
   const of = (type: string) => fields.flatMap(([, path, kind]) => (kind === type && path !== undefined ? [path] : []));
-  return { v1: of('cgroup'), v2: of('cgroup2') };
+  // A program may have mounted a hierarchy of its own beside v2, as some VPNs do.
+  return { v1: of('cgroup2').includes('/sys/fs/cgroup') ? [] : of('cgroup'), v2: of('cgroup2') };
 }

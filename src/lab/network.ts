@@ -3,7 +3,7 @@
 import { readdir } from 'node:fs/promises';
 import { runLocal } from '../local/run-local.ts';
 import { labHostId, switchNamespace } from './lab-names.ts';
-import { hardwareAddress, type LabHost, labNetwork } from './lab-plan.ts';
+import { gatewayOf, hardwareAddress, type LabHost, labNetwork } from './lab-plan.ts';
 import { runTool, toolPath } from './run-tool.ts';
 
 const { controller, prefixLength } = labNetwork;
@@ -14,7 +14,9 @@ export async function ensureSwitch(lab: string): Promise<void> {
   if (await linkIsUp(namespace, 'br0')) return;
   await addNamespace(namespace);
   // Bridged traffic must bypass the switch's packet filter. Forwarding lets connections to the outside fail immediately as unreachable.
-  const settings = 'echo 0 > /proc/sys/net/bridge/bridge-nf-call-iptables; echo 1 > /proc/sys/net/ipv4/ip_forward';
+  // Redirects would make neighbours of the hosts of two subnets.
+  const settings =
+    'cd /proc/sys/net; echo 1 > ipv4/ip_forward; echo 0 | tee bridge/bridge-nf-call-iptables ipv4/conf/*/send_redirects > /dev/null';
   await runTool(['ip', 'netns', 'exec', namespace, 'sh', '-c', `{ ${settings}; } 2> /dev/null; true`]);
   await batch(namespace, [
     'link set lo up',
@@ -43,8 +45,17 @@ export async function connectHost(lab: string, host: LabHost): Promise<void> {
     'link set lo up',
     `address add ${host.address}/${prefixLength} dev eth0`,
     'link set eth0 up',
-    `route add default via ${controller}`,
+    `route add default via ${gatewayOf(host)}`,
   ]);
+  if (gatewayOf(host) !== controller) await batch(switchNamespace(lab), [`address replace ${gatewayOf(host)}/${prefixLength} dev br0`]);
+  if (host.filterSources) await filterSources(lab, host);
+}
+
+async function filterSources(lab: string, { name, address }: LabHost): Promise<void> {
+  const rules = `table bridge ${name} { chain in { type filter hook prerouting priority 0; }; }
+flush table bridge ${name}
+add rule bridge ${name} in iifname "${name}" ip saddr != ${address} ip saddr != ${labNetwork.vip} drop\n`;
+  await runTool(['ip', 'netns', 'exec', switchNamespace(lab), 'nft', rules]);
 }
 
 /** Disconnects the cable at the switch: no further frame of the host arrives anywhere. */

@@ -23,6 +23,9 @@ export interface UpOptions {
   readonly etcd: number;
   readonly lb: number;
   readonly lbKernel: 'shared' | 'own';
+  readonly os?: readonly string[];
+  readonly subnets: number;
+  readonly filterSources?: boolean;
   readonly etcdDisk?: number;
   readonly bundle?: string;
   readonly package?: readonly string[];

@@ -30,6 +30,9 @@ const up: Subcommand = {
         'size of a separate disk for etcd (default: etcd uses the disk of this computer)',
         flags.number('It must be a number of MB, such as 512.', 0, 99_999),
       )
+      .option('--os <names>', 'systems that the hosts take in turn: trixie (default), bookworm, bullseye, stripped', flags.commaList)
+      .option('--subnets <n>', '2 puts the workers behind a router', flags.number('It must be 1 or 2.', 1, 2), 1)
+      .option('--filter-sources', 'drop packets whose source is not the address of their host, as clouds do')
       .option('--bundle <path>', 'offline bundle to name in the cluster file')
       .option('--package <name...>', 'Debian packages that the hosts have from the start, such as tcpdump')
       .option(
