@@ -19,6 +19,7 @@ curl() {
 nft() {
   case $1 in
     -f) case $(cat) in *'timeout 8s'*) report shut ;; esac ;;
+    --version) echo 'nftables v1.1.3' ;;
     *) report open ;;
   esac
 }

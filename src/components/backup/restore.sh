@@ -1,7 +1,7 @@
 #!/bin/sh
 # Rebuilds the control plane's data on this host from a backup. All hosts run each verb before any host runs the next one.
 # Usage: restore prepare FILE | restore stop | restore switch | restore disarm | restore found FILE
-# uses: deadline.sh backup/scratch-etcd.sh
+# uses: nft-key.sh deadline.sh backup/scratch-etcd.sh
 set -eu
 : "${id:?of this restore}" "${directory:?of the backups}" "${name:?of this host}"
 : "${data?directory of etcd, or empty}" "${owner?}" "${peer_url?}" "${pki?of etcd}" "${members?name=URL,…}" "${bump:?added to the revision}"
@@ -117,9 +117,9 @@ replace_encryption() {
 # for each of them. Refused connections end this check at once. The kernel ends the refusal after 15 s, whatever happens here.
 refuse_peers() {
   trap accept_peers EXIT
-  nft -f - << 'END' || true
+  nft -f - << END || true
 table inet trivet-restore {
-  set shut { type inet_service; flags timeout; }
+  set shut { $(nft_key 'tcp dport' inet_service); flags timeout; }
   chain input {
     type filter hook input priority -10;
     iifname != "lo" tcp dport @shut reject with tcp reset

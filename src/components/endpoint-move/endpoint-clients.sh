@@ -3,6 +3,7 @@
 #   --count         counts new connections from now on: most clients do not stay connected, such as one that checks something every minute
 #   --counts        exits 0 if they are counted
 #   --close UNIT…   closes the connections, and stops the units that would accept new ones
+# uses: nft-key.sh
 set -u
 : "${address:?}" "${ports:?}" "${table:?in nftables, family inet}" "${quiet:?seconds without a new connection}"
 chain="to-$address-$(echo "$ports" | tr ' ' -)-${quiet}s"
@@ -18,8 +19,8 @@ case ${1-} in
 table inet $table
 delete table inet $table
 table inet $table {
-  set recent { type ipv4_addr; flags dynamic,timeout; timeout ${quiet}s; elements = { 0.0.0.0 } }
-  set today { type ipv4_addr; flags dynamic,timeout; timeout 24h; }
+  set recent { $(nft_key 'ip saddr' ipv4_addr); flags dynamic,timeout; timeout ${quiet}s; elements = { 0.0.0.0 } }
+  set today { $(nft_key 'ip saddr' ipv4_addr); flags dynamic,timeout; timeout 24h; }
   chain $chain {
     type filter hook prerouting priority -300; policy accept;
     $rule

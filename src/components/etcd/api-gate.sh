@@ -1,7 +1,7 @@
 #!/bin/sh
 # Closes the apiserver on this host to clients while it has no etcd and another control-plane node has.
 # The reasons and measurements are in docs/decisions/0017-a-gate-before-an-apiserver-without-etcd.md.
-# uses: ask-while.sh
+# uses: nft-key.sh ask-while.sh
 set -u
 : "${address:?}" "${port:?}" "${peers:?the other control-plane nodes}" "${table:?in nftables, family inet}"
 clock=${clock:-/proc/uptime}
@@ -68,7 +68,7 @@ nft -f - << END || exit 1
 table inet $table
 delete table inet $table
 table inet $table {
-  set shut { type inet_service; flags timeout; }
+  set shut { $(nft_key 'tcp dport' inet_service); flags timeout; }
   chain in { type filter hook input priority -10; policy accept; iif != lo tcp dport @shut reject with tcp reset; }
   # For a balancer on this host. Connections of root pass: the kubelet and the controllers know no other apiserver.
   chain out { type filter hook output priority -10; policy accept; oif lo meta skuid != 0 tcp dport @shut reject with tcp reset; }

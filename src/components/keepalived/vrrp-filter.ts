@@ -18,9 +18,9 @@ delete table inet ${vrrpFilterTable}
 table inet ${vrrpFilterTable} {
     chain input {
         type filter hook input priority -10; policy accept;
-        # Protocol 112 is VRRP; its second byte is the router id.
-        meta nfproto ipv4 meta l4proto 112 @th,8,8 ${virtualRouterId} ${others}drop
-        meta nfproto ipv6 meta l4proto 112 @th,8,8 ${virtualRouterId} drop
+        # Protocol 112 is VRRP; its second byte is the router id. In another order, nft 0.9 crashes on reading this.
+        @th,8,8 ${virtualRouterId} meta l4proto 112 meta nfproto ipv4 ${others}drop
+        @th,8,8 ${virtualRouterId} meta l4proto 112 meta nfproto ipv6 drop
     }
 }
 `;

@@ -12,5 +12,5 @@ for p in /proc/[0-9]*; do
       ;;
   esac
 done 2> /dev/null
-for t in 'ip kube-proxy' 'ip6 kube-proxy'; do if nft list table $t > /dev/null 2>&1; then echo "nftables table $t"; fi; done
+for t in 'ip kube-proxy' 'ip6 kube-proxy'; do if nft list table $t > /dev/null 2>&1; then echo "nftables table $t"; elif [ $? -gt 128 ]; then echo "perhaps nftables table $t: nft crashes"; fi; done
 nft list ruleset 2> /dev/null | grep -o 'chain KUBE-[A-Z0-9-]*' | sort -u

@@ -146,7 +146,8 @@ true
 `,
       gone: `command -v nft > /dev/null || exit 0
 for family in inet arp netdev; do
-  if nft list table $family ${drillTable} > /dev/null 2>&1; then echo "the nftables table $family ${drillTable} still exists"; exit 1; fi
+  if nft list table $family ${drillTable} > /dev/null 2>&1; then echo "the nftables table $family ${drillTable} still exists"; exit 1
+  elif [ $? -gt 128 ]; then echo "nft crashes, and cannot tell whether its table $family ${drillTable} is gone"; exit 1; fi
 done
 `,
     };

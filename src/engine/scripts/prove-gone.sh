@@ -8,7 +8,8 @@ left=$(
   done
   systemctl list-units --plain --no-legend --state=active,activating,deactivating 'trivet-*' 2> /dev/null |
     while read -r unit _; do echo "unit $unit"; done | grep -v ' trivet-care'
-  nft list tables 2> /dev/null | grep ' trivet-' | grep -v ' trivet-care'
+  tables=$(nft list tables 2> /dev/null) || [ $? -lt 128 ] || echo 'perhaps nftables tables: nft crashes on rules of a newer nft; update it, or reboot'
+  printf '%s\n' "$tables" | grep ' trivet-' | grep -v ' trivet-care'
   for process in /proc/[0-9]*; do
     program=$(readlink "$process/exe") || continue
     # reset itself may run from a program that it removes.

@@ -90,24 +90,18 @@ function madeTo(service: Address): NftRule {
   };
 }
 
+/** In turn: each rule takes its share of what those before it leave. A map would be shorter, but crashes an older nft that reads it. */
 function destination(service: Address, backends: readonly Address[]): readonly NftRule[] {
   const { text, shown } = arriving(service);
   const family = nftFamily(service);
-  const [first] = backends;
-  if (first === undefined) return [];
-  if (backends.length === 1) {
-    const to = family === 'ip6' ? `[${first.ip}]:${first.port}` : `${first.ip}:${first.port}`;
-    return [{ text: `${text} dnat to ${to}`, shown: [...shown, { dnat: { addr: first.ip, port: first.port } }] }];
-  }
-  const elements = backends.map(({ ip, port }, index) => `${index} : ${ip} . ${port}`).join(', ');
-  const set = backends.map(({ ip, port }, index) => [index, { concat: [ip, port] }]);
-  const key = { numgen: { mode: 'inc', mod: backends.length, offset: 0 } };
-  return [
-    {
-      text: `${text} dnat ${family} to numgen inc mod ${backends.length} map { ${elements} }`,
-      shown: [...shown, { dnat: { family, addr: { map: { key, data: { set } } } } }],
-    },
-  ];
+  return backends.map(({ ip, port }, index) => {
+    const left = backends.length - index;
+    const turn = left === 1 ? [] : [match({ numgen: { mode: 'inc', mod: left, offset: 0 } }, 0)];
+    return {
+      text: `${text}${left === 1 ? '' : ` numgen inc mod ${left} 0`} dnat to ${family === 'ip6' ? `[${ip}]` : ip}:${port}`,
+      shown: [...shown, ...turn, { dnat: { addr: ip, port } }],
+    };
+  });
 }
 
 /** Masquerades connections whose source the backend cannot reach: other namespaces, and the VIP. Others keep theirs for audit logs. */
