@@ -22,7 +22,7 @@ export async function npmPackage(root, output) {
   }
 }
 
-const launcher = ['installed.sh', 'progress.sh', 'node.sh', 'node'].map((name) => `launcher/${name}`);
+const launcher = ['installed.sh', 'progress.sh', 'node.sh', 'pinned-node.sh', 'node'].map((name) => `launcher/${name}`);
 
 export async function packageDirectory(root, directory) {
   await mkdir(directory, { recursive: true });

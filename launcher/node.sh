@@ -14,18 +14,20 @@ new_enough() {
 
 ensure_node() {
   node=$(command -v node || true)
-  if ! new_enough "$node"; then
-    case $(uname -sm) in
-      'Linux x86_64') flavour=x64 ;;
-      'Linux aarch64') flavour=arm64 ;;
-      *) fail "Node 22.19 or newer is needed (found: ${node:-none}); install it and run the command again" ;;
-    esac
-    home=$cache/node/$node_version
-    node=$home/node_modules/node-linux-$flavour/bin/node
-    new_enough "$node" || { mkdir -p "$cache" "$logs" && locked node install_node; }
-  fi
+  new_enough "$node" || ensure_pinned_node
   PATH=$(dirname "$node"):$PATH
   export PATH
+}
+
+ensure_pinned_node() {
+  case $(uname -sm) in
+    'Linux x86_64') flavour=x64 ;;
+    'Linux aarch64') flavour=arm64 ;;
+    *) fail "Node 22.19 or newer is needed (found: ${node:-none}); install it and run the command again" ;;
+  esac
+  home=$cache/node/$node_version
+  node=$home/node_modules/node-linux-$flavour/bin/node
+  new_enough "$node" || { mkdir -p "$cache" "$logs" && locked node install_node; }
 }
 
 install_node() {

@@ -39,13 +39,22 @@ export async function careExecutable({ emit = () => undefined, signal }: Options
   return withBuildLock(join(parts, 'executable'), { emit, signal }, async () => {
     const part = await cachedPart(parts, 'executable', inputs, async (directory) => {
       emit({ kind: 'progress', task: 'executable', message: 'building the trivet executable for the hosts', usualSeconds: 7 });
-      await run([process.execPath, script.path, directory], signal);
+      await run([await pinnedNode(emit, signal), script.path, directory], signal);
     });
     const file = part.files.trivet;
     if (file === undefined) throw new Failure('INTERNAL', `${part.directory}/trivet is missing`);
     await removeOld(parts, part.directory);
     return { path: join(part.directory, 'trivet'), ...file, architecture: hostArchitecture() };
   });
+}
+
+/** The Node of a distribution, and newer official ones, need libraries that hosts may lack. */
+async function pinnedNode(emit: Emit, signal: AbortSignal | undefined): Promise<string> {
+  const env = { npm_config_fetch_retries: '0', npm_config_fetch_timeout: '20000' };
+  const { code, stdout } = await runLocal(['sh', join(packageRoot(), 'launcher', 'pinned-node.sh')], { env, ...(signal && { signal }) });
+  if (code === 0) return stdout.trim();
+  emit({ kind: 'warning', message: `npm could not install the Node for hosts, so they get that of this computer, ${process.version}` });
+  return process.execPath;
 }
 
 /** Returns the build script, and the files and directories that its output depends on. */

@@ -13,6 +13,7 @@ import { up } from './up.ts';
 const leavesNothing: readonly (readonly [pattern: RegExp, why: string])[] = [
   [/^machine\/(modules|sysctl)$/, 'kernel modules and sysctls remain until the next boot: other programs may use them'],
   [/^packages\/install$/, 'the receipt records the packages'],
+  [/^endpoint\/care-runs$/, 'only prints a version'],
   [/^endpoint\/balancer-servers$/, 'changes a running load balancer'],
   [/^(etcd-access\/note|fencing\/joined)$/, 'a marker in /var/lib/trivet'],
   [/^join-(masters|workers)\//, 'the first step of a join undoes all of it'],

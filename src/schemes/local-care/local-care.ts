@@ -60,6 +60,7 @@ function localCareWith(backend: CareBackend): SchemeParts {
         ? [fileStep(host, 'apiserver-patch', apiserverPatchPath, bindAddressPatch(host.internalAddress), {})]
         : []),
       programStep(cluster, host),
+      runsStep(host),
       fileStep(host, 'care-config', careConfigPath, careConfig(cluster, host, backend), { restarts: careUnitName }),
       fileStep(
         host,
@@ -75,6 +76,17 @@ function localCareWith(backend: CareBackend): SchemeParts {
         undo: undoCare(cluster.endpoint),
       },
     ],
+  };
+}
+
+function runsStep(host: Host): Step {
+  const argv = [careProgram, '--version'];
+  const hint = `it needs glibc 2.28 and libstdc++: ldd ${careProgram}. Use trivet's released executable, or a scheme other than local-care`;
+  return {
+    id: 'endpoint/care-runs',
+    host: host.name,
+    title: `check that ${careProgram} runs`,
+    action: { kind: 'command', argv, check: argv, timeoutSeconds: 60, hint },
   };
 }
 
