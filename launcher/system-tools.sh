@@ -23,7 +23,9 @@ ssh-keygen openssh-client
 nsenter util-linux
 curl curl
 skopeo skopeo
+gcc gcc
 LIST
+  [ -e /usr/include/dlfcn.h ] || missing="$missing libc6-dev"
   [ -e /usr/share/keyrings/debian-archive-keyring.gpg ] || missing="$missing debian-archive-keyring"
   [ -n "$missing" ] || return 0
   install_command="apt-get install$missing"

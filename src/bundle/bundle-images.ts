@@ -22,11 +22,7 @@ export function pauseImage({ pause }: Versions): string {
 const protocols = 'icmp 1 ICMP\ntcp 6 TCP\nudp 17 UDP\nipv6-icmp 58 IPv6-ICMP\nsctp 132 SCTP\n';
 
 /** Returns the images of each archive. The test application has its own archive, which production clusters do not load. */
-export function bundleImages(
-  programs: Programs,
-  packages: Part,
-  versions: Versions,
-): Readonly<Record<'cluster' | 'hello', readonly Image[]>> {
+export function bundleImages(programs: Programs, proxy: Part, versions: Versions): Readonly<Record<'cluster' | 'hello', readonly Image[]>> {
   const components = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler'];
   const kube: Layer = {
     name: 'kube',
@@ -42,11 +38,7 @@ export function bundleImages(
     name: 'nft',
     entries: [
       { kind: 'text', path: 'etc/protocols', text: protocols },
-      ...Object.keys(packages.files)
-        .filter((path) => path.startsWith('proxy/'))
-        .map(
-          (path): TarEntry => ({ kind: 'file', path: path.slice('proxy/'.length), source: join(packages.directory, path), mode: 0o755 }),
-        ),
+      ...Object.keys(proxy.files).map((path) => program(proxy, path, path)),
     ],
   };
   return {

@@ -1,15 +1,12 @@
 /** Builds the OCI image of trivet care for the static pod: the executable, and the programs with which it configures the kernel. */
 
-import { mkdtemp, rm } from 'node:fs/promises';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import type { CareExecutable } from '../model/cluster.ts';
 import type { BuildContext } from './build-context.ts';
 import { type Architecture, defaultRelease } from './bundle-paths.ts';
 import { cachedPart, type Part } from './cached-part.ts';
-import { download, installed } from './debian-packages.ts';
-import { debianRelease } from './debian-release.ts';
 import { writeImageArchive } from './image-archive.ts';
-import { programRoot } from './program-root.ts';
+import { withProgramRoot, writeImageRoot } from './program-root.ts';
 import type { TarEntry } from './write-tar.ts';
 
 export interface CareImageInput {
@@ -50,21 +47,9 @@ export async function writeCareImage(
 /** Builds or returns the cached files of the image, except the executable. */
 function careRoot(context: BuildContext, executable: CareExecutable, architecture: Architecture): Promise<Part> {
   const inputs = [defaultRelease, architecture, packages, programs, 'layout 1'];
-  return cachedPart(context.parts, 'care-root', inputs, async (directory) => {
-    context.emit({
-      kind: 'progress',
-      task: 'bundle',
-      message: `downloading Debian ${defaultRelease} packages for the trivet care image`,
-      usualSeconds: 20,
-    });
-    const scratch = await mkdtemp(join(context.parts, '.care-root-apt-'));
-    try {
-      const apt = await debianRelease(context, scratch, defaultRelease, architecture);
-      const debs = join(scratch, 'debs');
-      await download(apt, installed(await apt.run(['apt-get', 'install', '--simulate', ...packages])), debs);
-      await programRoot(context, { debs, programs, others: [executable.path], directory, architecture });
-    } finally {
-      await rm(scratch, { recursive: true, force: true });
-    }
-  });
+  return cachedPart(context.parts, 'care-root', inputs, (directory) =>
+    withProgramRoot(context, { part: 'care-root', architecture, packages }, (root) =>
+      writeImageRoot(root, directory, Object.fromEntries(programs.map((path) => [path, root.program(basename(path))])), [executable.path]),
+    ),
+  );
 }

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { hasCurl } from '../../test/parts/local-mirror.ts';
 import { packTar } from './bundle-tar.ts';
-import { chooseSources, hasContainerd, type OriginChoice } from './choose-sources.ts';
+import { chooseSources, type OriginChoice } from './choose-sources.ts';
 import { sampleManifest, writeSampleBundle } from './sample-bundle.ts';
 
 const scratch = mkdtempSync(join(tmpdir(), 'trivet-choose-'));
@@ -54,22 +54,10 @@ describe('chooseSources', () => {
     try {
       const { origin, messages } = await chosen({}, join(scratch, 'new'));
       expect(origin).toBe('source');
-      expect(messages).toEqual([expect.stringMatching(/because dl\.k8s\.io, github\.com, registry\.k8s\.io did not respond within 2 s/)]);
+      expect(messages).toEqual([expect.stringMatching(/because dl\.k8s\.io, github\.com, registry\.k8s\.io did not respond within 8 s/)]);
     } finally {
       if (before === undefined) delete process.env.https_proxy;
       else process.env.https_proxy = before;
     }
   });
-});
-
-test('hasContainerd: a bundle that has it keeps it', async () => {
-  const manifest = sampleManifest();
-  const containerd = { part: 'binary' as const, path: 'binaries/containerd-2.3.8-runc-1.5.4/containerd', names: ['containerd'] };
-  const output = join(scratch, 'containerd');
-  await writeSampleBundle(output, { ...manifest, files: [...manifest.files, { ...containerd, sha256: '0'.repeat(64), bytes: 1 }] });
-  expect([await hasContainerd(output), await hasContainerd(compiled), await hasContainerd(join(scratch, 'none'))]).toEqual([
-    true,
-    false,
-    false,
-  ]);
 });

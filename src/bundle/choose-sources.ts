@@ -4,7 +4,6 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { BundleFile } from '../model/bundle.ts';
 import type { Emit } from '../model/event.ts';
-import { runtimeIn } from '../versions/container-runtime.ts';
 import { manifestOf } from './bundle-tar.ts';
 import { type SourceChoice, type Sources, sourcesOf, unreachable } from './official/sources.ts';
 import { manifestName, parseManifest } from './parse-manifest.ts';
@@ -18,7 +17,7 @@ export interface OriginChoice extends SourceChoice {
 
 /**
  * Returns the servers of official releases, or undefined if Kubernetes is to be compiled. A new bundle is compiled only if one of the
- * official servers does not respond within 2 s, and neither a mirror nor a registry was chosen.
+ * official servers does not respond within 8 s, and neither a mirror nor a registry was chosen.
  */
 export async function chooseSources(
   { from, ...choice }: OriginChoice,
@@ -38,13 +37,8 @@ export async function chooseSources(
   if (origin === 'release' || choice.mirror !== undefined || choice.registry !== undefined) return sources;
   const silent = await unreachable(sources, signal);
   if (silent.length === 0) return sources;
-  say(`compiling Kubernetes, because ${silent.join(', ')} did not respond within 2 s; to download it from a mirror: --mirror daocloud`);
+  say(`compiling Kubernetes, because ${silent.join(', ')} did not respond within 8 s; to download it from a mirror: --mirror daocloud`);
   return undefined;
-}
-
-/** Whether the bundle at this path has containerd. False if there is no bundle. */
-export async function hasContainerd(path: string): Promise<boolean> {
-  return (await filesAt(path))?.some((file) => runtimeIn(file.path) !== undefined) === true;
 }
 
 /** Undefined if there is no bundle at this path. */

@@ -15,7 +15,7 @@ test('checkRuntimeTools: names what is missing before anything is compiled, and 
     message: expect.stringContaining('go1.24.4 linux/amd64 is too old'),
     remedy: expect.stringContaining('--no-containerd'),
   });
-  await expect(checkRuntimeTools(context, 'go1.26.0 linux/amd64')).rejects.toMatchObject({
+  await expect(checkRuntimeTools(context, 'go1.26.6 linux/amd64')).rejects.toMatchObject({
     code: 'TOOL_MISSING',
     message: expect.stringContaining('no C compiler'),
     remedy: expect.stringMatching(/^apt-get install gcc libc6-dev; .*--no-containerd$/),

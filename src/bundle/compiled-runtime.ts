@@ -1,47 +1,70 @@
 /** Compiles containerd, its shim, runc and the CNI plugins from Go modules. */
 
-import { copyFile, mkdir, mkdtemp, readdir, rm } from 'node:fs/promises';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { runLocal } from '../local/run-local.ts';
 import { Failure } from '../model/failure.ts';
 import { cniPlugins, cniVersion } from '../versions/cni-plugins.ts';
 import { containerRuntime } from '../versions/container-runtime.ts';
-import { isOlderMinor } from '../versions/versions.ts';
-import { type BuildContext, runBuildTool } from './build-context.ts';
+import { isOlder } from '../versions/upgrade-path.ts';
+import { defaultKubernetesVersion, minorOf } from '../versions/versions.ts';
+import type { BuildContext } from './build-context.ts';
 import { type Architecture, defaultRelease } from './bundle-paths.ts';
 import { cachedPart, type Part } from './cached-part.ts';
-import { download, installed } from './debian-packages.ts';
-import { debianRelease } from './debian-release.ts';
 import { runGo } from './go-programs.ts';
-import { runtimeFile, type SourceFile } from './source-file.ts';
+import { place, withProgramRoot } from './program-root.ts';
+import { runtimeFile, type SourceFile, sourceFile } from './source-file.ts';
 
-/** The Go version in the module of containerd. */
-const oldestGo = '1.26';
+/** The Go version in the module of crictl. */
+const oldestGo = '1.26.6';
 
 const without = 'or leave containerd out, and hosts get that of their distribution: --no-containerd';
 
 /** Throws TOOL_MISSING without a C compiler, or if Go is too old. `compiler`: from goVersion(). */
-export async function checkRuntimeTools({ signal }: BuildContext, compiler: string): Promise<void> {
-  if (isOlderMinor(compiler.replace(/^go/, ''), oldestGo)) {
-    throw new Failure('TOOL_MISSING', `${compiler} is too old: containerd ${containerRuntime.containerd} needs Go ${oldestGo}`, {
+export async function checkRuntimeTools(context: BuildContext, compiler: string): Promise<void> {
+  if (isOlder(compiler.replace(/^go| .*/g, ''), oldestGo)) {
+    throw new Failure('TOOL_MISSING', `${compiler} is too old: containerd and crictl need Go ${oldestGo}`, {
       remedy: `install Go ${oldestGo} or later, ${without}`,
     });
   }
+  const missing = await missingForC(context);
+  if (missing === undefined) return;
+  throw new Failure('TOOL_MISSING', `runc cannot be compiled: this computer has no C ${missing}`, {
+    remedy: `apt-get install gcc libc6-dev; ${without}`,
+  });
+}
+
+/** What this computer lacks to compile C. */
+export async function missingForC({ signal }: BuildContext): Promise<'compiler' | 'library' | undefined> {
   const library = await runLocal(['gcc', '-print-file-name=libc.a'], { ...(signal && { signal }) }).catch((error: unknown) => {
     if (!(error instanceof Failure) || error.code !== 'TOOL_MISSING') throw error;
     return undefined;
   });
+  if (library === undefined) return 'compiler';
   // Without libc6-dev, gcc prints only the name.
-  if (library?.stdout.startsWith('/')) return;
-  throw new Failure('TOOL_MISSING', `runc cannot be compiled: this computer has no C ${library === undefined ? 'compiler' : 'library'}`, {
-    remedy: `apt-get install gcc libc6-dev; ${without}`,
-  });
+  return library.stdout.startsWith('/') ? undefined : 'library';
 }
 
 /** Returns the files of the bundle, static programs for every distribution. */
 export async function compiledRuntime(context: BuildContext, compiler: string, architecture: Architecture): Promise<readonly SourceFile[]> {
   const parts = [await containerd(context, compiler), await runc(context, compiler, architecture), await plugins(context, compiler)];
-  return parts.flatMap((part) => Object.keys(part.files).map((name) => runtimeFile(part, name)));
+  const client = sourceFile(await crictl(context, compiler), 'crictl', { part: 'binary', path: 'binaries/crictl', names: ['crictl'] });
+  return [...parts.flatMap((part) => Object.keys(part.files).map((name) => runtimeFile(part, name))), client];
+}
+
+/** The newest one serves every minor: all have version 1 of the runtime's interface. */
+function crictl(context: BuildContext, compiler: string): Promise<Part> {
+  const [module, version] = ['sigs.k8s.io/cri-tools', `v${minorOf(defaultKubernetesVersion)}.0`];
+  const argv = [
+    'install',
+    '-v',
+    '-trimpath',
+    '-ldflags',
+    `-s -w -X ${module}/pkg/version.Version=${version}`,
+    `${module}/cmd/crictl@${version}`,
+  ];
+  return cachedPart(context.parts, 'crictl', [compiler, argv], (directory) =>
+    runGo(context, { name: 'crictl', cwd: directory, usualSeconds: 60, argv, env: { GOBIN: directory } }),
+  );
 }
 
 /** With the tags of containerd's own releases. Every pod has a shim, which is smaller without gRPC. */
@@ -91,28 +114,10 @@ async function runc(context: BuildContext, compiler: string, architecture: Archi
 
 /** libseccomp.a and its headers, from Debian. It needs no symbols of a new C library, so that any Debian can link it. */
 function seccomp(context: BuildContext, architecture: Architecture): Promise<Part> {
-  return cachedPart(context.parts, 'libseccomp', [defaultRelease, architecture], async (directory) => {
-    const scratch = await mkdtemp(join(context.parts, '.libseccomp-apt-'));
-    try {
-      const apt = await debianRelease(context, scratch, defaultRelease, architecture);
-      const needed = installed(await apt.run(['apt-get', 'install', '--simulate', 'libseccomp-dev']));
-      const debs = join(scratch, 'debs');
-      await download(
-        apt,
-        needed.filter(({ name }) => name === 'libseccomp-dev'),
-        debs,
-      );
-      const root = join(scratch, 'root');
-      await mkdir(root);
-      for (const deb of await readdir(debs)) await runBuildTool(context, ['dpkg-deb', '--extract', join(debs, deb), root], { remedy });
-      const files = await readdir(join(root, 'usr'), { recursive: true });
-      for (const file of files.filter((path) => /\/(seccomp[\w-]*\.h|libseccomp\.a)$/.test(path))) {
-        await copyFile(join(root, 'usr', file), join(directory, file.replace(/.*\//, '')));
-      }
-    } finally {
-      await rm(scratch, { recursive: true, force: true });
-    }
-  });
+  return cachedPart(context.parts, 'libseccomp', [defaultRelease, architecture], (directory) =>
+    withProgramRoot(context, { part: 'libseccomp', architecture, packages: ['libseccomp-dev'] }, async (root) => {
+      for (const path of ['usr/include/seccomp.h', 'usr/include/seccomp-syscalls.h', `${root.abi.libraries}/libseccomp.a`])
+        await place(join(root.directory, path), join(directory, basename(path)));
+    }),
+  );
 }
-
-const remedy = 'see the log';

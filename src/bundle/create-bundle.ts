@@ -13,10 +13,11 @@ import { withBuildLock } from './build-lock.ts';
 import { pauseImage } from './bundle-images.ts';
 import { buildLogPath, defaultBundlePath, defaultRelease, hostArchitecture, partsDirectory } from './bundle-paths.ts';
 import type { Part } from './cached-part.ts';
-import { chooseSources, hasContainerd, type OriginChoice } from './choose-sources.ts';
+import { chooseSources, type OriginChoice } from './choose-sources.ts';
 import { combineVersions, type VersionFiles } from './combine-versions.ts';
 import { compiledFiles } from './compiled-files.ts';
 import { type DebFile, debFile, debianPackages, neededAmong } from './debian-packages.ts';
+import { hostTools } from './host-tools.ts';
 import { officialFiles } from './official/official-files.ts';
 import type { VerifiedDirectory } from './open-bundle.ts';
 import { type SourceFile, sourceFile } from './source-file.ts';
@@ -26,15 +27,15 @@ import { isDiskFull } from './write-tar.ts';
 export interface CreateOptions extends OriginChoice {
   /** Minors (1.35) or their newest patches, or the versions of all parts; default: defaultKubernetesVersion. */
   readonly versions?: readonly (string | Versions)[];
-  /** Debian code names; kube-proxy's image contains nft from the first release. Default: trixie. */
+  /** Debian code names, for hosts that run the programs of their distribution. Default: trixie. */
   readonly releases?: readonly string[];
   /** A directory, or a file with the suffix .tar. Default: defaultBundlePath(). */
   readonly output?: string;
   /** Any text. If it differs from that of the cached packages, they are downloaded again. */
   readonly refresh?: string;
   /**
-   * Whether the bundle has containerd, runc and the CNI plugins; otherwise, hosts get those of their distribution. Default: for official releases, and where the
-   * replaced bundle has them. Compiling them takes two minutes more, and a C compiler.
+   * Whether the bundle has containerd, runc and the CNI plugins; otherwise, hosts get those of their distribution. Default: yes, unless they
+   * would have to be compiled without a C compiler.
    */
   readonly containerd?: boolean;
   readonly emit: Emit;
@@ -56,8 +57,7 @@ export async function createBundle(options: CreateOptions): Promise<VerifiedDire
   await mkdir(dirname(context.log), { recursive: true });
   return withBuildLock(context.parts, { emit, signal }, async () => {
     const sources = await chooseSources(options, output, context);
-    const containerd = options.containerd ?? (sources !== undefined || (await hasContainerd(output)));
-    const contents = { architecture, containerd };
+    const contents = { architecture, containerd: options.containerd, refresh };
     const supplies = [];
     for (const one of versions) {
       const supply = await (sources === undefined ? compiledFiles(context, one, contents) : officialFiles(context, sources, one, contents));
@@ -65,12 +65,11 @@ export async function createBundle(options: CreateOptions): Promise<VerifiedDire
     }
     const packages = new Map<string, Part>();
     for (const release of releases) packages.set(release, await debianPackages(context, release, architecture, refresh));
-    const [first] = packages.values();
-    const packaged: SourceFile[] = [];
+    const packaged: SourceFile[] = [...(await hostTools(context, architecture, refresh))];
     for (const [release, part] of packages) packaged.push(...(await packageFiles(context, release, part)));
     const parts: VersionFiles[] = [];
     for (const { versions: one, supply } of supplies) {
-      const files = [...(first === undefined ? [] : await supply(first)), ...packaged];
+      const files = [...(await supply()), ...packaged];
       const manifest: BundleManifest = {
         formatVersion: 1,
         kubernetesVersion: one.kubernetes,

@@ -1,4 +1,4 @@
-/** Downloads the Debian packages of a bundle, with the dependencies that a minimal Debian lacks, and nft for kube-proxy's image. */
+/** Downloads the Debian packages of a bundle, with the dependencies that a minimal Debian lacks. */
 
 import { mkdir, mkdtemp, readdir, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -6,7 +6,6 @@ import { type BuildContext, runBuildTool } from './build-context.ts';
 import type { Architecture } from './bundle-paths.ts';
 import { cachedPart, type Part } from './cached-part.ts';
 import { type Apt, debianRelease } from './debian-release.ts';
-import { programRoot } from './program-root.ts';
 
 /** The packages that a host needs in addition to a minimal Debian with systemd and sshd. */
 const wanted = [
@@ -33,20 +32,17 @@ export interface Package {
 }
 
 /**
- * Returns the cached part of a release: `debs/` contains the packages, `proxy/` the files of kube-proxy's second layer. Another value of
+ * Returns the cached part of a release: `debs/` contains the packages. Another value of
  * `refresh` downloads the packages again, with current security updates.
  */
 export function debianPackages(context: BuildContext, release: string, architecture: Architecture, refresh: string): Promise<Part> {
-  const inputs = [release, architecture, wanted, minimal, refresh, 'layout 2'];
+  const inputs = [release, architecture, wanted, minimal, refresh, 'layout 3'];
   return cachedPart(context.parts, `packages-${release}`, inputs, async (directory) => {
     context.emit({ kind: 'progress', task: 'bundle', message: `downloading packages of Debian ${release}`, usualSeconds: 30 });
     const scratch = await mkdtemp(join(context.parts, `.packages-${release}-apt-`));
     try {
       const apt = await debianRelease(context, scratch, release, architecture);
       await download(apt, await needed(apt, scratch), join(directory, 'debs'));
-      const debs = join(scratch, 'nft');
-      await download(apt, installed(await apt.run(['apt-get', 'install', '--simulate', 'nftables'])), debs);
-      await programRoot(context, { debs, directory: join(directory, 'proxy'), architecture });
     } finally {
       await rm(scratch, { recursive: true, force: true });
     }

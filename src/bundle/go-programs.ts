@@ -75,11 +75,11 @@ export async function goVersion({ signal }: BuildContext, versions: Versions): P
   throw new Failure('TOOL_MISSING', `${text} is too old: Kubernetes ${versions.kubernetes} needs Go ${oldest}`, { remedy: install });
 }
 
-function kubernetes(context: BuildContext, compiler: string, versions: Versions): Promise<Part> {
-  const { kubernetes: version } = versions;
+/** For go build. */
+export function kubernetesFlags({ kubernetes: version }: Versions): readonly string[] {
   const [, major = '', minor = ''] = /^v(\d+)\.(\d+)/.exec(version) ?? [];
   const base = 'k8s.io/component-base/version';
-  const flags = [
+  return [
     ...['-tags', 'providerless', '-ldflags'],
     [
       '-s -w',
@@ -87,6 +87,10 @@ function kubernetes(context: BuildContext, compiler: string, versions: Versions)
       `k8s.io/client-go/pkg/version.gitVersion=${version}`,
     ].join(' -X '),
   ];
+}
+
+function kubernetes(context: BuildContext, compiler: string, versions: Versions): Promise<Part> {
+  const flags = kubernetesFlags(versions);
   const cwd = kubernetesModule(versions);
   const program = join(modules, 'kubernetes', 'main.go');
   const sources = [join(cwd, 'go.mod'), join(cwd, 'go.sum'), program];

@@ -1,94 +1,89 @@
-/** Extracts programs and their libraries from Debian packages, for the images of kube-proxy and trivet care. */
+/** Takes programs and their libraries out of Debian's packages: for the tools of hosts, and the images of kube-proxy and trivet care. */
 
-import { copyFile, mkdir, readdir, realpath, rm } from 'node:fs/promises';
-import { dirname, join, relative } from 'node:path';
+import { existsSync } from 'node:fs';
+import { copyFile, mkdir, mkdtemp, readdir, rm } from 'node:fs/promises';
+import { basename, dirname, join, relative } from 'node:path';
 import { Failure } from '../model/failure.ts';
 import { type BuildContext, runBuildTool } from './build-context.ts';
-import type { Architecture } from './bundle-paths.ts';
+import { type Architecture, defaultRelease } from './bundle-paths.ts';
+import { download, installed } from './debian-packages.ts';
+import { debianRelease } from './debian-release.ts';
 
+/** Packages and all that they depend on, unpacked. */
 export interface ProgramRoot {
-  /** Directory with the .deb files, also used for temporary files. */
-  readonly debs: string;
-  /** Paths in the image; Debian's may be in /sbin or /bin instead. Default: nft. */
-  readonly programs?: readonly string[];
-  /** Absolute paths of other programs whose libraries are included. */
-  readonly others?: readonly string[];
   readonly directory: string;
-  readonly architecture: Architecture;
+  /** Paths of the .deb files. */
+  readonly debs: readonly string[];
+  /** Of the dynamic loader and of the libraries, relative to a root. */
+  readonly abi: { readonly loader: string; readonly libraries: string };
+  /** The absolute path of a program. Throws BUNDLE_BUILD if no package has it. */
+  readonly program: (name: string) => string;
+  /** Runs a program with the libraries of the packages; returns its output. */
+  readonly run: (...argv: readonly string[]) => Promise<string>;
 }
 
-const abi = {
+const abis = {
   amd64: { loader: 'lib64/ld-linux-x86-64.so.2', libraries: 'usr/lib/x86_64-linux-gnu' },
   arm64: { loader: 'lib/ld-linux-aarch64.so.1', libraries: 'usr/lib/aarch64-linux-gnu' },
 } as const;
 
-/**
- * Resolves libraries with the dynamic loader of the packages, among the files of the packages. Older releases have libraries in /lib,
- * newer ones in /usr/lib. In the image, all are in /usr/lib, which the loader also searches.
- */
-export async function programRoot(
-  context: BuildContext,
-  { debs, programs = ['usr/sbin/nft'], others = [], ...rest }: ProgramRoot,
-): Promise<void> {
-  const { directory, architecture } = rest;
-  const { loader, libraries } = abi[architecture];
-  const root = join(debs, 'root');
-  for (const deb of (await readdir(debs)).filter((file) => file.endsWith('.deb'))) {
-    await runBuildTool(context, ['dpkg-deb', '--extract', join(debs, deb), root], { remedy });
-  }
-  const ownLoader = await firstOf([join(root, loader), join(root, 'usr', loader)]);
-  const sources = await Promise.all(programs.map(async (to) => ({ to, from: await firstOf(placesOf(root, to)) })));
-  const search = [join(root, libraries), join(root, libraries.replace(/^usr\//, ''))];
-  for (const program of [...sources.map(({ from }) => from), ...others]) {
-    for (const { name, path } of await librariesOf(context, program, { ownLoader, search, root })) {
-      await place(path, join(directory, libraries, name));
-    }
-  }
-  await place(ownLoader, join(directory, loader));
-  for (const { from, to } of sources) await place(from, join(directory, to));
-  await rm(root, { recursive: true });
-}
-
 const remedy = 'see the log';
 
-interface Library {
-  readonly name: string;
-  readonly path: string;
-}
-
-interface LoaderOf {
-  readonly ownLoader: string;
-  readonly search: readonly string[];
-  readonly root: string;
-}
-
-async function librariesOf(context: BuildContext, program: string, { ownLoader, search, root }: LoaderOf): Promise<readonly Library[]> {
-  const listed = await runBuildTool(context, [ownLoader, '--library-path', search.join(':'), '--list', program], { remedy });
-  const found = [...listed.matchAll(/^\s*([^\s/]+) => (\/\S+) \(0x/gm)].map(([, name = '', path = '']) => ({ name, path }));
-  const external = found.filter(({ path }) => relative(root, path).startsWith('..'));
-  if (found.length === 0 || external.length > 0 || listed.includes('not found')) {
-    throw new Failure('BUNDLE_BUILD', `the packages do not contain all libraries of ${program}`, {
-      findings: listed.trim().split('\n'),
-    });
+/** `part`: the name of the part that is being built. Needs no root, and runs none of the packages' scripts. */
+export async function withProgramRoot(
+  context: BuildContext,
+  { part, architecture, packages }: { readonly part: string; readonly architecture: Architecture; readonly packages: readonly string[] },
+  work: (root: ProgramRoot) => Promise<void>,
+): Promise<void> {
+  context.emit({ kind: 'progress', task: 'bundle', message: `${part}: downloading from Debian ${defaultRelease}`, usualSeconds: 30 });
+  const scratch = await mkdtemp(join(context.parts, `.${part}-apt-`));
+  try {
+    const apt = await debianRelease(context, scratch, defaultRelease, architecture);
+    const [downloads, directory, abi] = [join(scratch, 'debs'), join(scratch, 'unpacked'), abis[architecture]];
+    await download(apt, installed(await apt.run(['apt-get', 'install', '--simulate', ...packages])), downloads);
+    const debs = (await readdir(downloads)).sort().map((name) => join(downloads, name));
+    for (const deb of debs) await runBuildTool(context, ['dpkg-deb', '--extract', deb, directory], { remedy });
+    const program = (name: string) => {
+      const path = ['usr/sbin', 'usr/bin'].map((folder) => join(directory, folder, name)).find(existsSync);
+      if (path === undefined) throw new Failure('BUNDLE_BUILD', `none of these packages has ${name}: ${packages.join(', ')}`);
+      return path;
+    };
+    const loader = [join(directory, 'usr', abi.loader), '--library-path', join(directory, abi.libraries)];
+    await work({ directory, debs, abi, program, run: (...argv) => runBuildTool(context, [...loader, ...argv], { remedy }) });
+  } finally {
+    await rm(scratch, { recursive: true, force: true });
   }
-  return found;
 }
 
-/** Returns the possible paths of a program: usr/sbin/nft, sbin/nft, usr/bin/nft and bin/nft. */
-function placesOf(root: string, path: string): readonly string[] {
-  const name = path.slice(path.lastIndexOf('/') + 1);
-  return [path, ...['usr/sbin', 'sbin', 'usr/bin', 'bin'].map((folder) => `${folder}/${name}`)].map((one) => join(root, one));
+/** The paths of all libraries that these programs load at their start. */
+export async function librariesOf(root: ProgramRoot, programs: readonly string[]): Promise<ReadonlySet<string>> {
+  const libraries = new Set<string>();
+  for (const program of programs) {
+    const listed = await root.run('--list', program);
+    const found = [...listed.matchAll(/^\s*[^\s/]+ => (\/.+) \(0x/gm)].map(([, path = '']) => path);
+    if (found.length === 0 || found.some((path) => relative(root.directory, path).startsWith('..')) || listed.includes('not found'))
+      throw new Failure('BUNDLE_BUILD', `the packages do not contain all libraries of ${program}`, { findings: listed.trim().split('\n') });
+    for (const path of found) libraries.add(path);
+  }
+  return libraries;
 }
 
-async function place(from: string, to: string): Promise<void> {
+/** Writes the files of an image. `programs`: the source of each path. `others`: further programs whose libraries it gets. */
+export async function writeImageRoot(
+  root: ProgramRoot,
+  directory: string,
+  programs: Readonly<Record<string, string>>,
+  others: readonly string[] = [],
+): Promise<void> {
+  const { loader, libraries } = root.abi;
+  for (const path of await librariesOf(root, [...Object.values(programs), ...others]))
+    await place(path, join(directory, libraries, basename(path)));
+  await place(join(root.directory, 'usr', loader), join(directory, loader));
+  for (const [path, source] of Object.entries(programs)) await place(source, join(directory, path));
+}
+
+/** Copies a file, or what a link leads to. */
+export async function place(from: string, to: string): Promise<void> {
   await mkdir(dirname(to), { recursive: true });
-  await copyFile(await realpath(from), to);
-}
-
-async function firstOf(paths: readonly string[]): Promise<string> {
-  for (const path of paths) {
-    const real = await realpath(path).catch(() => undefined);
-    if (real !== undefined) return real;
-  }
-  throw new Failure('BUNDLE_BUILD', `the packages contain none of these files: ${paths.join(', ')}`);
+  await copyFile(from, to);
 }

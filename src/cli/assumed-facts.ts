@@ -11,6 +11,7 @@ const key = '0'.repeat(64);
 /** Facts about the host itself, not about the progress of the installation, by the first word of their names. */
 const hostFacts: Readonly<Record<string, (host: Host, argument: string) => string>> = {
   surroundings: () => 'cgroup v2, no container, AppArmor enabled',
+  'installed-tools': () => 'no programs are installed yet',
   'interface-for': ({ interface: named }, address) => `${address} is on its interface ${named ?? 'eth0'}`,
   'keepalived-instances': () => 'no keepalived uses the address yet',
   'vrrp-seen': () => 'there is no other VRRP router, so the router id is the last number of the address',

@@ -96,7 +96,7 @@ test('chooseFiles and renderText: select a phase or a path, and print each file 
   expect(chooseFiles(result.files, '/etc/hosts')).toHaveLength(1);
   expect(chooseFiles(result.files, 'nonsense')).toEqual([]);
   const text = renderText(result, '--offline');
-  expect(text).toMatch(/^# ASSUMED for m1 \(--offline\):\n# {3}runtime: m1: cgroup v2/);
+  expect(text).toMatch(/^# ASSUMED for m1 \(--offline\):\n.*\n# {3}runtime: m1: cgroup v2/);
   expect(text).toContain('==> /etc/keepalived/keepalived.conf <==  0600 root:root  (endpoint)\n');
   expect(text).toContain('==> /etc/hosts <==  block "trivet cluster", the rest of the file is kept  (machine)\n');
 });

@@ -2,6 +2,7 @@
 
 import type { Host } from '../model/host.ts';
 import type { Step } from '../model/step.ts';
+import { undoUser } from './undo.ts';
 
 export interface FileOptions {
   readonly mode?: number;
@@ -40,4 +41,15 @@ export function stoppedStep(host: Host, unit: string, title: string): Step {
 
 export function removeStep(host: Host, id: string, path: string): Step {
   return { id: `endpoint/${id}`, host: host.name, title: `remove ${path}`, action: { kind: 'remove', path } };
+}
+
+export function userStep(host: Host, id: string, user: string, home: string): Step {
+  const argv = ['useradd', '--system', '--user-group', '--no-create-home', '--home-dir', home, '--shell', '/usr/sbin/nologin', user];
+  return {
+    id,
+    host: host.name,
+    title: `create the system user ${user}`,
+    action: { kind: 'command', argv, check: ['getent', 'passwd', user], timeoutSeconds: 60 },
+    undo: undoUser(user),
+  };
 }

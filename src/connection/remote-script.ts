@@ -20,7 +20,8 @@ export interface RemoteScript {
   readonly timeoutSeconds: number;
 }
 
-const path = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
+/** The programs of a bundle come first. */
+const path = '/opt/trivet/tools/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
 
 /**
  * /etc/environment sets these for every login. Requests between hosts of the cluster must not go through a proxy, and kubeadm would copy the

@@ -92,6 +92,7 @@ test('preflightChecks: reads little from the hosts of a running cluster, everyth
     'm1 kubernetes-state',
     'm1 host-identity',
     'm1 cluster-traces',
+    'm1 installed-tools',
     'm1 host-clock',
     'm1 host-capacity',
     'm1 host-network',

@@ -4,6 +4,7 @@
  */
 
 import { expiredCertificates } from '../components/certificates/expired-certificates.ts';
+import { dataDirectories } from '../components/data-directories/data-directories.ts';
 import { etcdHasRoom } from '../components/etcd/etcd-alarms.ts';
 import { vrrpPeers } from '../components/keepalived/vrrp-peers.ts';
 import { authorityKey } from '../components/kubeadm/authority-key.ts';
@@ -11,6 +12,7 @@ import { borrowedAddresses } from '../components/kubeadm/borrowed-addresses.ts';
 import { mountedFiles } from '../components/kubeadm/mounted-files.ts';
 import { kubernetesVersion } from '../components/kubeadm/running-version.ts';
 import { clusterMembers } from '../components/nodes/cluster-members.ts';
+import { proxyMode } from '../components/pod-network/proxy-mode.ts';
 import { tunnelReady } from '../components/pod-network/tunnel-ready.ts';
 import { encryptionKeys } from '../components/settings/encryption.ts';
 import { evictingTaints } from '../components/settings/evicting-taints.ts';
@@ -134,6 +136,8 @@ export const componentChecks: readonly Check[] = [
   authorityKey,
   borrowedAddresses,
   tunnelReady,
+  proxyMode,
+  dataDirectories,
 ];
 
 /** What trivet installs has requirements; on adopted hosts it installs nothing. */

@@ -157,6 +157,10 @@ export interface ClusterSpec {
    * bundle.
    */
   readonly containerd?: 'bundled' | 'host' | undefined;
+  /** Where new nodes keep the data of these programs: absolute paths that need no quoting. */
+  readonly directories?: { readonly containerd?: string | undefined; readonly kubelet?: string | undefined } | undefined;
+  /** Whose keepalived, haproxy, nft and so on new hosts run; undefined: those of the bundle, if it has them. */
+  readonly programs?: 'bundled' | 'host' | undefined;
   /** Private registries and mirrors. Absent: none. */
   readonly registryOptions?: readonly RegistryOptions[];
   /** Name of the lab that the hosts belong to; commands enter its network namespace. */
@@ -298,4 +302,9 @@ function withRole({ hosts }: ClusterSpec, ...roles: readonly Role[]): readonly H
   const found = known.get(roles.join()) ?? hosts.filter((host) => roles.some((role) => host.roles.includes(role)));
   byRoles.set(hosts, known.set(roles.join(), found));
   return found;
+}
+
+/** Whether this run cleans the host, and lets it join again. */
+export function rejoins({ leaving = [] }: Cluster, { address }: Host): boolean {
+  return leaving.some(({ host }) => host.address === address);
 }

@@ -7,6 +7,7 @@ import { certificateRenewal } from '../components/certificates/certificate-renew
 import { clusterFile } from '../components/cluster-file/cluster-file.ts';
 import { runtime } from '../components/containerd/containerd.ts';
 import { images } from '../components/containerd/images.ts';
+import { mountDirectories } from '../components/data-directories/data-directories.ts';
 import { etcdAccess, etcdCertificates, etcdMembers } from '../components/etcd/etcd-phases.ts';
 import { etcdRedundancy } from '../components/etcd/etcd-redundancy.ts';
 import { memberSources } from '../components/etcd/member-sources.ts';
@@ -111,7 +112,7 @@ export function withBackup(operation: Operation, leaving: readonly Host[], joini
     return stage.kind === 'parallel' ? parallel(...stage.phases, ...phases.map(onlyThere)) : stage;
   });
   // Records the name of the cluster on the host before anything else.
-  return { ...operation, stages: [parallel(onlyThere(machine)), ...prepared] };
+  return { ...operation, stages: [parallel(onlyThere(machine)), parallel(onlyThere(mountDirectories)), ...prepared] };
 }
 
 /** By stage: beside the backup, and then those of `leave`. The stages of `up` find them done. */

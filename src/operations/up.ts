@@ -7,6 +7,7 @@ import { certificateRenewal } from '../components/certificates/certificate-renew
 import { clusterFile } from '../components/cluster-file/cluster-file.ts';
 import { replacedRuntime, runtime } from '../components/containerd/containerd.ts';
 import { foundersImages, images } from '../components/containerd/images.ts';
+import { mountDirectories } from '../components/data-directories/data-directories.ts';
 import { etcdAccess, etcdAuthority, etcdCertificates, etcdMembers } from '../components/etcd/etcd-phases.ts';
 import { etcdRedundancy } from '../components/etcd/etcd-redundancy.ts';
 import { fencedBalancers } from '../components/fencing/balancer-fencing.ts';
@@ -25,6 +26,7 @@ import { podNetwork } from '../components/pod-network/pod-network.ts';
 import { clearAlarm, etcdQuota } from '../components/settings/clear-alarm.ts';
 import { controlPlaneSettings, etcdSettings, kubeletSettings, workerSettings } from '../components/settings/phases.ts';
 import { publishSettings } from '../components/settings/publish-settings.ts';
+import { replacedTools } from '../components/tools/tools.ts';
 import { servingChecks, settledChecks } from '../health/checks.ts';
 import { podTraffic } from '../health/pod-traffic.ts';
 import { type Operation, parallel, rolling, type Stage, tenthOfWorkers } from '../model/operation.ts';
@@ -45,6 +47,7 @@ export const up: Operation = {
   settled: [...settledChecks, podTraffic],
   stages: [
     parallel(machine),
+    parallel(mountDirectories),
     parallel(packages, binaries),
     parallel(runtime, etcdAuthority, kernelState),
     parallel(foundersImages, endpoint, etcdCertificates),
@@ -52,7 +55,7 @@ export const up: Operation = {
     parallel(etcdAccess),
     parallel(clearAlarm),
     parallel(firstMaster, images, staleLearners),
-    rolling([replacedRuntime], servingChecks),
+    rolling([replacedRuntime, replacedTools], servingChecks),
     ...settings,
     parallel(restoreLabels),
     parallel(joinersFencing, joinMasters, joinWorkers, registeredNodes, addons),

@@ -15,6 +15,8 @@ export function clusterFileData(spec: ClusterSpec, shared: Partial<Ssh> = common
       kubernetes: kubernetes(spec),
       bundle: bundle(spec),
       containerd: spec.containerd,
+      programs: spec.programs,
+      directories: spec.directories,
       registries: optional((spec.registryOptions ?? []).map(registry)),
       lab: spec.lab,
       ssh: sshToFile(shared),

@@ -64,6 +64,29 @@ const controlPlaneFile = z.strictObject(
 );
 
 const versionText = `a version such as ${defaultKubernetesVersion}`;
+const dataDirectory = (program: string) =>
+  text(`an absolute path of letters, digits, _, . and -, such as /data/${program}`, /^(\/\w[\w.-]*)+\/?$/)
+    .refine(
+      (path) => !/^\/(dev|etc|proc|run|sys|tmp|(opt|var\/lib)\/trivet|var\/lib\/(containerd|kubelet|etcd))(\/|$)/.test(path),
+      expects(`a directory for lasting data that nothing else uses, such as /data/${program}`),
+    )
+    .overwrite((path) => path.replace(/\/$/, ''))
+    .optional()
+    .describe(`A new or empty directory, which is mounted on /var/lib/${program}.`);
+
+const directories = z
+  .strictObject(
+    { containerd: dataDirectory('containerd'), kubelet: dataDirectory('kubelet') },
+    expects('{containerd: PATH, kubelet: PATH}'),
+  )
+  .refine(
+    ({ containerd, kubelet }) =>
+      !containerd || !kubelet || !(`${containerd}/`.startsWith(`${kubelet}/`) || kubelet.startsWith(`${containerd}/`)),
+    expects('two directories, neither inside the other'),
+  )
+  .optional()
+  .describe('Data on another disk, for new nodes. Nodes that have joined keep theirs where it is.');
+
 const kubernetes = z.strictObject(
   {
     version: text(versionText, /^v(0|[1-9]\d*)\.(0|[1-9]\d*)\.(0|[1-9]\d*)(-[0-9A-Za-z.-]+)?$/)
@@ -148,6 +171,13 @@ export const clusterSchema = z
               .describe(
                 'Whose containerd the nodes run. bundled: that of the bundle, also on nodes that have another one. host: their own. Default: a node keeps the one that it has, and others get that of the bundle.',
               ),
+            programs: z
+              .enum(['bundled', 'host'], expects('bundled or host'))
+              .optional()
+              .describe(
+                'Whose keepalived, haproxy, nginx, nft and curl new hosts run. bundled: those of the bundle, on every distribution (the default). host: those of the distribution, with its security updates. A host keeps the kind that it was set up with.',
+              ),
+            directories,
             registries,
             lab: dnsLabel().optional().describe('Name of the trivet lab that these hosts belong to.'),
             ssh: ssh('SSH login for all hosts. Each host can override it. Users other than root need sudo.'),

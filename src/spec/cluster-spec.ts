@@ -71,6 +71,8 @@ export function toClusterSpec(file: ClusterFile, context: PathContext): ClusterS
     },
     ...toBundle(spec.bundle, path),
     containerd: spec.containerd,
+    programs: spec.programs,
+    directories: spec.directories,
     ...(spec.registries.length === 0 ? {} : { registryOptions: spec.registries.map((registry) => toRegistry(registry, path)) }),
     lab: spec.lab,
     drillBudgets: toBudgets(spec.drill.budgets),

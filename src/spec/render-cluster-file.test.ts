@@ -134,6 +134,8 @@ const spec: fc.Arbitrary<ClusterSpec> = fc
       etcdOptions: fc.constant(etcd),
       profile: fc.constantFrom('standard', 'good-lan'),
       certificates: fc.constantFrom('upload', 'copy'),
+      programs: maybe(fc.constantFrom('bundled', 'host')),
+      directories: maybe(fc.constant({ containerd: '/data/containerd', kubelet: '/data/kubelet' })),
       containerd: maybe(fc.constantFrom('bundled', 'host')),
       dns: fc.record({ on: fc.constantFrom('masters', 'workers', 'all'), as: fc.constantFrom('deployment', 'daemonset') }),
       network: fc.record({

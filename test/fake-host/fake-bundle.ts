@@ -35,7 +35,7 @@ export const fakeRelease = 'trixie';
 export async function fakeBundle(
   directory: string,
   version: string = defaultKubernetesVersion,
-  runtime?: ContainerRuntime & { readonly cni?: string },
+  runtime?: ContainerRuntime & { readonly cni?: string; readonly tools?: string },
 ): Promise<Bundle> {
   const { etcd: etcdVersion, pause } = versionsToBuild(version);
   const images = imagesOf(version);
@@ -56,6 +56,7 @@ export async function fakeBundle(
       ? []
       : await Promise.all(runtimePrograms.map((name) => file('binary', `binaries/${runtimeFolder(runtime)}/${name}`, { names: [name] })))),
     ...(runtime?.cni === undefined ? [] : await Promise.all(plugins(runtime.cni))),
+    ...(runtime?.tools === undefined ? [] : [await file('binary', `binaries/${runtime.tools}/tools.tar.gz`, { names: ['trivet-tools'] })]),
     await file('image', 'images/cluster.tar', { images }),
     await packageFile('containerd', ['runc']),
     await packageFile('runc', []),

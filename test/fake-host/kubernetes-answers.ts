@@ -23,6 +23,7 @@ import { digest, pathsUnder } from './machine-state.ts';
 import { moveAnswers } from './move-answers.ts';
 import { settingsAnswers } from './settings-answers.ts';
 import { shellCondition } from './shell-condition.ts';
+import { toolsAnswers } from './tools-answers.ts';
 import { upgradeAnswers } from './upgrade-answers.ts';
 
 export interface KubernetesMachineInput {
@@ -60,6 +61,7 @@ export function kubernetesMachine({
       smallScripts,
       network(cluster),
       debian,
+      toolsAnswers,
       containerd,
       kernel,
       conditions(cluster),
@@ -97,6 +99,10 @@ export const fakeTime = 2_000_000_000;
 const smallScripts: Answer = (argv, machine) => {
   const [program, ...args] = argv;
   if (is(argv, hostClock.argv)) return { stdout: `${fakeTime}.000000000\n` };
+  // No DNS pod is ready, so no pod traffic is tried.
+  if (args[2] === 'api-list' && args[3]?.endsWith('%3Dkube-dns')) return { stdout: '==list listed\n' };
+  if (program === 'bridge') return { code: 255 };
+  if (is(argv, ['/usr/local/bin/trivet', '--version'])) return { code: machine.files.has(program ?? '') ? 0 : 127 };
   if (is(argv, hostEnvironment.argv)) return { stdout: 'cgroup2fs\nnone\nN\n' };
   if (program === 'sh' && args[2] === 'certificates') return certificates(machine, args.slice(3));
   // Of a host whose certificates are all valid.
@@ -209,8 +215,8 @@ const containerd: Answer = (argv, machine) => {
     return { code: runs && references.every((reference) => have.includes(reference)) ? 0 : 1 };
   }
   if (argv[3] === 'pin-images') return runs ? pinImages(machine, argv.slice(4)) : { code: 1 };
-  if (shell === 'ctr' && is(argv.slice(0, 5), ['ctr', '-n', 'k8s.io', 'images', 'import'])) {
-    if (!runs || !machine.files.has(argv[5] ?? '')) return { code: 1, stderr: 'ctr: nothing to import, or nowhere\n' };
+  if (argv[3] === 'import-images') {
+    if (!runs || !machine.files.has(argv[4] ?? '')) return { code: 1, stderr: 'ctr: nothing to import, or nowhere\n' };
     machine.put(images, { content: [...new Set([...have, ...importedFrom(machine)])].map((image) => `${image}\n`).join('') });
     return {};
   }
@@ -218,7 +224,7 @@ const containerd: Answer = (argv, machine) => {
 };
 
 function pinImages(machine: FakeMachine, words: readonly string[]) {
-  const path = '/var/lib/containerd/pinned';
+  const path = '/var/lib/containerd/io.containerd.metadata.v1.bolt/pinned';
   const [mode, ...references] = words.filter((word) => word !== 'check');
   const before = machine.files.get(path)?.content.split(' ') ?? [];
   const after = mode === 'pin' ? [...new Set([...before, ...references])] : before.filter((image) => references.includes(image));

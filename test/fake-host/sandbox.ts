@@ -117,7 +117,7 @@ function runScript(machine: FakeMachine, script: string, args: readonly string[]
 /** Moves all absolute paths in a script below root. Throws if one remains, because these scripts delete files. */
 function moved(script: string, root: string): string {
   const inside = script.replaceAll(/(?<![\w./}~*-])\/(etc|var|usr|opt|run|root|sys|proc)(?=[/\s'";)]|$)/gm, `${root}/$1`);
-  const outside = inside.replaceAll(root, 'ROOT').replaceAll(/\/dev\/null|unix:\/\/\S+/g, '');
+  const outside = inside.replaceAll(root, 'ROOT').replaceAll(/#!\/bin\/sh|\/dev\/null|unix:\/\/\S+/g, '');
   const stray = /(?:^|[^\w.}\])$*~-])\/[a-z][\w/]*/m.exec(outside);
   if (stray !== null) throw new Error(`sandbox: path outside the sandbox: ${stray[0]}`);
   return inside;

@@ -34,7 +34,8 @@ describe('hosts', () => {
     const bundle = await testBundle();
     await labDown(lab, { emit });
     await labUp({ name: lab, shape: { masters: 3, workers: 1, etcd: 0, lb: 0 }, bundle, emit });
-    text = readFileSync(labFile, 'utf8');
+    // The long tests are about dpkg.
+    text = readFileSync(labFile, 'utf8').replace(/^ {2}scheme:/m, '  programs: host\n$&');
     oneMaster = given(text.replace(/^.*name: (m2|m3|w1),.*\n/gm, ''));
     for (const user of ['anna', 'ben']) await outputOf(lab, 'm1', `useradd -m -s /bin/bash ${user} && echo ${user}:right | chpasswd`);
     await outputOf(lab, 'm1', 'usermod -aG sudo anna');

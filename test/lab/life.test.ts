@@ -1,5 +1,5 @@
 /**
- * The life of one cluster, in which every changing command runs once; `reset` is in readme.test.ts. Once the cluster is in use, no step may
+ * The life of one cluster of mixed hosts on two subnets, in which every changing command runs once; `reset` is in readme.test.ts. Once the cluster is in use, no step may
  * lose an acknowledged write, violate a disruption budget, or change what is not trivet's. The matrix runs a longer version.
  */
 
@@ -22,6 +22,7 @@ import { fill, harmingNothing, type Losses } from './parts/in-use.ts';
 import { killedUpSuite } from './parts/killed-up-suite.ts';
 import { memberSuite } from './parts/member-suite.ts';
 import { networkSuite } from './parts/network-suite.ts';
+import { expectOldNftToRead } from './parts/old-nft.ts';
 import { expectOldScriptsToWork } from './parts/old-scripts.ts';
 import { settingsSuite } from './parts/settings-suite.ts';
 import { lostWrites, type SteadyClients, startSteadyClients } from './parts/steady-clients.ts';
@@ -47,7 +48,8 @@ beforeAll(async () => {
 async function createHosts(): Promise<Lab> {
   const bundle = await twoPatches();
   await labDown(name, { emit });
-  const made = await labUp({ name, shape: { masters: 3, workers: 1, etcd: 0, lb: 0 }, bundle, emit });
+  const os = ['bullseye', 'stripped', 'trixie', 'bookworm'];
+  const made = await labUp({ name, shape: { masters: 3, workers: 1, etcd: 0, lb: 0, os, subnets: 2 }, bundle, emit });
   const document = parseDocument(await readFile(file, 'utf8'));
   document.setIn(['spec', 'kubernetes', 'version'], olderPatch);
   // More files that an interruption may leave incomplete. The README's cluster has the default.
@@ -66,6 +68,9 @@ const step = (what: string, work: () => Promise<void>, losses?: Losses) =>
 
 killedUpSuite(name);
 networkSuite(name);
+
+test('the nft of Debian 11 and 12 reads the rules of trivet and kube-proxy', () => expectOldNftToRead(name, ['m1', 'w1']));
+
 // test/matrix/cluster.test.ts has their long versions.
 if (quick) {
   vipSuite(name);
@@ -107,10 +112,10 @@ step('replace cleans a working node, which joins again', async () => {
 });
 
 step('renumber gives a node another address', async () => {
-  await outputOf(name, 'w1', 'ip address replace 192.0.2.121/24 dev eth0');
-  await run('renumber', 'w1', '192.0.2.121');
+  await outputOf(name, 'w1', 'ip address replace 198.51.100.121/24 dev eth0');
+  await run('renumber', 'w1', '198.51.100.121');
   await healthyStatus(file);
-  expect(await get('node w1', '{.status.addresses[?(@.type=="InternalIP")].address}')).toBe('192.0.2.121');
+  expect(await get('node w1', '{.status.addresses[?(@.type=="InternalIP")].address}')).toBe('198.51.100.121');
 });
 
 certsSuite({ step, cluster, quick });
@@ -121,6 +126,7 @@ if (quick)
     await run('endpoint', 'move', '--to', 'local-care', '--unused-for', '5');
     expect(await healthyStatus(file)).toMatchObject({ scheme: 'local-care/nft' });
     expect(await vipHolders(name, masters)).toEqual([]);
+    await expectOldNftToRead(name, ['w1']);
     await expectNothingToChange(file);
   });
 

@@ -44,7 +44,7 @@ beforeAll(async () => {
   await filled.close();
   // The lab reaches no Debian mirror, for packages or for Go.
   mkdirSync(join(cache, 'build'), { recursive: true });
-  const packages = readdirSync(partsDirectory()).filter((part) => part.startsWith('packages-'));
+  const packages = readdirSync(partsDirectory()).filter((part) => /^(packages|tools)-/.test(part));
   await runTool(['cp', '-a', ...packages.map((part) => join(partsDirectory(), part)), join(cache, 'build')]);
   symlinkSync(join(cacheDirectory(), 'go'), join(cache, 'go'));
   writeFileSync(authFile, '{}');
@@ -179,6 +179,29 @@ test('neither trivet nor a host has sent a request elsewhere', async () => {
   await runInLab(name, ['curl', '-s', '-m', '5', '--noproxy', '*', 'https://203.0.113.2/']);
   for (const target of ['host.example.org', '203.0.113.1:443', '203.0.113.2:443']) expect.soft(elsewhere().join('\n')).toContain(target);
 });
+
+test('stacked etcd: a backup is verified while etcd is down, and restored', async () => {
+  await runningCluster();
+  await backUpAndRestore('m1', 'systemctl stop kubelet; pkill -KILL -x etcd; rm -rf /var/lib/etcd/member');
+});
+
+test('etcd on its own host: a backup is verified while etcd is down, and restored', async () => {
+  await runningCluster();
+  await trivetOk('reset', '-y', '-f', file);
+  writeFileSync(file, readFileSync(file, 'utf8').replace(/\[ ?worker ?\]/, '[etcd]'));
+  setKey('etcd', { topology: 'external' });
+  await trivetOk('up', '-y', '-f', file);
+  await backUpAndRestore('w1', 'systemctl stop trivet-etcd; rm -rf /var/lib/trivet-etcd/member');
+});
+
+async function backUpAndRestore(member: string, destroy: string): Promise<void> {
+  const uid = await outputOf(name, 'm1', `${kubectl} create configmap kept -o jsonpath={.metadata.uid}`);
+  await trivetOk('backup', 'now', '-f', file);
+  await outputOf(name, member, destroy);
+  await trivetOk('backup', 'verify', '-f', file);
+  await trivetOk('restore', '-y', '-f', file);
+  expect(await outputOf(name, 'm1', `${kubectl} get configmap kept -o jsonpath={.metadata.uid}`)).toBe(uid);
+}
 
 /** Runs ./trivet in the lab's network, with a cache of its own and without proxies. Throws with its output if it fails. */
 async function trivetOk(...args: readonly string[]): Promise<string> {

@@ -42,7 +42,8 @@ const forReleases: DownloadAdvice = {
 /** Gives up after 30 s without data. Credentials come from ~/.netrc. */
 const curl = ['curl', '--fail', '--location', '--silent', '--show-error', '--netrc-optional', '--speed-limit', '1', '--speed-time', '30'];
 
-const attempts = 5;
+/** With their pauses two minutes: a mirror may first have to fetch the file itself. */
+const attempts = 8;
 
 /** Downloads and verifies a file. Throws BUNDLE_BUILD, or the code of the advice, or DISK_FULL; the next run continues from the partial file. */
 export async function download(

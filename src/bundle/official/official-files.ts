@@ -26,7 +26,7 @@ export async function officialFiles(
   context: BuildContext,
   sources: Sources,
   versions: Versions,
-  { architecture, containerd }: FilesOptions,
+  { architecture, containerd = true }: FilesOptions,
 ): Promise<() => Promise<readonly SourceFile[]>> {
   const remedy = 'apt-get install curl skopeo; or compile Kubernetes: --from source';
   for (const tool of ['curl', 'skopeo']) await requireTool(tool, 'to download a bundle', { remedy, signal: context.signal });

@@ -62,12 +62,12 @@ function ownMirror(mirror: string): Omit<Sources, 'tls'> {
   return { files, checksums: [files], registry: 'registry.k8s.io' };
 }
 
-/** Returns the servers that do not respond within 2 s. Any HTTP status is a response. Throws TOOL_MISSING without curl. */
+/** Returns the servers that do not respond within 8 s, with DNS and TLS. Any HTTP status is a response. Throws TOOL_MISSING without curl. */
 export async function unreachable({ files, registry, tls }: Sources, signal?: AbortSignal): Promise<readonly string[]> {
   const [host = ''] = registry.split('/');
   const urls = [`${files}dl.k8s.io/`, `${files}github.com/`, `${tls ? 'https' : 'http'}://${host}/v2/`];
   const responses = await Promise.all(
-    urls.map((url) => runLocal(['curl', '--silent', '--head', '--max-time', '2', url], { ...(signal && { signal }) })),
+    urls.map((url) => runLocal(['curl', '--silent', '--head', '--max-time', '8', url], { ...(signal && { signal }) })),
   );
   return urls.filter((_, index) => responses[index]?.code !== 0).map((url) => new URL(url).host);
 }

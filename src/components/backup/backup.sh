@@ -28,7 +28,7 @@ begin() {
   trap 'exit 143' HUP INT TERM PIPE
   mkdir "$work/content"
   image=$(sed -n 's/^ *\(- \)\{0,1\}image: *//p' "$manifests/etcd.yaml" 2> /dev/null | tr -d "\"'" | head -n 1)
-  if [ -n "$image" ] && { [ $# -gt 0 ] || ! command -v etcdutl > /dev/null; }; then mount_image "$image" "$directory/image" || true; fi
+  if [ -n "$image" ] && { [ $# -gt 0 ] || ! command -v etcdutl > /dev/null || [ -z "$(processes etcd)" ]; }; then mount_image "$image" "$directory/image" || true; fi
   find_etcdctl
   for program in etcdctl etcdutl; do command -v "$program" > /dev/null || fail "$program is not installed on $host"; done
   scratch_in "$work/scratch" "${proc:-/proc}/$(processes etcd | head -n 1)/exe"

@@ -22,12 +22,12 @@ scratch_in() {
   scratch=$1
   shift
   mkdir -p "$scratch"
-  for program in "$(command -v etcdctl)" "$(dirname "$(command -v etcdctl)")/etcd" "$@" "$(command -v etcd)"; do
+  for program in "$(command -v etcdctl)" "$(dirname "$(command -v etcdctl)")/etcd" "$(readlink -f "$(command -v etcdctl)" | sed 's/ctl$//')" "$@" "$(command -v etcd)"; do
     [ -e "$program" ] || continue
     ln -sf "$program" "$scratch/etcd"
     if "$scratch/etcd" --version 2> /dev/null | grep -q '^etcd Version'; then return; fi
   done
-  fail "there is no program etcd to start a scratch etcd with: install it in /usr/local/bin, from the release of your etcd"
+  fail "there is no program etcd to start a scratch etcd with: trivet up brings that of the bundle; or install it in /usr/local/bin, from the release of your etcd"
 }
 
 # scratch_start DATA FLAG…: sets $scratch_seconds, the limit for one pass over the data. The quota is never in the way.

@@ -1,5 +1,7 @@
 /** systemd unit of the load balancer: haproxy or nginx. */
 
+import { distributionPrograms, type HostPrograms } from '../tools/installed-tools.ts';
+
 /** sha256sum's output for the configuration that the running nginx has loaded. */
 export const nginxLoadedDigest = '/run/trivet-balancer/taken-up';
 
@@ -12,7 +14,7 @@ export interface BalancerUnitInput {
  * A separate unit, because the user may need the distribution's haproxy.service or nginx.service. Any change here, even of a comment,
  * restarts the load balancers of existing clusters on all hosts at once.
  */
-export function balancerUnit({ program, configPath }: BalancerUnitInput): string {
+export function balancerUnit({ program, configPath }: BalancerUnitInput, programs: HostPrograms = distributionPrograms): string {
   return `# Written by trivet.
 [Unit]
 Description=trivet: balances connections over the apiservers
@@ -21,7 +23,7 @@ Before=kubelet.service keepalived.service
 StartLimitIntervalSec=0
 
 [Service]
-${program === 'haproxy' ? haproxyService(configPath) : nginxService(configPath)}RuntimeDirectory=trivet-balancer
+${program === 'haproxy' ? haproxyService(configPath, programs) : nginxService(configPath, programs)}RuntimeDirectory=trivet-balancer
 LimitNOFILE=65536
 KillMode=mixed
 TimeoutStopSec=15
@@ -48,25 +50,25 @@ WantedBy=multi-user.target
 `;
 }
 
-function haproxyService(configPath: string): string {
+function haproxyService(configPath: string, { sbin, kill }: HostPrograms): string {
   return `Type=notify
-ExecStartPre=/usr/sbin/haproxy -c -q -f ${configPath}
-ExecStart=/usr/sbin/haproxy -Ws -f ${configPath} -p /run/trivet-balancer/haproxy.pid
-ExecReload=/usr/sbin/haproxy -c -q -f ${configPath}
-ExecReload=/bin/kill -USR2 $MAINPID
+ExecStartPre=${sbin}/haproxy -c -q -f ${configPath}
+ExecStart=${sbin}/haproxy -Ws -f ${configPath} -p /run/trivet-balancer/haproxy.pid
+ExecReload=${sbin}/haproxy -c -q -f ${configPath}
+ExecReload=${kill} -USR2 $MAINPID
 SuccessExitStatus=143
 `;
 }
 
 /** nginx cannot report which configuration it has loaded, so every start and reload records the file's digest. */
-function nginxService(configPath: string): string {
-  const check = `/usr/sbin/nginx -t -q -e stderr -c ${configPath}`;
+function nginxService(configPath: string, { sbin, kill }: HostPrograms): string {
+  const check = `${sbin}/nginx -t -q -e stderr -c ${configPath}`;
   const record = `/bin/sh -c 'sha256sum ${configPath} > ${nginxLoadedDigest}'`;
   return `ExecStartPre=${check}
 ExecStartPre=${record}
-ExecStart=/usr/sbin/nginx -e stderr -c ${configPath} -g 'daemon off;'
+ExecStart=${sbin}/nginx -e stderr -c ${configPath} -g 'daemon off;'
 ExecReload=${check}
-ExecReload=/bin/kill -HUP $MAINPID
+ExecReload=${kill} -HUP $MAINPID
 ExecReload=${record}
 `;
 }

@@ -4,7 +4,8 @@ import { createHash } from 'node:crypto';
 import { type Balancer, type ClusterSpec, masters } from '../../model/cluster.ts';
 import type { Host } from '../../model/host.ts';
 import type { Step } from '../../model/step.ts';
-import { fileStep, removeStep, serviceStep, stoppedStep } from '../steps.ts';
+import { fileStep, removeStep, serviceStep, stoppedStep, userStep } from '../steps.ts';
+import type { HostPrograms } from '../tools/installed-tools.ts';
 import { balancerUnit, nginxLoadedDigest } from './balancer-unit.ts';
 import { type BalancerInput, haproxyConfig } from './haproxy.ts';
 import { haproxyApply, haproxyCheck } from './haproxy-servers.ts';
@@ -31,12 +32,14 @@ export function balancerInput(
   cluster: ClusterSpec,
   listen: { readonly address: string; readonly port: number },
   balancers: number,
+  programs: HostPrograms,
 ): BalancerInput {
   return {
     listenAddress: listen.address,
     listenPort: listen.port,
     backends: masters(cluster).map((master) => ({ name: master.name, address: master.internalAddress, port: 6443 })),
     balancers,
+    programs,
   };
 }
 
@@ -45,9 +48,10 @@ export function balancerSteps(host: Host, proxy: Balancer, input: BalancerInput)
   const [config, applyStep] = proxy === 'haproxy' ? haproxySteps(input) : nginxSteps(input);
   const other = proxy === 'haproxy' ? paths.nginx : paths.haproxy;
   return [
+    ...(input.programs?.kind === 'bundled' ? [userStep(host, 'endpoint/balancer-user', input.programs[proxy].user, '/nonexistent')] : []),
     // Restarts nothing: the last step applies the file to the running balancer without cutting connections.
     fileStep(host, 'balancer-config', configPath, config, {}),
-    fileStep(host, 'balancer-unit', unitPath, balancerUnit({ program: proxy, configPath }), { restarts: unit }),
+    fileStep(host, 'balancer-unit', unitPath, balancerUnit({ program: proxy, configPath }, input.programs), { restarts: unit }),
     { ...serviceStep(host, unit, `run ${proxy} in front of the apiservers`), undo: { removes: ['/run/trivet-balancer'] } },
     { id: 'endpoint/balancer-servers', host: host.name, ...applyStep },
     removeStep(host, 'no-other-balancer', other),

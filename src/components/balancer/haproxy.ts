@@ -1,6 +1,7 @@
 /** haproxy's configuration: TCP to the apiservers, with a few health checks a second for each. */
 
 import { createHash } from 'node:crypto';
+import { distributionPrograms, type HostPrograms } from '../tools/installed-tools.ts';
 
 export interface Backend {
   /** Name of the control-plane node: a DNS label. */
@@ -16,6 +17,8 @@ export interface BalancerInput {
   readonly backends: readonly Backend[];
   /** How many hosts run such a balancer: the more there are, the less often each one checks. */
   readonly balancers: number;
+  /** Default: those of Debian. */
+  readonly programs?: HostPrograms;
 }
 
 export const haproxySocket = '/run/trivet-balancer/haproxy.sock';
@@ -59,10 +62,10 @@ export function serverOptions({ balancers }: Pick<BalancerInput, 'balancers'>): 
   return `${health} slowstart 30s on-marked-down shutdown-sessions`;
 }
 
-function settings({ listenAddress, listenPort }: BalancerInput): string {
-  return `    user haproxy
-    group haproxy
-    chroot /var/lib/haproxy
+function settings({ listenAddress, listenPort, programs: { haproxy } = distributionPrograms }: BalancerInput): string {
+  return `    user ${haproxy.user}
+    group ${haproxy.user}
+    chroot ${haproxy.chroot}
     # For root only; there is no statistics page. Logs go to the journal through standard error.
     stats socket ${haproxySocket} mode 600 level admin
     # After a reload the old worker keeps its sessions but runs no health checks, so it must end soon.

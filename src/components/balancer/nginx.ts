@@ -1,15 +1,16 @@
 /** nginx's configuration: TCP to the apiservers. It has no health checks and learns from failed connections only. */
 
+import { distributionPrograms } from '../tools/installed-tools.ts';
 import type { BalancerInput } from './haproxy.ts';
 
 /** Answers while nginx runs, whatever the apiservers do. */
 export const nginxSocket = '/run/trivet-balancer/alive.sock';
 
-export function nginxConfig({ listenAddress, listenPort, backends }: BalancerInput): string {
+export function nginxConfig({ listenAddress, listenPort, backends, programs: { nginx } = distributionPrograms }: BalancerInput): string {
   const servers = backends.map(({ address, port }) => `        server ${address}:${port} max_fails=1 fail_timeout=1s;\n`).join('');
   return `# Written by trivet: changes are overwritten by the next trivet up.
-load_module /usr/lib/nginx/modules/ngx_stream_module.so;
-user www-data;
+load_module ${nginx.modules}/ngx_stream_module.so;
+user ${nginx.user};
 worker_processes 2;
 # After a reload the old workers keep their sessions for a while.
 worker_shutdown_timeout 10m;

@@ -25,7 +25,9 @@ async function linked(files: readonly (readonly [string, readonly string[]])[], 
   const steps = await binaries.plan({ cluster, host, read: async (_, fact) => fact.parse({ code: 0, stdout: '', stderr: '' }, host) });
   const uploads = steps.flatMap(({ action }) => (action.kind === 'upload' ? [action.path] : []));
   const links = steps.flatMap(({ action }) => (action.kind === 'link' && action.path.startsWith('/usr/local/bin/') ? [action] : []));
-  expect(new Set(links.map(({ target }) => target))).toEqual(new Set(uploads));
+  // For backups, also where no member runs.
+  const server = files === official ? ['/opt/trivet/bin/v1.34.4/etcd'] : [];
+  expect(new Set([...links.map(({ target }) => target), ...server])).toEqual(new Set(uploads));
   return links.map(({ path, target }) => `${path.replace(/.*\//, '')} → ${target.replace('/opt/trivet/bin/v1.34.4/', '')}`).sort();
 }
 

@@ -10,12 +10,22 @@ import { bundledContainerd, getsBundled, isOfRuntime } from '../containerd/bundl
 import { installedContainerd } from '../containerd/installed-containerd.ts';
 import { kubernetesState } from '../kubeadm/kubernetes-state.ts';
 import { kubeletDropIn, kubeletUnit } from '../kubelet/kubelet-unit.ts';
+import { isOfTools } from '../tools/installed-tools.ts';
 import { bundledPlugins, isPlugin } from './bundled-plugins.ts';
 import { cniDirectory } from './cni-directory.ts';
 import { ownPrograms } from './own-programs.ts';
 
 /** etcd's programs, and kubeadm for its certificates. */
 const forMembers = ['etcd', 'etcdctl', 'etcdutl', 'kubeadm'];
+
+/** Without it, crictl warns at every call and tries the sockets of other runtimes. */
+const crictlConfig: Step['action'] = {
+  kind: 'file',
+  path: '/etc/crictl.yaml',
+  content: '# Written by trivet.\nruntime-endpoint: unix:///run/containerd/containerd.sock\n',
+  mode: 0o644,
+  owner: 'root:root',
+};
 
 export const binaries: Phase = {
   name: 'binaries',
@@ -44,10 +54,13 @@ export const binaries: Phase = {
         bytes: file.bytes,
         mode: 0o755,
       });
-    const programs = (bundle?.manifest.files ?? []).filter((file) => file.part === 'binary' && !isOfRuntime(file) && !isPlugin(file));
+    const programs = (bundle?.manifest.files ?? []).filter(
+      (file) => file.part === 'binary' && !isOfRuntime(file) && !isPlugin(file) && !isOfTools(file),
+    );
     const uploads = programs.flatMap((file) => {
       const links = linksOf(file, programs, cluster, host);
-      if (links.length === 0) return [];
+      // A backup is tried in a scratch etcd, which it finds beside etcdctl.
+      if (links.length === 0 && !(host.roles.includes('master') && nameOf(file) === 'etcd')) return [];
       const target = `/opt/trivet/bin/${bundle?.manifest.kubernetesVersion}/${nameOf(file)}`;
       return [
         upload(file, target),
@@ -61,6 +74,9 @@ export const binaries: Phase = {
     const plugins = pluginDirectory === own.pluginDirectory ? [] : Object.keys(cniPlugins).filter((name) => !own.plugins.has(name));
     return [
       ...uploads,
+      ...(!programs.some((file) => nameOf(file) === 'crictl') || completed || own.hasCrictlConfig
+        ? []
+        : [step('crictl-config', 'write /etc/crictl.yaml', crictlConfig)]),
       // Its unit decides which version runs.
       ...(containerd?.files ?? []).map((file) => upload(file, `${containerd?.directory}/${nameOf(file)}`)),
       ...(kubelet === undefined

@@ -7,6 +7,7 @@ import { cniFolder, cniVersionIn } from '../../versions/cni-plugins.ts';
 import { isOlder } from '../../versions/upgrade-path.ts';
 import { getsBundled } from '../containerd/bundled-containerd.ts';
 import { installedContainerd } from '../containerd/installed-containerd.ts';
+import { hostPrograms } from '../tools/installed-tools.ts';
 import { ownPrograms } from './own-programs.ts';
 
 export interface BundledPlugins {
@@ -17,20 +18,23 @@ export interface BundledPlugins {
 }
 
 /**
- * Undefined if the host uses the plugins of its distribution. Those of the bundle come with its containerd, and replace installed ones only
+ * Undefined if the host uses the plugins of its distribution. Those of the bundle come with its containerd or its private root, and replace installed ones only
  * with `containerd: bundled`. An older version never replaces a newer one.
  */
 export async function bundledPlugins({ cluster, host, read }: PlanInput): Promise<BundledPlugins | undefined> {
   const files = pluginFiles(cluster);
   const version = cniVersionIn(files[0]?.path ?? '');
-  const [{ linkedVersion, hasPackagedPlugins }, getsContainerd] = await Promise.all([
+  const [{ linkedVersion, hasPackagedPlugins }, getsContainerd, { kind }] = await Promise.all([
     read(host, ownPrograms),
     version !== undefined && read(host, installedContainerd).then((installed) => getsBundled(cluster, installed)),
+    hostPrograms({ cluster, host, read }),
   ]);
   if (linkedVersion !== undefined && (version === undefined || isOlder(version, linkedVersion))) {
     return { directory: directoryOf(linkedVersion), files: [] };
   }
-  const isWanted = linkedVersion !== undefined || (getsContainerd && (!hasPackagedPlugins || cluster.containerd === 'bundled'));
+  const isWanted =
+    linkedVersion !== undefined ||
+    (hasPackagedPlugins ? getsContainerd && cluster.containerd === 'bundled' : getsContainerd || kind === 'bundled');
   return version !== undefined && isWanted ? { directory: directoryOf(version), files } : undefined;
 }
 

@@ -7,12 +7,14 @@ test('ownPrograms: the packages of Kubernetes; a new host', () => {
     kubelet: '/usr/bin/kubelet',
     plugins: new Set(['bridge', 'loopback']),
     pluginDirectory: '/usr/libexec/cni',
+    hasCrictlConfig: false,
     hasPackagedPlugins: true,
   });
   expect(ownPrograms.parse({ code: 0, stdout: '', stderr: '' })).toEqual({
     kubelet: undefined,
     plugins: new Set(),
     pluginDirectory: '/usr/lib/cni',
+    hasCrictlConfig: false,
     hasPackagedPlugins: false,
   });
 });

@@ -15,6 +15,7 @@ export interface OwnPrograms {
   readonly hasPackagedPlugins: boolean;
   /** The version of a bundle's plugins that links in /opt/cni/bin lead to; undefined: there is no such link. */
   readonly linkedVersion: string | undefined;
+  readonly hasCrictlConfig: boolean;
 }
 
 export const ownPrograms: Fact<OwnPrograms> = {
@@ -24,6 +25,7 @@ export const ownPrograms: Fact<OwnPrograms> = {
 :* | *:/usr/*) for path in /usr/bin/kubelet /usr/sbin/kubelet; do [ -x $path ] && echo $path && break; done ;; esac`,
     plugins: "cd /opt/cni/bin && find . -maxdepth 1 -type f | sed 's|^./||'",
     directory: 'ls -d /usr/lib/cni || ls -d /usr/libexec/cni',
+    crictl: 'ls /etc/crictl.yaml',
     linked: 'readlink /opt/cni/bin/* | grep ^/opt/trivet/cni-plugins-',
   }),
   parse: ({ stdout }) => {
@@ -33,6 +35,7 @@ export const ownPrograms: Fact<OwnPrograms> = {
       plugins: new Set(lines(section('plugins'))),
       pluginDirectory: section('directory') || '/usr/lib/cni',
       hasPackagedPlugins: section('directory') !== '',
+      hasCrictlConfig: section('crictl') !== '',
       linkedVersion: cniVersionIn(section('linked')),
     };
   },

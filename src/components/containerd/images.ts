@@ -27,6 +27,9 @@ export const images: Phase = {
   plan: async (input) => ((await founder(input.cluster, input.read)) === input.host ? [] : importSteps(input, 'images')),
 };
 
+/** --local needs a third less CPU time than the transfer service of containerd 2. 1.6 has no such flag. */
+const importScript = 'exec ctr -n k8s.io images import $(ctr images import --help | grep -m 1 -ow -e --local) "$1"';
+
 async function importSteps({ cluster, host, read }: PlanInput, phase: string): Promise<readonly Step[]> {
   const bundle = cluster.openBundle;
   if (bundle === undefined) return [];
@@ -66,7 +69,7 @@ async function importSteps({ cluster, host, read }: PlanInput, phase: string): P
         title: `import ${references.length} images from ${name}`,
         action: {
           kind: 'command',
-          argv: ['ctr', '-n', 'k8s.io', 'images', 'import', path],
+          argv: ['sh', '-c', importScript, 'import-images', path],
           check: [
             'sh',
             '-c',

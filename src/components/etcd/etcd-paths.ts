@@ -1,12 +1,12 @@
 /** Paths of an external etcd, outside kubeadm's directories: kubeadm reset and its checks would treat the files as its own. */
 
 import type { EtcdAccess } from '../../model/etcd-topology.ts';
-import { undoScript } from '../undo.ts';
+import { undoUser } from '../undo.ts';
 
 /** The system user that members run as. */
 export const etcdUser = 'trivet-etcd';
 
-export const undoEtcdUser = undoScript(`userdel ${etcdUser}`, `if getent passwd ${etcdUser} > /dev/null; then echo 'user ${etcdUser}'; fi`);
+export const undoEtcdUser = undoUser(etcdUser);
 
 export const etcdUnit = 'trivet-etcd.service';
 

@@ -1,5 +1,6 @@
 /** The capacity of a host: processors, memory, active swap, and disk space where Kubernetes writes. */
 
+import type { ClusterSpec } from '../../model/cluster.ts';
 import type { Fact } from '../../model/fact.ts';
 import { lines, readSections, sections } from './sections.ts';
 
@@ -26,15 +27,17 @@ export interface HostCapacity {
 
 const paths = ['/', '/var/lib', '/var/lib/etcd', '/var/lib/containerd', '/var/lib/kubelet'];
 
+const commands = {
+  processors: 'nproc',
+  memory: 'grep MemTotal /proc/meminfo',
+  swaps: 'cat /proc/swaps',
+  disks: `df -B1 --output=size,avail,file,target ${paths.join(' ')}`,
+  inodes: `df --output=itotal,iavail,target ${paths.join(' ')}`,
+};
+
 export const hostCapacity: Fact<HostCapacity> = {
   name: 'host-capacity',
-  argv: sections({
-    processors: 'nproc',
-    memory: 'grep MemTotal /proc/meminfo',
-    swaps: 'cat /proc/swaps',
-    disks: `df -B1 --output=size,avail,file,target ${paths.join(' ')}`,
-    inodes: `df --output=itotal,iavail,target ${paths.join(' ')}`,
-  }),
+  argv: sections(commands),
   parse: ({ stdout }) => {
     const section = readSections(stdout);
     return {
@@ -47,6 +50,18 @@ export const hostCapacity: Fact<HostCapacity> = {
     };
   },
 };
+
+/** As it will be on a new node, once these directories are mounted on the usual ones. */
+export function capacityWith(directories: ClusterSpec['directories']): Fact<HostCapacity> {
+  const moved = Object.entries(directories ?? {}).flatMap(([program, path]) => (path ? [{ usual: `/var/lib/${program}`, path }] : []));
+  if (moved.length === 0) return hostCapacity;
+  const df = 'df -B1 --output=size,avail,file,target';
+  const measured = [
+    `${df} ${paths.filter((path) => moved.every(({ usual }) => usual !== path)).join(' ')}`,
+    ...moved.map(({ usual, path }) => `{ ${df} ${path} || ${df} "$(dirname ${path})"; } | sed 's| /[^ ]*| ${usual}|'`),
+  ];
+  return { ...hostCapacity, name: 'host-capacity moved', argv: sections({ ...commands, disks: measured.join('\n') }) };
+}
 
 /** By mount point. btrfs has no limit, and shows 0 or a dash. */
 function freeInodes(text: string): ReadonlyMap<string, number> {

@@ -20,7 +20,7 @@ for unit in $found; do
   rm -f "/etc/systemd/system/$unit"
 done
 if [ -n "$(ours /etc/keepalived/keepalived.conf)" ]; then systemctl disable --now keepalived 2> /dev/null; fi
-ours /etc/keepalived/keepalived.conf /etc/modules-load.d/trivet.conf /etc/sysctl.d/90-trivet.conf /etc/systemd/system/*.service \
+ours /etc/keepalived/keepalived.conf /etc/keepalived/keepalived.config-opts /etc/modules-load.d/trivet.conf /etc/sysctl.d/90-trivet.conf /etc/systemd/system/*.service \
   /etc/systemd/system/*.d/10-trivet.conf | while IFS= read -r file; do rm -f "$file"; done
 for link in /usr/local/bin/* /opt/cni/bin/*; do
   case $(readlink "$link") in /opt/trivet/*) rm -f "$link" ;; esac

@@ -29,6 +29,7 @@ export interface HostSettings {
   readonly kubeletFlags: readonly FlagInFile[];
   /** What turns swap on at boot: /etc/fstab, units, zram. */
   readonly swapAtBoot: readonly string[];
+  readonly selinuxEnforcing?: boolean;
   /** Directories and devices that Kubernetes needs, and why it cannot use them. */
   readonly unusable: readonly { readonly path: string; readonly reason: 'read-only' | 'noexec' | 'missing' }[];
 }
@@ -53,6 +54,7 @@ export function hostSettings(resolvConf: string): Fact<HostSettings> {
       'other-kubernetes': otherKubernetesUnits,
       'kubelet-flags': flagsInFiles(kubeletFlagFiles),
       swap: swapAtBoot,
+      selinux: 'cat /sys/fs/selinux/enforce',
       unusable: `for directory in ${writable.join(' ')}; do [ ! -e $directory ] || [ -w $directory ] || echo "$directory read-only"; done
 for directory in ${executable.join(' ')}; do
   [ -e $directory ] && grep -q " $(stat -c %m $directory) [^ ]* [^ ]*\\bnoexec\\b" /proc/self/mounts && echo "$directory noexec"
@@ -77,6 +79,7 @@ done; [ -e /dev/kmsg ] || echo '/dev/kmsg missing'`,
           return file === undefined || flag === undefined ? [] : [{ file, flag }];
         }),
         swapAtBoot: lines(section('swap')),
+        ...(section('selinux') === '1' && { selinuxEnforcing: true }),
         unusable: lines(section('unusable')).flatMap((line) => {
           const [path = '', reason] = line.split(' ');
           return reason === 'read-only' || reason === 'noexec' || reason === 'missing' ? [{ path, reason }] : [];

@@ -17,7 +17,7 @@ export interface HostIdentity {
   readonly kernelMachine: string;
   /** Name of process 1. */
   readonly init: string;
-  /** Those on the PATH: containerd, keepalived and so on. nginx-stream is nginx's module for TCP, cni-plugins are those of pod networks. */
+  /** Those on the PATH, without the private root: containerd, keepalived and so on. nginx-stream is nginx's module for TCP, cni-plugins are those of pod networks. */
   readonly programs: ReadonlySet<string>;
   /** Version of the installed containerd, as 1.7.24~ds1; undefined without one. */
   readonly containerd: string | undefined;
@@ -39,7 +39,7 @@ export const hostIdentity: Fact<HostIdentity> = {
     machine: 'uname -m',
     init: 'cat /proc/1/comm',
     containerd: 'PATH="$PATH:/usr/local/bin:/usr/sbin"; containerd --version',
-    programs: `PATH="$PATH:/usr/local/bin:/usr/local/sbin:/usr/sbin:/sbin"; for program in ${programs.join(' ')}; do command -v $program > /dev/null && echo $program; done; [ -e /usr/lib/nginx/modules/ngx_stream_module.so ] && echo nginx-stream
+    programs: `PATH="\${PATH#/opt/trivet/tools/bin:}:/usr/local/bin:/usr/local/sbin:/usr/sbin:/sbin"; for program in ${programs.join(' ')}; do command -v $program > /dev/null && { [ ! /usr/local/bin/$program -ef /opt/trivet/tools/libexec/host-first ] || [ -x /usr/sbin/$program ] || [ -x /usr/bin/$program ]; } && echo $program; done; ls /usr/lib*/nginx/modules/ngx_stream_module.so > /dev/null && echo nginx-stream
 ls /usr/lib/cni/bridge /usr/libexec/cni/bridge /opt/cni/bin/bridge | grep -q . && echo cni-plugins`,
   }),
   parse: ({ stdout }) => {

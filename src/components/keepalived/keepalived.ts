@@ -9,11 +9,12 @@ import type { Step } from '../../model/step.ts';
 import { interfaceFor } from '../host/network.ts';
 import { keepStep } from '../kernel-state/kernel-state.ts';
 import { fileStep, removeStep, serviceStep, stoppedStep } from '../steps.ts';
+import { type HostPrograms, hostPrograms } from '../tools/installed-tools.ts';
 import { undoTable, undoVip } from '../undo.ts';
 import { existingVirtualRouterId, freeVirtualRouterId } from './free-virtual-router-id.ts';
 import { keepalivedConfig } from './keepalived-config.ts';
 import { keepalivedInstances } from './keepalived-instances.ts';
-import { keepalivedDropIn, vipWatchUnit, vrrpFilterUnit } from './units.ts';
+import { keepalivedDropIn, keepalivedUnit, vipWatchUnit, vrrpFilterUnit } from './units.ts';
 import { type VipWatchInput, vipWatch } from './vip-watch.ts';
 import { vrrpFilter, vrrpFilterTable } from './vrrp-filter.ts';
 import { vrrpSeen } from './vrrp-seen.ts';
@@ -40,7 +41,7 @@ export interface VipInput extends SchemeInput {
 export async function vipSteps(input: VipInput): Promise<readonly Step[]> {
   const { cluster, host, read, options, among, serves } = input;
   const peers = among.filter((other) => other !== host).map((peer) => peer.internalAddress);
-  const virtualRouterId = await routerId(input);
+  const [virtualRouterId, programs] = await Promise.all([routerId(input), hostPrograms(input)]);
   const config = keepalivedConfig({
     name: host.name,
     address: host.internalAddress,
@@ -63,7 +64,8 @@ export async function vipSteps(input: VipInput): Promise<readonly Step[]> {
     trackFile,
   };
   return [
-    ...filterSteps(host, vrrpFilter({ virtualRouterId, peers })),
+    ...filterSteps(host, vrrpFilter({ virtualRouterId, peers }), programs),
+    ...(programs.kind === 'bundled' ? bundledSteps(host, programs) : []),
     ...(serves === undefined ? noWatchSteps(host) : watchSteps(host, vipWatch({ ...watch, ...serves }))),
     fileStep(host, 'keepalived-config', '/etc/keepalived/keepalived.conf', config, { mode: 0o600, restarts: 'keepalived.service' }),
     fileStep(host, 'keepalived-unit', '/etc/systemd/system/keepalived.service.d/10-trivet.conf', keepalivedDropIn(), {
@@ -73,10 +75,22 @@ export async function vipSteps(input: VipInput): Promise<readonly Step[]> {
   ];
 }
 
-function filterSteps(host: Host, rules: string): readonly Step[] {
+/** What its package would bring. Debian's build exits without the file from which it prints its build options. */
+function bundledSteps(host: Host, programs: HostPrograms): readonly Step[] {
+  return [
+    fileStep(host, 'keepalived-options', '/etc/keepalived/keepalived.config-opts', '# Written by trivet.\n', {}),
+    fileStep(host, 'keepalived-own-unit', '/etc/systemd/system/keepalived.service', keepalivedUnit(programs), {
+      restarts: 'keepalived.service',
+    }),
+  ];
+}
+
+function filterSteps(host: Host, rules: string, programs: HostPrograms): readonly Step[] {
   return [
     fileStep(host, 'vrrp-filter', filterRules, rules, { restarts: filterUnit }),
-    fileStep(host, 'vrrp-filter-unit', `/etc/systemd/system/${filterUnit}`, vrrpFilterUnit(filterRules), { restarts: filterUnit }),
+    fileStep(host, 'vrrp-filter-unit', `/etc/systemd/system/${filterUnit}`, vrrpFilterUnit(filterRules, programs), {
+      restarts: filterUnit,
+    }),
     {
       ...serviceStep(host, filterUnit, 'accept VRRP only from the configured peers', { reloads: true }),
       undo: undoTable(`inet ${vrrpFilterTable}`),

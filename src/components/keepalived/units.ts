@@ -1,5 +1,6 @@
 /** systemd units of keepalived, the VIP watcher and the VRRP filter. */
 
+import { distributionPrograms, type HostPrograms } from '../tools/installed-tools.ts';
 import { vrrpFilterTable } from './vrrp-filter.ts';
 
 /** Starts the watcher before keepalived, and with it. */
@@ -26,6 +27,24 @@ WantedBy=keepalived.service
 `;
 }
 
+/** For the keepalived of a bundle. */
+export function keepalivedUnit({ sbin, kill }: HostPrograms): string {
+  return `# Written by trivet.
+[Unit]
+Description=keepalived: moves the VIP
+Wants=network-online.target
+After=network-online.target
+
+[Service]
+Type=notify
+ExecStart=${sbin}/keepalived --dont-fork
+ExecReload=${kill} -HUP $MAINPID
+
+[Install]
+WantedBy=multi-user.target
+`;
+}
+
 /** Restarts keepalived at once, however often it crashes; Debian's unit does not restart it at all. */
 export function keepalivedDropIn(): string {
   return `# Written by trivet.
@@ -41,7 +60,7 @@ OOMScoreAdjust=-900
 }
 
 /** Loads the VRRP filter before keepalived starts, and keeps it while keepalived restarts. */
-export function vrrpFilterUnit(rules: string): string {
+export function vrrpFilterUnit(rules: string, { sbin }: HostPrograms = distributionPrograms): string {
   return `# Written by trivet.
 [Unit]
 Description=trivet: accepts VRRP only from the configured peers
@@ -58,9 +77,9 @@ Type=oneshot
 RemainAfterExit=yes
 Restart=on-failure
 RestartSec=1s
-ExecStart=/usr/sbin/nft -f ${rules}
-ExecReload=/usr/sbin/nft -f ${rules}
-ExecStop=/usr/sbin/nft delete table inet ${vrrpFilterTable}
+ExecStart=${sbin}/nft -f ${rules}
+ExecReload=${sbin}/nft -f ${rules}
+ExecStop=${sbin}/nft delete table inet ${vrrpFilterTable}
 
 [Install]
 WantedBy=multi-user.target

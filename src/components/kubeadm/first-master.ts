@@ -1,6 +1,6 @@
 /** Phase: creates the first control-plane node with kubeadm init; nothing if the cluster exists. */
 
-import { type Cluster, masters, reachableHosts } from '../../model/cluster.ts';
+import { type Cluster, masters, nodes, reachableHosts } from '../../model/cluster.ts';
 import type { ReadFact } from '../../model/fact.ts';
 import type { Host } from '../../model/host.ts';
 import type { Phase } from '../../model/phase.ts';
@@ -28,6 +28,7 @@ export const firstMaster: Phase = {
     const documents = initDocuments(cluster, host, {
       cgroupV1: environments.some((each) => each.cgroupV1),
       insideContainer: environments.some((each) => each.insideContainer),
+      oldKernel: (await Promise.all(nodes(cluster).map((node) => read(node, hostEnvironment)))).some((each) => each.oldKernel),
     });
     const step = (id: string, title: string, action: Step['action'], undo: Pick<Step, 'undo'> = {}): Step => ({
       id: `first-master/${id}`,

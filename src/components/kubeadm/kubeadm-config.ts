@@ -20,6 +20,8 @@ export interface KubeadmEnvironment {
   readonly cgroupV1: boolean;
   /** Some host is a container, where kube-proxy may not resize the kernel's connection table. */
   readonly insideContainer: boolean;
+  /** Some node has a kernel that is too old for kube-proxy's nftables mode. */
+  readonly oldKernel?: boolean;
 }
 
 /** kubeadm's configuration of the cluster, without the documents for one host. */
@@ -202,12 +204,13 @@ function kubeletConfiguration(cluster: Cluster, { cgroupV1 }: KubeadmEnvironment
   );
 }
 
-function kubeProxyConfiguration(cluster: Cluster, { insideContainer }: KubeadmEnvironment): JsonObject {
+function kubeProxyConfiguration(cluster: Cluster, { insideContainer, oldKernel }: KubeadmEnvironment): JsonObject {
   return merge(
     {
       apiVersion: 'kubeproxy.config.k8s.io/v1alpha1',
       kind: 'KubeProxyConfiguration',
-      mode: 'nftables',
+      // Node ports are not on localhost, as with nftables.
+      ...(oldKernel ? { mode: 'iptables', iptables: { localhostNodePorts: false } } : { mode: 'nftables' }),
       ...(insideContainer ? { conntrack: { maxPerCore: 0, min: 0 } } : {}),
     },
     cluster.kubernetes.kubeadm.kubeProxy,

@@ -7,6 +7,7 @@ import type { Step } from '../../model/step.ts';
 import { vipInterface, vipSteps } from '../keepalived/keepalived.ts';
 import { keepStep } from '../kernel-state/kernel-state.ts';
 import { fileStep, serviceStep } from '../steps.ts';
+import { hostPrograms } from '../tools/installed-tools.ts';
 import { lvsRules, lvsSetup, lvsTable, lvsUnit, undoVirtualServer, virtualServer } from './virtual-server.ts';
 
 const setupProgram = '/usr/local/lib/trivet/lvs-setup';
@@ -28,7 +29,9 @@ export async function lvsSteps(
   return [
     fileStep(host, 'lvs-rules', rulesPath, lvsRules(server), { restarts: unit }),
     fileStep(host, 'lvs-setup', setupProgram, setup, { mode: 0o755, restarts: unit }),
-    fileStep(host, 'lvs-unit', `/etc/systemd/system/${unit}`, lvsUnit(setupProgram, lvsTable), { restarts: unit }),
+    fileStep(host, 'lvs-unit', `/etc/systemd/system/${unit}`, lvsUnit(setupProgram, lvsTable, await hostPrograms(input)), {
+      restarts: unit,
+    }),
     { ...serviceStep(host, unit, 'prepare the kernel for the virtual server', { reloads: true }), undo: undoVirtualServer(server) },
     keepStep(host, 'endpoint/keep-lvs', {
       name: 'lvs',

@@ -3,7 +3,8 @@
 import type { UndoCommand } from '../../model/step.ts';
 import type { Backend } from '../balancer/haproxy.ts';
 import { shellProgram } from '../shell-program.ts';
-import { undoScript } from '../undo.ts';
+import { distributionPrograms, type HostPrograms } from '../tools/installed-tools.ts';
+import { tableLeft, undoScript } from '../undo.ts';
 
 export interface VirtualServerInput {
   readonly address: string;
@@ -67,7 +68,7 @@ export function lvsSetup(interfaceName: string, rulesPath: string): string {
 }
 
 /** Prepares the kernel before keepalived adds its virtual server. */
-export function lvsUnit(program: string, table: string): string {
+export function lvsUnit(program: string, table: string, { sbin }: HostPrograms = distributionPrograms): string {
   return `# Written by trivet.
 [Unit]
 Description=trivet: prepares the kernel for the virtual server of the VIP
@@ -82,7 +83,7 @@ Restart=on-failure
 RestartSec=1s
 ExecStart=${program}
 ExecReload=${program}
-ExecStop=-/usr/sbin/nft delete table ip ${table}
+ExecStop=-${sbin}/nft delete table ip ${table}
 
 [Install]
 WantedBy=multi-user.target
@@ -93,7 +94,7 @@ WantedBy=multi-user.target
 export function undoVirtualServer({ address, port }: Pick<VirtualServerInput, 'address' | 'port'>): UndoCommand {
   return undoScript(
     `nft delete table ip ${lvsTable} 2> /dev/null\nipvsadm -D -t ${address}:${port} 2> /dev/null`,
-    `if nft list table ip ${lvsTable} > /dev/null 2>&1; then echo 'nftables table ip ${lvsTable}'; fi
+    `${tableLeft(`ip ${lvsTable}`)}
 ipvsadm -Ln 2> /dev/null | grep -F ' ${address}:${port} '`,
   );
 }

@@ -1,4 +1,4 @@
-/** Phase: install the bundle's Debian packages that a host lacks, without a network. */
+/** Phase: install the bundle's private root, or those of its Debian packages that a host lacks, without a network. */
 
 import type { BundledPackage, BundleFile } from '../../model/bundle.ts';
 import { nodes } from '../../model/cluster.ts';
@@ -8,6 +8,8 @@ import { bundledPlugins } from '../binaries/bundled-plugins.ts';
 import { getsBundled } from '../containerd/bundled-containerd.ts';
 import { installedContainerd } from '../containerd/installed-containerd.ts';
 import { shellProgram } from '../shell-program.ts';
+import { hostPrograms } from '../tools/installed-tools.ts';
+import { toolsSteps } from '../tools/tools.ts';
 import { installedPackages, unsyncedPackages } from './installed-packages.ts';
 
 /** Packages that trivet needs on every host; schemes add theirs. */
@@ -23,92 +25,102 @@ const archive = '/var/lib/trivet/packages.tar';
 
 export const packages: Phase = {
   name: 'packages',
-  summary: 'install the packages that are missing',
-  usualSeconds: 25,
+  summary: 'install the programs that trivet needs',
+  usualSeconds: 8,
   hosts: (cluster) => cluster.hosts,
   adopted: true,
   plan: async (input) => {
-    const { cluster, host, read } = input;
-    const bundle = cluster.openBundle;
-    const byHand = cluster.network.podNetwork.kind === 'builtin' ? ofPodNetwork : [];
-    const isNode = host.adopted !== true && nodes(cluster).includes(host);
-    const ofKubernetes = host.adopted ? byHand : isNode ? everyNode : everyHost;
-    const always = [...ofKubernetes, ...cluster.scheme.packages(cluster, host)];
-    // An adopted host may have another package manager.
-    if (bundle === undefined || always.length === 0) return [];
-    const [installed, runtime] = await Promise.all([read(host, installedPackages), isNode ? runtimePackages(input) : []]);
-    const wanted = [...always, ...runtime];
-    const packed = bundle.packageArchives.find((candidate) => candidate.release === installed.release);
-    const missing = wantedPackages(bundle.manifest.files, installed.release, wanted).filter(
-      (file) => !installed.versions.has(file.package.name),
-    );
-    const clean: Step = {
-      id: 'packages/clean',
-      host: host.name,
-      title: 'remove the uploaded packages',
-      action: { kind: 'remove', path: archive },
-    };
-    // A run that was killed after the installation leaves the archive behind.
-    if (packed === undefined || missing.length === 0) return [clean];
-    const names = missing.map((file) => file.package.name);
-    return [
-      {
-        id: 'packages/upload',
-        host: host.name,
-        title: `upload ${missing.length} packages`,
-        action: {
-          kind: 'upload',
-          source: packed.path,
-          path: archive,
-          sha256: packed.sha256,
-          bytes: packed.bytes,
-          mode: 0o600,
-          temporary: true,
-        },
-      },
-      {
-        id: 'packages/idle',
-        host: host.name,
-        title: 'wait until no other program installs packages',
-        action: {
-          kind: 'wait',
-          argv: ['sh', '-c', shellProgram('components/packages/package-manager.sh', {})],
-          everySeconds: 1,
-          deadlineSeconds: 900,
-          hint: 'on that host: systemctl status unattended-upgrades cloud-final; ps ax | grep -E "apt|dpkg"',
-        },
-      },
-      {
-        id: 'packages/install',
-        host: host.name,
-        title: `install ${missing.length} packages`,
-        action: {
-          kind: 'command',
-          argv: [
-            'sh',
-            '-c',
-            shellProgram('components/packages/install.sh', { archive, unsynced: unsyncedPackages }),
-            'install',
-            ...missing.map(fileName),
-          ],
-          check: [
-            'sh',
-            '-c',
-            `test ! -e ${unsyncedPackages} && dpkg-query -W -f '\${db:Status-Status}\\n' "$@" 2> /dev/null | grep -cx installed | grep -qx ${names.length}`,
-            'check',
-            ...names,
-          ],
-          installs: names,
-          timeoutSeconds: 900,
-          hint: 'a package may be half installed: dpkg --audit; dpkg --configure -a',
-        },
-        // Debian's containerd leaves its data when it is purged.
-        ...(names.includes('containerd') ? { undo: { removes: ['/var/lib/containerd', '/run/containerd', '/opt/containerd'] } } : {}),
-      },
-      clean,
-    ];
+    if (input.cluster.openBundle === undefined) return [];
+    const [{ kind }, steps] = await Promise.all([hostPrograms(input), packageSteps(input)]);
+    return kind === 'bundled' ? [...(await toolsSteps(input)), ...steps] : steps;
   },
 };
+
+async function packageSteps(input: PlanInput): Promise<readonly Step[]> {
+  const { cluster, host, read } = input;
+  const bundle = cluster.openBundle;
+  const byHand = cluster.network.podNetwork.kind === 'builtin' ? ofPodNetwork : [];
+  const isNode = host.adopted !== true && nodes(cluster).includes(host);
+  const ofKubernetes = host.adopted ? byHand : isNode ? everyNode : everyHost;
+  const always = [...ofKubernetes, ...cluster.scheme.packages(cluster, host)];
+  // An adopted host may have another package manager.
+  if (bundle === undefined || always.length === 0) return [];
+  const [{ kind }, installed, runtime] = await Promise.all([
+    hostPrograms(input),
+    read(host, installedPackages),
+    isNode ? runtimePackages(input) : [],
+  ]);
+  const wanted = kind === 'bundled' ? runtime : [...always, ...runtime];
+  const packed = bundle.packageArchives.find((candidate) => candidate.release === installed.release);
+  const missing = wantedPackages(bundle.manifest.files, installed.release, wanted).filter(
+    (file) => !installed.versions.has(file.package.name),
+  );
+  const clean: Step = {
+    id: 'packages/clean',
+    host: host.name,
+    title: 'remove the uploaded packages',
+    action: { kind: 'remove', path: archive },
+  };
+  // A run that was killed after the installation leaves the archive behind.
+  if (packed === undefined || missing.length === 0) return [clean];
+  const names = missing.map((file) => file.package.name);
+  return [
+    {
+      id: 'packages/upload',
+      host: host.name,
+      title: `upload ${missing.length} packages`,
+      action: {
+        kind: 'upload',
+        source: packed.path,
+        path: archive,
+        sha256: packed.sha256,
+        bytes: packed.bytes,
+        mode: 0o600,
+        temporary: true,
+      },
+    },
+    {
+      id: 'packages/idle',
+      host: host.name,
+      title: 'wait until no other program installs packages',
+      action: {
+        kind: 'wait',
+        argv: ['sh', '-c', shellProgram('components/packages/package-manager.sh', {})],
+        everySeconds: 1,
+        deadlineSeconds: 900,
+        hint: 'on that host: systemctl status unattended-upgrades cloud-final; ps ax | grep -E "apt|dpkg"',
+      },
+    },
+    {
+      id: 'packages/install',
+      host: host.name,
+      title: `install ${missing.length} packages`,
+      action: {
+        kind: 'command',
+        argv: [
+          'sh',
+          '-c',
+          shellProgram('components/packages/install.sh', { archive, unsynced: unsyncedPackages }),
+          'install',
+          ...missing.map(fileName),
+        ],
+        check: [
+          'sh',
+          '-c',
+          `test ! -e ${unsyncedPackages} && dpkg-query -W -f '\${db:Status-Status}\\n' "$@" 2> /dev/null | grep -cx installed | grep -qx ${names.length}`,
+          'check',
+          ...names,
+        ],
+        installs: names,
+        timeoutSeconds: 900,
+        hint: 'a package may be half installed: dpkg --audit; dpkg --configure -a',
+      },
+      // Debian's containerd leaves its data when it is purged.
+      ...(names.includes('containerd') ? { undo: { removes: ['/var/lib/containerd', '/run/containerd', '/opt/containerd'] } } : {}),
+    },
+    clean,
+  ];
+}
 
 /** Only for what the host does not get as programs of the bundle. A containerd that the user has installed without a package stays alone. */
 async function runtimePackages(input: PlanInput): Promise<readonly string[]> {

@@ -3,7 +3,7 @@
 import type { ClusterSpec } from '../../model/cluster.ts';
 import { routeProtocol } from '../kernel-state/kernel-state.ts';
 import { shellProgram } from '../shell-program.ts';
-import { undoScript } from '../undo.ts';
+import { tableLeft, undoScript } from '../undo.ts';
 import { tunnelDevice, tunnelPort } from './tunnel.ts';
 
 export interface PodRoute {
@@ -67,7 +67,7 @@ for port in $(ip -o link show master cni0 2> /dev/null | cut -d : -f 2 | cut -d 
 ip link delete ${tunnelDevice} 2> /dev/null
 ip link delete cni0 2> /dev/null`,
   `ip route show proto 201 2> /dev/null
-if nft list table ip trivet-pods > /dev/null 2>&1; then echo 'nftables table ip trivet-pods'; fi
+${tableLeft('ip trivet-pods')}
 ip -o link show ${tunnelDevice} 2> /dev/null
 ip -o link show cni0 2> /dev/null`,
 );

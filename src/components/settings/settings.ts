@@ -16,6 +16,7 @@ export function wantedSettings(cluster: Cluster, before: ClusterSettings): Clust
     // As when the cluster was created, since a host that is off cannot be asked.
     cgroupV1: before.kubelet.failCgroupV1 === false,
     insideContainer: maxPerCore === 0 && min === 0,
+    oldKernel: before.kubeProxy.mode === 'iptables' && asObject(before.kubeProxy.iptables).localhostNodePorts === false,
   });
   const components = ['apiServer', 'controllerManager', 'scheduler'].map((component) => [
     component,

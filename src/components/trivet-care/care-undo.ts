@@ -1,7 +1,7 @@
 /** Removes the kernel state of trivet care, which outlives the daemon. */
 
 import type { UndoCommand } from '../../model/step.ts';
-import { undoScript } from '../undo.ts';
+import { tableLeft, undoScript } from '../undo.ts';
 import { careConfigPath, careProgram } from './care-config.ts';
 
 /** Runs the daemon's own cleanup, then removes what is left, in case the program is gone. Its routes have protocol 116. */
@@ -15,7 +15,8 @@ ipvsadm -D -t ${address}:${port} 2> /dev/null
 ip route flush ${address}/32 proto 116 2> /dev/null
 ip address delete ${address}/32 dev lo 2> /dev/null`;
   const left = `
-nft list tables 2> /dev/null | grep ' ${table}$'
+${tableLeft(`ip ${table}`)}
+${tableLeft(`ip6 ${table}`)}
 ipvsadm -Ln 2> /dev/null | grep -F ' ${address}:${port} '
 ip route show ${address}/32 proto 116 2> /dev/null
 ip -o address show dev lo to ${address}/32 2> /dev/null`;

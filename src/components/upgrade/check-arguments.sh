@@ -11,7 +11,7 @@ pki=${pki:-/etc/kubernetes/pki}
 directory=$(mktemp -d "${run:-/run}/trivet-arguments.XXXXXX") || exit 1
 mounted=
 unmount() {
-  if [ -n "$mounted" ] && ctr -n k8s.io images unmount --rm "$directory/image" > /dev/null 2>&1; then mounted=; fi
+  if [ -n "$mounted" ] && ctr -n k8s.io images unmount --rm "$mounted" > /dev/null 2>&1; then mounted=; fi
 }
 trap 'unmount; rm -rf --one-file-system -- "$directory"' EXIT
 trap 'exit 143' HUP INT TERM PIPE
@@ -32,8 +32,11 @@ find_program() {
     *.service) [ -x "$found" ] || found=$programs/$version/$name ;;
     *)
       if [ ! -x "$found" ]; then
-        mkdir -p "$directory/image" && ctr -n k8s.io images mount "$origin" "$directory/image" > /dev/null 2>&1 || return
-        mounted=yes found=$directory/image/usr/local/bin/$name
+        # containerd names the snapshot after the path, and may not have deleted the last one yet.
+        image=$directory/image-$version-$name
+        mkdir -p "$image" && ctr -n k8s.io images mount "$origin" "$image" > /dev/null 2>&1 ||
+          { echo "$name of $version was not tried: $origin cannot be mounted" >&2 && return 1; }
+        mounted=$image found=$image/usr/local/bin/$name
       fi
       ;;
   esac

@@ -7,7 +7,7 @@ import { etcdMemberState } from '../../components/etcd/etcd-member-state.ts';
 import { etcdMembers } from '../../components/etcd/etcd-members.ts';
 import { memberAccess } from '../../components/etcd/etcd-paths.ts';
 import { answersOnLink } from '../../components/host/answers-on-link.ts';
-import { hostCapacity } from '../../components/host/capacity.ts';
+import { capacityWith, hostCapacity } from '../../components/host/capacity.ts';
 import { hostClock } from '../../components/host/clock.ts';
 import { clusterTraces } from '../../components/host/cluster-traces.ts';
 import { endpointAsBuilt } from '../../components/host/endpoint-as-built.ts';
@@ -21,8 +21,9 @@ import { reachable } from '../../components/host/reachable.ts';
 import { keepalivedFound } from '../../components/keepalived/keepalived-found.ts';
 import { vrrpSeen } from '../../components/keepalived/vrrp-seen.ts';
 import { kubernetesState } from '../../components/kubeadm/kubernetes-state.ts';
+import { installedTools } from '../../components/tools/installed-tools.ts';
 import type { CheckInput, Problem } from '../../model/check.ts';
-import { type Cluster, masters } from '../../model/cluster.ts';
+import { type Cluster, masters, rejoins } from '../../model/cluster.ts';
 import type { Fact } from '../../model/fact.ts';
 import { type Failure, isHostFailure } from '../../model/failure.ts';
 import type { Host } from '../../model/host.ts';
@@ -62,6 +63,7 @@ export async function gatherSurvey({ now = Date.now, ...rest }: CheckInput): Pro
 export function requestSurvey({ hosts, read }: Pick<CheckInput, 'hosts' | 'read'>): void {
   const facts = (host: Host): readonly Fact<unknown>[] => [
     hostIdentity,
+    installedTools,
     clusterTraces,
     hostCapacity,
     hostNetwork,
@@ -123,9 +125,10 @@ async function surveyed(
   const member = readEtcd(cluster, host, read);
   const readUnlessKnown = async <T>(fact: Fact<T>) => (existing && belongs(cluster, await traces) ? undefined : read(fact));
   const { resolvConf } = cluster.kubernetes.kubeadm.kubelet;
-  const [clock, capacity, network, kernel, listeners, hosts, reach, settings, keepalived, built, endpoint] = await Promise.all([
+  const [tools, clock, capacity, network, kernel, listeners, hosts, reach, settings, keepalived, built, endpoint] = await Promise.all([
+    rejoins(cluster, host) ? undefined : read(installedTools),
     readClock(input, read),
-    read(hostCapacity),
+    isNode(host) && cluster.directories && !belongs(cluster, await traces) ? read(capacityWith(cluster.directories)) : read(hostCapacity),
     read(hostNetwork),
     readUnlessKnown(hostKernel),
     readUnlessKnown(hostListeners(listeningPorts(cluster, host).map(({ port }) => port))),
@@ -141,6 +144,7 @@ async function surveyed(
   return {
     host,
     identity: known,
+    tools,
     clock,
     capacity,
     network,

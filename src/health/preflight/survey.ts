@@ -15,6 +15,7 @@ import type { HostNetwork } from '../../components/host/network.ts';
 import type { Reach } from '../../components/host/reachable.ts';
 import type { KeepalivedFound } from '../../components/keepalived/keepalived-found.ts';
 import type { VrrpAdvert } from '../../components/keepalived/vrrp-seen.ts';
+import type { InstalledTools } from '../../components/tools/installed-tools.ts';
 import type { Problem } from '../../model/check.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import type { Host } from '../../model/host.ts';
@@ -30,6 +31,7 @@ export interface ClockReading {
 export interface SurveyedHost {
   readonly host: Host;
   readonly identity: HostIdentity;
+  readonly tools?: InstalledTools | undefined;
   readonly clock: ClockReading | undefined;
   readonly capacity: HostCapacity | undefined;
   readonly kernel: HostKernel | undefined;

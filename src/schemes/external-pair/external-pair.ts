@@ -4,6 +4,7 @@ import * as z from 'zod';
 import { balancerInput, balancerPackages, balancerSocket, balancerSteps, noBalancerSteps } from '../../components/balancer/balancer.ts';
 import { vipPackages, vipSteps } from '../../components/keepalived/keepalived.ts';
 import { lvsSteps } from '../../components/lvs/lvs.ts';
+import { hostPrograms } from '../../components/tools/installed-tools.ts';
 import { balancers, type ClusterSpec } from '../../model/cluster.ts';
 import type { Host } from '../../model/host.ts';
 import type { SurvivableFault } from '../../model/scheme.ts';
@@ -77,7 +78,7 @@ export const externalPair = defineScheme({
         if (proxy === 'lvs') return [...noBalancerSteps(host), ...(await lvsSteps({ ...input, options, among }))];
         const { port } = cluster.endpoint;
         const serves = { what: 'balancer', port, onMaster: false, socket: balancerSocket(proxy) } as const;
-        const balancer = balancerInput(cluster, { address: '0.0.0.0', port }, among.length);
+        const balancer = balancerInput(cluster, { address: '0.0.0.0', port }, among.length, await hostPrograms(input));
         return [...balancerSteps(host, proxy, balancer), ...(await vipSteps({ ...input, options, among, serves }))];
       },
     };

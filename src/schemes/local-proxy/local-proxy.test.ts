@@ -25,7 +25,11 @@ describe('the scheme local-proxy', () => {
   test('binds each apiserver to its own host’s address, by a patch that kubeadm upgrade applies again', async () => {
     const patches = await Promise.all(
       cluster.scheme.hosts(cluster).map(async (host) => {
-        const steps = await cluster.scheme.plan({ cluster, host, read: () => Promise.reject(new Error('nothing may be read')) });
+        const steps = await cluster.scheme.plan({
+          cluster,
+          host,
+          read: async (_, fact) => fact.parse({ code: 0, stdout: '', stderr: '' }),
+        });
         const patch = steps.flatMap(({ action }) => (action.kind === 'file' && action.path === apiserverPatchPath ? [action.content] : []));
         return [host.name, ...patch.map((content) => JSON.parse(String(content)))];
       }),

@@ -4,6 +4,7 @@ import * as z from 'zod';
 import { balancerInput, balancerPackages, balancerSteps } from '../../components/balancer/balancer.ts';
 import { apiserverPatchPath, bindAddressPatch } from '../../components/kubeadm/kubeadm-patches.ts';
 import { fileStep } from '../../components/steps.ts';
+import { hostPrograms } from '../../components/tools/installed-tools.ts';
 import { nodes } from '../../model/cluster.ts';
 import { defineScheme } from '../scheme-definition.ts';
 
@@ -41,8 +42,9 @@ export const localProxy = defineScheme({
     certificateNames: () => ['127.0.0.1'],
     ports: (cluster, host) => (nodes(cluster).includes(host) ? [{ port: cluster.endpoint.port, of: proxy }] : []),
     hosts: nodes,
-    plan: async ({ cluster, host }) => {
-      const input = balancerInput(cluster, { address: '127.0.0.1', port: cluster.endpoint.port }, nodes(cluster).length);
+    plan: async ({ cluster, host, read }) => {
+      const programs = await hostPrograms({ cluster, host, read });
+      const input = balancerInput(cluster, { address: '127.0.0.1', port: cluster.endpoint.port }, nodes(cluster).length, programs);
       const patch = host.roles.includes('master')
         ? [fileStep(host, 'apiserver-patch', apiserverPatchPath, bindAddressPatch(host.internalAddress), {})]
         : [];

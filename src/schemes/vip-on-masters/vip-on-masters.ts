@@ -5,6 +5,7 @@
 import * as z from 'zod';
 import { balancerInput, balancerPackages, balancerSocket, balancerSteps, noBalancerSteps } from '../../components/balancer/balancer.ts';
 import { vipPackages, vipSteps } from '../../components/keepalived/keepalived.ts';
+import { hostPrograms } from '../../components/tools/installed-tools.ts';
 import { type ClusterSpec, masters } from '../../model/cluster.ts';
 import type { SchemeBudgets, SurvivableFault } from '../../model/scheme.ts';
 import { defineScheme } from '../scheme-definition.ts';
@@ -96,7 +97,7 @@ export const vipOnMasters = defineScheme({
           return [...noBalancerSteps(host), ...(await vipSteps({ ...vip, serves }))];
         }
         const serves = { what: 'balancer', port, onMaster: true, socket: balancerSocket(proxy) } as const;
-        const balancer = balancerInput(cluster, { address: '0.0.0.0', port }, among.length);
+        const balancer = balancerInput(cluster, { address: '0.0.0.0', port }, among.length, await hostPrograms(input));
         return [...balancerSteps(host, proxy, balancer), ...(await vipSteps({ ...vip, serves }))];
       },
     };

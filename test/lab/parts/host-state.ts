@@ -34,6 +34,7 @@ export async function packageVersions({ name, machines }: Lab): Promise<Record<s
         name,
         machine,
         `dpkg-query -W -f '\${Package} \${Version}\\n' ${programs.join(' ')} 2> /dev/null
+grep -sE '^(${programs.join('|')}) ' /opt/trivet/tools/licences/ORIGIN
 dpkg -s containerd > /dev/null 2>&1 || containerd --version 2> /dev/null | cut -d ' ' -f 1,3`,
       ),
     ),

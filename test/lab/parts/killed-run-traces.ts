@@ -6,7 +6,7 @@ import { onHost } from '../on-lab.ts';
 const traces = [
   'ls -d /run/trivet/*.yaml /run/trivet/*.conf /run/trivet/*.stdin /run/trivet-certs.* /run/trivet-check.* /var/lib/trivet/packages.tar /var/lib/trivet/images/* /var/tmp/trivet-* /usr/sbin/policy-rc.d* 2>/dev/null',
   "find /etc /opt/trivet /usr/local /var/lib/trivet /run/trivet -xdev \\( -name '*.trivet-new' -o -name '.*.??????' -newer /etc/machine-id -type f \\) 2>/dev/null",
-  'dpkg --audit',
+  'dpkg --audit 2> /dev/null; ls -d /opt/trivet/tools-new 2> /dev/null',
 ];
 
 /** Secrets, partial files and uploaded archives on a host; empty: none. */

@@ -22,11 +22,9 @@ export function killedUpSuite(lab: string): void {
 
   test(`up, killed ${kills} times, continues each time and completes the cluster`, async () => {
     console.log(`seed: TRIVET_SEED=${seed}`);
-    // As while dpkg works for a killed run: this package of the host must not become trivet's.
-    const pending = 'dpkg-trigger --no-await /etc/dbus-1/system.d && dpkg-query -s dbus';
-    expect(await outputOf(lab, 'm3', pending)).toContain('triggers-pending');
     await killOften({ cluster: lab, kills, random: seededRandom(seed), prepare: async () => ['up', '-f', file] });
-    for (const machine of all) expect(await outputOf(lab, machine, 'cat /var/lib/trivet/receipt.ndjson')).not.toContain('"dbus"');
+    for (const machine of all)
+      expect(await outputOf(lab, machine, 'cat /var/lib/trivet/receipt.ndjson')).not.toContain('"kind":"packages"');
   });
 
   test('the result is one complete cluster: three voting etcd members, one CA, one cluster id', async () => {

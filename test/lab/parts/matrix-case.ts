@@ -153,7 +153,7 @@ async function emptyResult(theCase: MatrixCase): Promise<MatrixResult> {
     ...(proxy === undefined ? {} : { proxy }),
     etcd: etcd ?? 'stacked',
     certificates: certificates ?? 'upload',
-    release: release ?? 'trixie',
+    release: release ?? 'stripped',
     kubernetes: defaultKubernetesVersion,
     packages: {},
     on: await surroundings(),

@@ -8,7 +8,7 @@ import { labDown } from '../../../src/lab/lab-down.ts';
 import { type Lab, readLabFile } from '../../../src/lab/lab-file.ts';
 import { type LabHost, planHosts } from '../../../src/lab/lab-plan.ts';
 import { labUp } from '../../../src/lab/lab-up.ts';
-import { emit, trivetOk } from '../on-lab.ts';
+import { emit, testBundle } from '../on-lab.ts';
 
 export interface CaseLab {
   readonly lab: Lab;
@@ -19,11 +19,13 @@ export interface CaseLab {
 
 /** Returns unused hosts, or those that the last case has verifiably cleaned. */
 export async function caseLab(name: string, variant: Variant, clean: boolean): Promise<CaseLab> {
-  const shape = variantShape(variant);
-  const release = variant.release ?? 'trixie';
+  // The user's own load balancer is installed from Debian's packages.
+  const os = planHosts(variantShape(variant)).map(({ role }) => (role === 'lb' ? 'trixie' : 'stripped'));
+  const shape = { ...variantShape(variant), ...(variant.scheme === 'external' && { os }) };
+  const release = variant.release ?? 'stripped';
   const there = await readLabFile(name);
   if (!clean || there?.release !== release || !sameMachines(there.machines, planHosts(shape))) await labDown(name, { emit });
-  const bundle = (await trivetOk('bundle', 'create', '--from', 'source', '--release', release)).trim();
+  const bundle = await testBundle();
   const { lab, clusterFile } = await labUp({ name, shape, release, bundle, emit });
   const text = await readFile(clusterFile, 'utf8');
   const path = (suffix: string) => join(labDirectories(name).directory, `${variantSlug(variant)}${suffix}.yaml`);
@@ -33,6 +35,6 @@ export async function caseLab(name: string, variant: Variant, clean: boolean): P
 }
 
 function sameMachines(some: readonly LabHost[], others: readonly LabHost[]): boolean {
-  const text = (machines: readonly LabHost[]) => machines.map(({ name, kind }) => `${name} ${kind}`).join();
+  const text = (machines: readonly LabHost[]) => machines.map(({ name, kind, release }) => `${name} ${kind} ${release}`).join();
   return text(some) === text(others);
 }

@@ -39,10 +39,10 @@ export async function expectOldScriptsToWork(lab: string): Promise<void> {
 
     // By their order, the first address would be m1.
     const flags = `--master 192.0.2.13,192.0.2.12,192.0.2.11 --vip 192.0.2.100 --name ${lab} --pk "$KEY"`;
-    const rendered = await script(`"$T" render m1 ${flags} --node 192.0.2.21`);
+    const rendered = await script(`"$T" render m1 ${flags} --node 198.51.100.21`);
     expect(rendered.stdout, rendered.stderr).toContain('192.0.2.11 m1\n');
     expect(await script(`"$T" clean ${flags} --dry-run`)).toMatchObject({ code: 2, stderr: expect.stringContaining('trivet remove') });
-    expect(await script(`"$T" clean ${flags} --node 192.0.2.21`)).toMatchObject({ stderr: expect.stringContaining('CONFIRMATION') });
+    expect(await script(`"$T" clean ${flags} --node 198.51.100.21`)).toMatchObject({ stderr: expect.stringContaining('CONFIRMATION') });
   } finally {
     await rm(cwd, { recursive: true });
   }

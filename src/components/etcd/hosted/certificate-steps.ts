@@ -7,6 +7,7 @@ import { Failure } from '../../../model/failure.ts';
 import type { Host } from '../../../model/host.ts';
 import { Secret } from '../../../model/secret.ts';
 import type { Step } from '../../../model/step.ts';
+import { userStep } from '../../steps.ts';
 import { etcdAuthority, hasEtcdAuthority } from '../etcd-authority.ts';
 import {
   createAuthorityScript,
@@ -15,7 +16,7 @@ import {
   hasAuthority,
   hasCertificates,
 } from '../etcd-certificates.ts';
-import { etcdDataDirectory, etcdKubeadmPath, etcdPki, etcdUser, undoEtcdUser } from '../etcd-paths.ts';
+import { etcdDataDirectory, etcdKubeadmPath, etcdPki, etcdUser } from '../etcd-paths.ts';
 
 /**
  * The host that issues the apiservers' client certificate: the one that has done so; else the first with the CA, which every member gets;
@@ -38,25 +39,7 @@ export async function authorityHost(cluster: Cluster, read: ReadFact): Promise<H
 export async function authoritySteps({ cluster, host, read }: EtcdInput): Promise<readonly Step[]> {
   const step = stepOf('etcd-authority', host);
   const own: readonly Step[] = [
-    {
-      ...step('user', `create the system user ${etcdUser}`, {
-        kind: 'command',
-        argv: [
-          'useradd',
-          '--system',
-          '--user-group',
-          '--no-create-home',
-          '--home-dir',
-          etcdDataDirectory,
-          '--shell',
-          '/usr/sbin/nologin',
-          etcdUser,
-        ],
-        check: ['getent', 'passwd', etcdUser],
-        timeoutSeconds: 60,
-      }),
-      undo: undoEtcdUser,
-    },
+    userStep(host, 'etcd-authority/user', etcdUser, etcdDataDirectory),
     step('config', `write ${etcdKubeadmPath}`, {
       kind: 'file',
       path: etcdKubeadmPath,

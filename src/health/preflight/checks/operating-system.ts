@@ -2,28 +2,56 @@
 
 import type { Judge, Problem } from '../../../model/check.ts';
 import { type Cluster, nodes } from '../../../model/cluster.ts';
-import type { Survey, SurveyedHost } from '../survey.ts';
+import { belongs, type Survey, type SurveyedHost } from '../survey.ts';
 
-const tested: Readonly<Record<string, readonly string[]>> = { debian: ['12', '13'] };
+/** By ID in os-release, as in the table of docs/hosts.md: the oldest version that is expected to work. */
+const oldest: Readonly<Record<string, number>> = {
+  debian: 11,
+  ubuntu: 22.04,
+  rhel: 8,
+  centos: 8,
+  rocky: 8,
+  almalinux: 8,
+  ol: 8,
+  anolis: 8,
+  openeuler: 22.03,
+  kylin: 10,
+};
+
+const testedDebian = ['11', '12', '13'];
 
 export const operatingSystem: Judge<Survey> = ({ cluster, hosts }) =>
   hosts.flatMap((surveyed) => [
-    ...system(surveyed),
+    ...(belongs(cluster, surveyed.traces) ? [] : system(surveyed)),
+    ...selinux(surveyed),
     ...init(surveyed),
     ...architecture(surveyed, cluster.openBundle?.manifest.architecture),
     ...ownArchitecture(surveyed, cluster),
   ]);
 
 function system({ host, identity: { os } }: SurveyedHost): readonly Problem[] {
-  if (tested[os.id]?.includes(os.version)) return [];
+  if (os.id === 'debian' && testedDebian.includes(os.version)) return [];
   const name = os.pretty || `${os.id} ${os.version}`.trim() || 'an unknown operating system';
+  const isExpected = Number.parseFloat(os.version.replace(/^v/i, '')) >= (oldest[os.id.toLowerCase()] ?? Number.POSITIVE_INFINITY);
+  const found = isExpected
+    ? {
+        message: `${name} is expected to work, but only a stand-in for it is tested`,
+        remedy: 'prove it on your hosts afterwards: trivet drill run',
+      }
+    : { message: `${name} is not supported`, remedy: 'use a system from the table in docs/hosts.md; or continue at your own risk' };
+  return [{ severity: 'warning', host: host.name, check: 'operating-system', ...found }];
+}
+
+function selinux({ host, settings }: SurveyedHost): readonly Problem[] {
+  if (settings?.selinuxEnforcing !== true) return [];
   return [
     {
       severity: 'warning',
       host: host.name,
-      check: 'operating-system',
-      message: `${name} is not tested with trivet`,
-      remedy: 'use Debian 12 or 13; or continue at your own risk',
+      check: 'selinux',
+      message: 'SELinux is enforcing, and stays so: trivet has never been tested with it, and its containerd does not label containers',
+      remedy:
+        'continue, and look for denials: ausearch -m avc -ts recent; or first: setenforce 0, and SELINUX=permissive in /etc/selinux/config',
     },
   ];
 }

@@ -2,8 +2,10 @@
 
 import { pluginFiles } from '../../../components/binaries/bundled-plugins.ts';
 import { getsBundled } from '../../../components/containerd/bundled-containerd.ts';
+import { getsTools } from '../../../components/tools/installed-tools.ts';
 import type { Judge, Problem } from '../../../model/check.ts';
 import { type Cluster, masters, nodes } from '../../../model/cluster.ts';
+import { toolPrograms } from '../../../versions/host-tools.ts';
 import type { Survey, SurveyedHost } from '../survey.ts';
 
 export const programs: Judge<Survey> = ({ cluster, hosts }) =>
@@ -42,7 +44,7 @@ function withBundle(cluster: Cluster, surveyed: SurveyedHost): Found {
   if (!releases.includes(os.codename)) {
     return {
       message: `${[...runtime, ...packages].join(', ')}: not installed, and the bundle has no packages for ${os.pretty || 'this system'} (it has: ${releases.join(', ') || 'none'})`,
-      remedy: `install them: ${installCommand(os.id, [...runtime, ...packages])}; or make a bundle for this release`,
+      remedy: `install them: ${installCommand(os.id, [...runtime, ...packages])}; or ${otherwise(cluster, surveyed)}`,
     };
   }
   const lacking = packages.filter((name) => !bundled.some((one) => one.name === name && one.release === os.codename));
@@ -51,6 +53,14 @@ function withBundle(cluster: Cluster, surveyed: SurveyedHost): Found {
     message: `${lacking.join(', ')}: not installed, and not in the bundle`,
     remedy: `rebuild the bundle (trivet bundle create), or install them: ${installCommand(os.id, lacking)}`,
   };
+}
+
+function otherwise(cluster: Cluster, { host, tools }: SurveyedHost): string {
+  if (host.adopted || tools?.usesDistribution) return 'make a bundle for this release';
+  const keys = (['programs', 'containerd'] as const).filter((key) => cluster[key] === 'host').map((key) => `spec.${key}`);
+  return keys.length > 0
+    ? `remove ${keys.join(' and ')} from the cluster file, to use those of the bundle`
+    : 'make a bundle that has them for every distribution: trivet bundle create --containerd';
 }
 
 /** An adopted host has what it runs with, and gets only what the scheme needs. */
@@ -71,6 +81,7 @@ function missingRuntime(cluster: Cluster, surveyed: SurveyedHost): readonly stri
   const other = containerd === undefined ? undefined : { path: '', version: containerd };
   const plugins = pluginFiles(cluster).length > 0 ? ['containernetworking-plugins'] : [];
   const bundled = getsBundled(cluster, { own: undefined, other }) ? ['containerd', 'runc', ...plugins] : [];
+  if (getsTools(cluster, surveyed.host, surveyed.tools)) bundled.push(...Object.keys(toolPrograms), ...plugins);
   return Object.entries(ofNodes).flatMap(([name, program]) => (found.has(program) || bundled.includes(name) ? [] : [name]));
 }
 
@@ -89,16 +100,17 @@ const ofNodes: Readonly<Record<string, string>> = {
 function installCommand(distribution: string, packages: readonly string[]): string {
   const named = (names: Readonly<Record<string, string>>) => [...new Set(packages.map((name) => names[name] ?? name))].join(' ');
   if (/^(rhel|centos|rocky|almalinux|ol|fedora|amzn|openeuler|anolis|kylin)/i.test(distribution))
-    return `dnf install -y ${named({ conntrack: 'conntrack-tools', iproute2: 'iproute', 'nginx-light': 'nginx', 'libnginx-mod-stream': 'nginx-mod-stream' })}`;
+    return `dnf install -y ${named({ conntrack: 'conntrack-tools', iproute2: 'iproute', 'libnginx-mod-stream': 'nginx-mod-stream' })}`;
   if (/^(opensuse|sles)/.test(distribution))
-    return `zypper install -y ${named({ conntrack: 'conntrack-tools', 'containernetworking-plugins': 'cni-plugins', 'nginx-light': 'nginx' })}`;
+    return `zypper install -y ${named({ conntrack: 'conntrack-tools', 'containernetworking-plugins': 'cni-plugins' })}`;
   if (/^(arch|manjaro)/.test(distribution))
-    return `pacman -S --needed ${named({ conntrack: 'conntrack-tools', 'containernetworking-plugins': 'cni-plugins', 'nginx-light': 'nginx' })}`;
+    return `pacman -S --needed ${named({ conntrack: 'conntrack-tools', 'containernetworking-plugins': 'cni-plugins' })}`;
   return `apt-get install ${packages.join(' ')}`;
 }
 
 /** The packages of the scheme whose program is not installed. */
-function missingPackages(cluster: Cluster, { host, identity }: Pick<SurveyedHost, 'host' | 'identity'>): readonly string[] {
+function missingPackages(cluster: Cluster, { host, identity, tools }: SurveyedHost): readonly string[] {
+  if (getsTools(cluster, host, tools)) return [];
   const ofRuntime = needsRuntime(cluster, { host }) ? Object.keys(ofNodes) : [];
   return cluster.scheme.packages(cluster, host).filter((name) => {
     if (ofRuntime.includes(name)) return false;
@@ -111,7 +123,7 @@ function missingPackages(cluster: Cluster, { host, identity }: Pick<SurveyedHost
 const programOf: Readonly<Record<string, string>> = {
   keepalived: 'keepalived',
   haproxy: 'haproxy',
-  'nginx-light': 'nginx',
+  nginx: 'nginx',
   'libnginx-mod-stream': 'nginx-stream',
   ipvsadm: 'ipvsadm',
   nftables: 'nft',
