@@ -97,7 +97,8 @@ async function plan(
   signal: AbortSignal,
   only?: readonly string[],
 ): Promise<{ readonly cluster: Cluster; readonly steps: readonly Step[] }> {
-  const cluster = await bindCluster(await specOf(clusterFile), quiet);
+  // By hand, people install packages.
+  const cluster = await bindCluster({ ...(await specOf(clusterFile)), programs: 'host', containerd: 'host' }, quiet);
   const connections = openConnections({ environment: process.env, prefix: enterLab(lab, []) });
   try {
     const { connect } = connections;
