@@ -36,7 +36,8 @@ describe('two stripped hosts', () => {
   beforeAll(async () => {
     await freshLab(['stripped'], await testBundle());
     setKeys({
-      scheme: { name: 'vip-on-masters', proxy: 'haproxy' },
+      scheme: { kind: 'vip-on-masters', proxy: 'haproxy' },
+      controlPlaneEndpoint: { address: '192.0.2.100', port: 8443 },
       directories: { containerd: '/data/containerd', kubelet: '/data/kubelet' },
     });
     await on('w1', oldKernel);
@@ -103,7 +104,7 @@ describe('Debian 12 with its own programs, beside a stripped host', () => {
     const bundle = join(scratch, 'two-releases');
     await trivetOk('bundle', 'create', '--from', 'source', '--release', 'trixie,bookworm', '--output', bundle);
     await freshLab(['bookworm', 'stripped'], bundle);
-    setKeys({ scheme: { name: 'local-proxy', proxy: 'nginx' }, controlPlaneEndpoint: undefined, programs: 'host', containerd: 'host' });
+    setKeys({ scheme: { kind: 'local-proxy', proxy: 'nginx' }, controlPlaneEndpoint: undefined, programs: 'host', containerd: 'host' });
   });
 
   test('preflight names the packages for dnf', async () => {

@@ -151,7 +151,8 @@ describe('upgrade', () => {
       const { error } = await upgradeTo(v135, {
         change: (one) => (one.host.name === victim ? crashing(one, n, n % 2 === 0 ? 'after' : 'before') : one),
       });
-      if (error !== undefined) interrupted.push(victim);
+      if (error === undefined) break;
+      interrupted.push(victim);
     }
     expect(interrupted.length).toBeGreaterThan(3);
     expect((await upgradeTo(v135)).error).toBeUndefined();

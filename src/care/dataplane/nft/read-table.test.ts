@@ -35,8 +35,10 @@ test('renderTransaction: one line that replaces the table, or only its rules', (
   const rules = rulesOf({ service: '10.103.97.2:6443', backends: ['192.0.2.12:6443', '192.0.2.13:6443'], nodeIp: '192.0.2.11' });
   expect(renderTransaction(rules, 'rules').split('; ')).toEqual([
     'flush table ip trivet-care-10-103-97-2-6443',
-    'add rule ip trivet-care-10-103-97-2-6443 output ip daddr 10.103.97.2 tcp dport 6443 dnat ip to numgen inc mod 2 map { 0 : 192.0.2.12 . 6443, 1 : 192.0.2.13 . 6443 }',
-    'add rule ip trivet-care-10-103-97-2-6443 prerouting ip daddr 10.103.97.2 tcp dport 6443 dnat ip to numgen inc mod 2 map { 0 : 192.0.2.12 . 6443, 1 : 192.0.2.13 . 6443 }',
+    'add rule ip trivet-care-10-103-97-2-6443 output ip daddr 10.103.97.2 tcp dport 6443 numgen inc mod 2 0 dnat to 192.0.2.12:6443',
+    'add rule ip trivet-care-10-103-97-2-6443 output ip daddr 10.103.97.2 tcp dport 6443 dnat to 192.0.2.13:6443',
+    'add rule ip trivet-care-10-103-97-2-6443 prerouting ip daddr 10.103.97.2 tcp dport 6443 numgen inc mod 2 0 dnat to 192.0.2.12:6443',
+    'add rule ip trivet-care-10-103-97-2-6443 prerouting ip daddr 10.103.97.2 tcp dport 6443 dnat to 192.0.2.13:6443',
     'add rule ip trivet-care-10-103-97-2-6443 postrouting ct protocol 6 ct original ip daddr 10.103.97.2 ct original proto-dst 6443 ct original ip saddr != 192.0.2.11 masquerade',
   ]);
   expect(renderTransaction(rules, 'table')).toMatch(/^add table (ip \S+); delete table \1; add table \1; add chain /);
