@@ -33,6 +33,7 @@ import { operationsSchema, operationsTable } from './parts/operations-result.ts'
 import { planningSchema, planningTable } from './parts/planning-result.ts';
 import { restoreSchema, restoreTable } from './parts/restore-result.ts';
 import { loadResult, resultsDirectory } from './parts/results.ts';
+import { tunnelSchema, tunnelTable } from './parts/tunnel-result.ts';
 import { upgradeSchema, upgradeTable } from './parts/upgrade-result.ts';
 
 const { values } = parseArgs({
@@ -44,6 +45,7 @@ const tables = {
   demo: (result: unknown) => demoTable(demoSchema.parse(result)),
   planning: (result: unknown) => planningTable(planningSchema.parse(result)),
   guard: (result: unknown) => guardTable(guardSchema.parse(result)),
+  tunnel: (result: unknown) => tunnelTable(tunnelSchema.parse(result)),
   'backup-alarm': (result: unknown) => alarmTable(alarmSchema.parse(result)),
   'large-etcd': (result: unknown) => largeEtcdTable(largeEtcdSchema.parse(result)),
   'in-use': (result: unknown) => storyTable(storySchema.parse(result)),

@@ -46,7 +46,7 @@ export function bringUpTable({ on, runs }: BringUp): string {
       [
         row('by hand', 'by-hand.sh'),
         row('trivet', '`trivet up`'),
-        ['ratio', '', figure(ratio, 2), goal(ratio, 0.75)],
+        ['ratio', '', figure(ratio, 2), goal(ratio, 0.65)],
         ...(of('earlier').length === 0
           ? []
           : [row('earlier', 'an earlier `trivet up`'), ['ratio to it', '', figure(toEarlier, 2), goal(toEarlier, 1)]]),

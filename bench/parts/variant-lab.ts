@@ -22,7 +22,9 @@ export async function labWithVariant({ name, bundle, variant, keep }: VariantCho
   const there = keep && (await readLabFile(name)) !== undefined && (await readFile(clusterFile).catch(() => undefined)) !== undefined;
   if (!there) await labDown(name, { emit: quiet, signal });
   const up = await labUp({ name, shape: variantShape(variant), bundle: bundle ?? defaultBundlePath(), emit: quiet, signal });
-  await writeFile(clusterFile, variantFile(await readFile(up.clusterFile, 'utf8'), variant));
+  // The guides that run on the same hosts need Debian's packages.
+  const text = (await readFile(up.clusterFile, 'utf8')).replace(/^ {2}scheme:/m, '  programs: host\n$&');
+  await writeFile(clusterFile, variantFile(text, variant));
   await trivetSucceeds(['up', '-f', clusterFile, '-y'], signal).catch(async (error: unknown) => {
     if (!there && !keep) await labDown(name, { emit: quiet });
     throw error;
