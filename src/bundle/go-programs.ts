@@ -15,7 +15,7 @@ import { cachedPart, type Part } from './cached-part.ts';
 const modules = join(packageRoot(), 'src', 'bundle', 'modules');
 
 /** The directory with go.mod and go.sum for a Kubernetes version. The program itself is the same for all: modules/kubernetes/main.go. */
-function kubernetesModule({ kubernetes: version }: Versions): string {
+export function kubernetesModule({ kubernetes: version }: Versions): string {
   return join(packageRoot(), 'src', 'versions', minorOf(version) ?? '');
 }
 

@@ -49,3 +49,12 @@ ${quote(undo.gone)} || echo 'still there'
   expect(lines).toHaveLength(left.length);
   for (const [index, text] of left.entries()) expect(lines[index]?.replaceAll(/ +/g, ' ')).toContain(text);
 });
+
+test.each([
+  ['lists the table', 0, 1],
+  ['does not find it', 1, 0],
+  ['is not installed', 127, 0],
+  ['crashes', 139, 1],
+])('undoTable: nft %s', (_, code, left) => {
+  expect(spawnSync('sh', ['-c', `nft() { return ${code}; }\n${undoTable('ip x').gone[2]}`]).status).toBe(left);
+});

@@ -92,6 +92,7 @@ function probableValue(expected: string, value: unknown): string | undefined {
   }
   if (expected.startsWith('a port') || expected.startsWith('a VRRP'))
     return /^[1-9]\d{0,4}$/.test(value) ? `${value} without quotes` : undefined;
+  if (expected.startsWith('an absolute path')) return undefined;
   // Examples are no candidates.
   return didYouMean(
     value,

@@ -30,7 +30,9 @@ afterAll(() => rmSync(scratch, { recursive: true }));
 endLabAfterAll(name, file);
 
 describe('two stripped hosts', () => {
-  const files = "find /opt /usr /etc /data ! -name '*-' ! -name .pwd.lock | sort; cat /etc/passwd /etc/group";
+  // Kubernetes creates these empty directories where a host lacks them.
+  const files =
+    "find /opt /usr /etc /data ! -name '*-' ! -name .pwd.lock | grep -vxE '/etc/ssl(/certs)?|/usr/lib/modules|/usr/libexec/kubernetes.*' | sort; cat /etc/passwd /etc/group";
   let before: string[];
 
   beforeAll(async () => {

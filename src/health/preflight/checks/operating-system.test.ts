@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { hostSettings } from '../../../components/host/host-settings.ts';
 import { healthy, healthySurvey, testCluster } from '../healthy-survey.ts';
 import type { SurveyedHost } from '../survey.ts';
 import { operatingSystem } from './operating-system.ts';
@@ -13,11 +14,24 @@ test('operatingSystem: no problem on Debian 13 with systemd', () => {
 });
 
 test.each([
-  ['rocky', '9.4'],
-  ['ubuntu', '24.04'],
-])('operatingSystem: %s %s is untested, which is a warning', (id, version) => {
-  const os = { id, version, codename: '', pretty: '' };
-  expect(operatingSystem(healthySurvey({ m1: identity({ os }) }))).toMatchObject([{ severity: 'warning', check: 'operating-system' }]);
+  ['rocky', '9.4', 'expected'],
+  ['ubuntu', '24.04', 'expected'],
+  ['openEuler', '22.03', 'expected'],
+  ['kylin', 'V10', 'expected'],
+  ['centos', '7', 'not supported'],
+  ['arch', '', 'not supported'],
+])('operatingSystem: %s %s is %s, which is a warning', (id, version, state) => {
+  const found = operatingSystem(healthySurvey({ m1: identity({ os: { id, version, codename: '', pretty: '' } }) }));
+  expect(found).toMatchObject([{ severity: 'warning', check: 'operating-system', message: expect.stringContaining(`is ${state}`) }]);
+});
+
+test('operatingSystem: names the choices where SELinux is enforcing', () => {
+  const found = (mode: string) =>
+    operatingSystem(
+      healthySurvey({ m1: { settings: hostSettings('').parse({ code: 0, stdout: `\n==section selinux\n${mode}`, stderr: '' }) } }),
+    );
+  expect(found('1')).toMatchObject([{ severity: 'warning', check: 'selinux', message: expect.stringContaining('setenforce 0') }]);
+  expect(found('0')).toEqual([]);
 });
 
 test('operatingSystem: a missing systemd and an unsupported architecture are errors', () => {

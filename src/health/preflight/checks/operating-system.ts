@@ -49,9 +49,9 @@ function selinux({ host, settings }: SurveyedHost): readonly Problem[] {
       severity: 'warning',
       host: host.name,
       check: 'selinux',
-      message: 'SELinux is enforcing, and stays so: trivet has never been tested with it, and its containerd does not label containers',
-      remedy:
-        'continue, and look for denials: ausearch -m avc -ts recent; or first: setenforce 0, and SELINUX=permissive in /etc/selinux/config',
+      message:
+        'SELinux is enforcing, and stays so: trivet has never been tested with it, and its containerd labels no containers. Continue and watch for denials, or run setenforce 0 first',
+      remedy: 'denials: ausearch -m avc -ts recent; to keep it permissive: SELINUX=permissive in /etc/selinux/config',
     },
   ];
 }
