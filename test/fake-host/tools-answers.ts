@@ -9,7 +9,9 @@ export const toolsAnswers: Answer = ([program, first, script = '', name, ...args
   const current = files.get(link)?.target;
   if (script === installedTools.argv[2]) {
     const isSetUp = current === undefined && files.has('/usr/local/lib/trivet/kernel-state');
-    return { stdout: [current, ...files.keys().filter((path) => path.startsWith(`${link}-`)), isSetUp ? 'distribution' : ''].join('\n') };
+    return {
+      stdout: [current, ...[...files.keys()].filter((path) => path.startsWith(`${link}-`)), isSetUp ? 'distribution' : ''].join('\n'),
+    };
   }
   if (program === 'test' && first === link) return { code: name === `/opt/trivet/${current}` ? 0 : 1 };
   if (name === 'unpack-tools') {

@@ -115,7 +115,7 @@ test('hosts have each program under its own name', async () => {
   const programs = ['kubelet', 'kubeadm', 'kubectl', 'etcdctl', 'etcdutl', 'crictl'];
   const links = await outputOf(name, 'm1', `cd /usr/local/bin && readlink -f ${programs.join(' ')}`);
   expect(links.split('\n')).toEqual(programs.map((program) => `/opt/trivet/bin/${versions.kubernetes}/${program}`));
-  expect(await outputOf(name, 'm1', 'ls /usr/local/bin')).not.toMatch(/^(etcd|bridge)$/m);
+  expect(await outputOf(name, 'm1', 'ls /usr/local/bin')).not.toMatch(/^(etcd|host-local)$/m);
 });
 
 test('kubeadm prints the list of images that `npm run versions` has derived from its sources', async () => {
