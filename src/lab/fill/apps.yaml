@@ -152,14 +152,16 @@
         containers:
           - name: webhook
             image: trivet.dev/hello:v1
+            env: [{ name: PATH, value: "/opt/trivet/tools/bin:/usr/bin" }]
             command:
-              - /usr/bin/socat
+              - socat
               - OPENSSL-LISTEN:8443,fork,reuseaddr,backlog=64,verify=0,cert=/tls/tls.crt,key=/tls/tls.key
               - EXEC:/usr/bin/sh /program/review.sh
             startupProbe: { tcpSocket: { port: 8443 }, periodSeconds: 1, failureThreshold: 60 }
             volumeMounts:
               - { name: tls, mountPath: /tls }
               - { name: program, mountPath: /program }
+              - { name: opt, mountPath: /opt, readOnly: true }
               - { name: usr, mountPath: /usr, readOnly: true }
               - { name: lib, mountPath: /lib, readOnly: true }
               - { name: lib64, mountPath: /lib64, readOnly: true }
@@ -172,6 +174,7 @@
         volumes:
           - { name: tls, secret: { secretName: webhook } }
           - { name: program, configMap: { name: webhook } }
+          - { name: opt, hostPath: { path: /opt } }
           - *usr
           - *lib
           - *lib64
