@@ -98,5 +98,5 @@ test('preflightChecks: reads little from the hosts of a running cluster, everyth
     'm1 host-network',
     'm1 endpoint-as-built 192.0.2.11',
   ]);
-  expect(reads.filter((line) => line.startsWith('w1 '))).toHaveLength(11);
+  expect(reads.filter((line) => line.startsWith('w1 '))).toHaveLength(12);
 });

@@ -248,6 +248,8 @@ done
   ctr: `
 case "$*" in
   *'images ls -q') cat "$ROOT/var/lib/containerd/images" 2> /dev/null ;;
+  *'images ls -q labels.'*) cat "$ROOT"/var/lib/containerd/*/pinned 2> /dev/null || true ;;
+  *'images label '*=) rm -f "$ROOT"/var/lib/containerd/*/pinned ;;
   *'images rm '*) rm -f "$ROOT/var/lib/containerd/images" ;;
   *'tasks ls -q'|*'containers ls -q') ;;
   *) exit 64 ;;
