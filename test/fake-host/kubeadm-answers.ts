@@ -14,14 +14,14 @@ export function kubeadmAnswers(cluster: FakeCluster): Answer {
     const line = argv.join(' ');
     if (line === joinToken.argv.join(' ')) return onMaster(cluster, machine, () => newToken(cluster));
     if (line === certificateKey('').argv.join(' ')) return onMaster(cluster, machine, () => uploadCerts(cluster, stdin));
-    const [program, verb, third = '', ...rest] = argv;
+    const [program, verb, third = '', ...rest] = argv[3] === 'durably' ? argv.slice(4) : argv;
     if (rest[0] === 'kubelets-answer') {
       const answers = (address: string) =>
         [...cluster.machines.values()].some((one) => one.host.internalAddress === address && runs(one, 'kubelet.service'));
       return { code: rest.slice(1).every(answers) ? 0 : 1 };
     }
     if (program === 'sh' && rest[0] === 'etcd-join') return needPrograms(machine) ?? kubeadmJoin(cluster, machine, 'etcd-join', joinFile);
-    if (program === 'sh' && verb === '-ec' && third.includes('kubeadm init')) return runInitScript(cluster, machine, third);
+    if (program === 'sh' && verb === '-ec' && third.includes('kubeadm init')) return runInitScript(cluster, machine, line);
     if (program === 'sh' && verb === '-c' && third.includes(`kubeadm join phase preflight --config ${joinFile} && touch `)) {
       const result = needPrograms(machine) ?? kubeadmJoin(cluster, machine, 'preflight', joinFile);
       if (result.code === undefined) machine.put(third.slice(third.lastIndexOf(' ') + 1), {});
@@ -40,7 +40,7 @@ export function kubeadmAnswers(cluster: FakeCluster): Answer {
 /** Simulates the script that runs init, without preflight checks after an interrupted one, and then writes a marker. */
 function runInitScript(cluster: FakeCluster, machine: FakeMachine, script: string): Partial<RunResult> {
   const config = /kubeadm init --config (\S+) /.exec(script)?.[1] ?? '';
-  const marker = /^touch (\S+)$/m.exec(script)?.[1] ?? '';
+  const marker = /^marker=(\S+)$/m.exec(script)?.[1] ?? '';
   const again = script.includes('--skip-phases=preflight') && machine.files.has('/etc/kubernetes/pki/ca.crt');
   const result = needPrograms(machine) ?? kubeadmInit(cluster, machine, config, again);
   if (result.code === undefined) machine.put(marker, {});

@@ -27,8 +27,11 @@ export const images: Phase = {
   plan: async (input) => ((await founder(input.cluster, input.read)) === input.host ? [] : importSteps(input, 'images')),
 };
 
-/** --local needs a third less CPU time than the transfer service of containerd 2. 1.6 has no such flag. */
-const importScript = 'exec ctr -n k8s.io images import $(ctr images import --help | grep -m 1 -ow -e --local) "$1"';
+/**
+ * --local needs a third less CPU time than the transfer service of containerd 2. Without --sync-fs, a power cut leaves images that count as
+ * complete and whose files are empty. 1.6 has neither flag.
+ */
+const importScript = `ctr -n k8s.io images import $(ctr images import --help | grep -oE '^ +--(local|sync-fs) ') "$1" && sync -f /var/lib/containerd`;
 
 async function importSteps({ cluster, host, read }: PlanInput, phase: string): Promise<readonly Step[]> {
   const bundle = cluster.openBundle;

@@ -23,7 +23,7 @@ export function keepUsersFiles(host: Host): Step {
       argv: [
         'sh',
         '-ec',
-        `umask 077; rm -rf ${kept}.new; mkdir -p ${receiptDirectory}/originals; cp -aT /etc/kubernetes ${kept}.new; mv -T ${kept}.new ${kept}`,
+        `umask 077; rm -rf ${kept}.new; mkdir -p ${receiptDirectory}/originals; cp -aT /etc/kubernetes ${kept}.new; sync -f ${kept}.new; mv -T ${kept}.new ${kept}`,
         'keep-files',
       ],
       // On a host that a former version of trivet set up, they are kubeadm's.

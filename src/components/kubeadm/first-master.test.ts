@@ -17,7 +17,7 @@ function lastArgument(files: readonly string[]): string | undefined {
   }
   const version = 'v1.34.4, kubeadm: { initConfiguration: { skipPhases: [addon/kube-proxy] } }';
   const script = initScript(bind(specOf(clusterFile({ masters: 1, workers: 0, version })), undefined));
-  const { calls } = runProgram(script.replaceAll('-e /', `-e ${root}/`), [], { kubeadm: '', touch: '' });
+  const { calls } = runProgram(script.replaceAll('-e /', `-e ${root}/`), [], { kubeadm: '' });
   return calls[0]?.split(' ').at(-1);
 }
 

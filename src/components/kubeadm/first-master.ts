@@ -10,6 +10,7 @@ import type { Step } from '../../model/step.ts';
 import { fileSteps } from '../control-plane-files/control-plane-files.ts';
 import { hostEnvironment } from '../host/environment.ts';
 import { keptKubernetesFiles } from '../host/kept-files.ts';
+import { durably } from './durably.ts';
 import { initDocuments } from './kubeadm-config.ts';
 import { undoKubeadm } from './kubeadm-undo.ts';
 import { kubernetesState } from './kubernetes-state.ts';
@@ -51,7 +52,7 @@ export const firstMaster: Phase = {
         'kubeadm init',
         {
           kind: 'command',
-          argv: ['sh', '-ec', initScript(cluster)],
+          argv: durably(['sh', '-ec', initScript(cluster)], completedMarker),
           check: ['test', '-f', completedMarker],
           timeoutSeconds: 600,
           hint: 'inspect the control plane: journalctl -u kubelet -n 50; ctr -n k8s.io containers ls; tail /var/log/pods/kube-system_*/*/*.log',
@@ -87,6 +88,5 @@ if [ -e /etc/kubernetes/pki/ca.crt ] && { [ ! -e ${keptKubernetesFiles}/pki/ca.c
   again=${quote([`--skip-phases=${skipped.join(',')}`])}
 fi
 kubeadm init --config ${initConfigPath} --skip-token-print $again
-touch ${completedMarker}
 `;
 }

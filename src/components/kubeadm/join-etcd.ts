@@ -4,6 +4,7 @@ import { type Cluster, masters, reachableHosts } from '../../model/cluster.ts';
 import type { Host } from '../../model/host.ts';
 import type { Step } from '../../model/step.ts';
 import { shellProgram } from '../shell-program.ts';
+import { durably } from './durably.ts';
 import { joinPath, kubeadmJoinPhase } from './joining.ts';
 
 /** `check`: a shell condition that succeeds once the host is a voting member. */
@@ -20,5 +21,5 @@ export function joinEtcd(cluster: Cluster, host: Host, check: string): Step {
     config: joinPath,
   });
   const step = kubeadmJoinPhase(host, 'join-masters', 'etcd-join', 'join etcd as a learner, then as a voting member', check);
-  return { ...step, action: { ...step.action, argv: ['sh', '-c', program, 'etcd-join'] } };
+  return { ...step, action: { ...step.action, argv: durably(['sh', '-c', program, 'etcd-join']) } };
 }

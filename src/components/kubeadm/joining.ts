@@ -6,6 +6,7 @@ import type { Host } from '../../model/host.ts';
 import { completedMarker } from '../../model/receipt.ts';
 import { Secret } from '../../model/secret.ts';
 import type { CommandAction, Step } from '../../model/step.ts';
+import { durably } from './durably.ts';
 import { discoveryByFile, discoveryKubeconfig, joinDocuments } from './kubeadm-config.ts';
 import { joinCheckedMarker, undoKubeadm } from './kubeadm-undo.ts';
 import { kubernetesState } from './kubernetes-state.ts';
@@ -96,7 +97,7 @@ export function kubeadmJoinPhase(
     title,
     action: {
       kind: 'command',
-      argv: ['kubeadm', 'join', 'phase', ...name.split(' '), '--config', joinPath],
+      argv: durably(['kubeadm', 'join', 'phase', ...name.split(' '), '--config', joinPath]),
       check: ['sh', '-c', check],
       timeoutSeconds: 420,
       hint: `inspect the host: journalctl -u kubelet -n 50; tail /var/log/pods/kube-system_*/*/*.log`,
@@ -110,5 +111,8 @@ export function kubeadmJoinPhase(
  */
 export function kubeadmJoinRest(host: Host, phase: string, done: readonly string[], check: string): Step {
   const step = kubeadmJoinPhase(host, phase, 'finish', 'finish the join: the kubelet’s certificate, the node’s role', check);
-  return { ...step, action: { ...step.action, argv: ['kubeadm', 'join', '--config', joinPath, `--skip-phases=${done.join(',')}`] } };
+  return {
+    ...step,
+    action: { ...step.action, argv: durably(['kubeadm', 'join', '--config', joinPath, `--skip-phases=${done.join(',')}`]) },
+  };
 }

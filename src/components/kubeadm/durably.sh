@@ -1,0 +1,23 @@
+#!/bin/sh
+# durably COMMAND…: runs a part of kubeadm init or join. kubeadm and the kubelet never sync, so a power cut leaves their newest files empty.
+: "${kept:?the copy of what the user had in /etc/kubernetes}" "${marker?}"
+files() { find -H /etc/kubernetes /var/lib/kubelet/pki /var/lib/kubelet/*.yaml /var/lib/kubelet/*.env "$@" 2> /dev/null; }
+save() { files \( -type f -o -type d \) -exec sync {} +; }
+
+# They create missing files, but refuse empty ones, and a key without its certificate.
+files -type f -empty | while read -r file; do
+  for lost in "$file" "${file%.*}.key"; do [ ! -e "$kept/${lost#/etc/kubernetes/}" ] || continue 2; done
+  case $file in
+    */pki/*.crt | */pki/sa.pub) rm -f -- "${file%.*}.key" "$file" ;;
+    */pki/*.key | */pki/kubelet-client-*.pem | */*admin.conf | */*kubelet.conf | */controller-manager.conf | */scheduler.conf) rm -f -- "$file" ;;
+  esac
+done
+
+# Also meanwhile: etcd starts with these certificates.
+while sleep 2 && kill -0 $$; do save; done > /dev/null 2>&1 &
+"$@"
+code=$?
+kill $!
+save
+[ $code = 0 ] || exit $code
+[ -z "$marker" ] || { touch "$marker" && sync "$marker"; }
