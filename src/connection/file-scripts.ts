@@ -53,6 +53,7 @@ function replaceScript(path: string, { mode, owner }: FileMode, isComplete: stri
   ].join('\n');
 }
 
+/** The sha256sum of many distributions ignores the processor's instructions for it, and takes twice as long as openssl or more. */
 function hasSha256(file: string, sha256: string): string {
-  return `[ "$(sha256sum < ${file})" = ${quote([`${sha256}  -`])} ]`;
+  return `[ "$({ openssl sha256 -r < ${file} 2> /dev/null || sha256sum < ${file}; } | cut -c 1-64)" = ${quote([sha256])} ]`;
 }

@@ -25,3 +25,6 @@ nft() {
 }
 
 ss() { report "ss $*"; }
+
+# The host has the CA.
+test() { :; }

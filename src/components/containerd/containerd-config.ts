@@ -36,6 +36,9 @@ ${logins}
 `;
 }
 
+/** Hosts in containers share their cores. Reading the statistics of all containers every second took 5 % of one for each node. */
+const fewerStats = '  stats_collect_period = "30s"\n';
+
 /** For containerd 2.x. Credentials of registries are in their hosts.toml only. */
 export function bundledContainerdConfig({ sandboxImage, appArmor, insideContainer }: Omit<ContainerdInput, 'logins'>): string {
   return `# Written by trivet. Your own settings, such as another runtime, belong into a file in /etc/containerd/conf.d.
@@ -52,7 +55,7 @@ imports = ["/etc/containerd/conf.d/*.toml"]
 [plugins."io.containerd.cri.v1.runtime"]
   disable_apparmor = ${!appArmor}
   restrict_oom_score_adj = ${insideContainer}
-
+${insideContainer ? fewerStats : ''}
 [plugins."io.containerd.cri.v1.runtime".cni]
   bin_dirs = ["/opt/cni/bin"]
   conf_dir = "/etc/cni/net.d"

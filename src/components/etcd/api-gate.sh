@@ -87,6 +87,8 @@ if can_ask_while; then
   lasting=$(request here 3 "https://kubernetes:$port/readyz?exclude=etcd-readiness" --http1.1 "--connect-to kubernetes:$port:$address:$port" \
     '--cacert /etc/kubernetes/pki/ca.crt')
 fi
+# On a new host, no request can succeed yet.
+until test -e /etc/kubernetes/pki/ca.crt; do sleep 1; done
 tick
 peers_checked=$now
 with=0

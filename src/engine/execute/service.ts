@@ -14,11 +14,7 @@ import { parseUnitStates, type UnitState, unitStatesArgv } from '../unit-states.
 /** Reads the unit's state again, since earlier steps may have created or started it. */
 export async function setService(session: HostSession, action: ServiceAction): Promise<'changed' | 'unchanged'> {
   const { unit } = action;
-  const queries = [unitStatesArgv([unit], { reload: session.units.stale }), fileStatesArgv({ hashed: [], plain: [] })];
-  const [units, files] = await runBatch(session, `read the state of ${unit}`, queries);
-  if (units?.code === 0) session.units.stale = false;
-  const state = parseUnitStates(units?.stdout ?? '', [unit]).get(unit);
-  const restart = parseFileStates(files?.stdout ?? '').restarts.has(unit);
+  const { state, restart } = await readUnit(session, action, false);
   if (serviceDone(action, state, restart)) return 'unchanged';
   if (state?.exists !== true) throw new Failure('STEP_FAILED', `there is no systemd unit ${unit}`, { host: session.connection.host.name });
   if ((await session.receipt.latest({ kind: 'service', key: unit })) === undefined) {
@@ -26,6 +22,22 @@ export async function setService(session: HostSession, action: ServiceAction): P
   }
   await setUnit(session, unit, verbsFor(action, state, restart), restart ? `${receiptDirectory}/restart/${unit}` : '');
   return 'changed';
+}
+
+/** A daemon-reload takes seconds on a busy host. A unit that is yet to be enabled needs none: `enable` has its own. */
+async function readUnit(
+  session: HostSession,
+  action: ServiceAction,
+  reload: boolean,
+): Promise<{ readonly state: UnitState | undefined; readonly restart: boolean }> {
+  const { unit } = action;
+  const queries = [unitStatesArgv([unit], { reload }), fileStatesArgv({ hashed: [], plain: [] })];
+  const [units, files] = await runBatch(session, `read the state of ${unit}`, queries);
+  if (reload && units?.code === 0) session.units.stale = false;
+  const state = parseUnitStates(units?.stdout ?? '', [unit]).get(unit);
+  const enables = units?.code === 0 && action.enabled && state?.exists && state.canEnable && !state.enabled && !state.active;
+  if (session.units.stale && !reload && !enables) return readUnit(session, action, true);
+  return { state, restart: parseFileStates(files?.stdout ?? '').restarts.has(unit) };
 }
 
 /** Returns the systemctl verbs, in order. */
