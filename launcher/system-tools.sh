@@ -26,7 +26,6 @@ skopeo skopeo
 gcc gcc
 LIST
   [ -e /usr/include/dlfcn.h ] || missing="$missing libc6-dev"
-  [ -e /usr/share/keyrings/debian-archive-keyring.gpg ] || missing="$missing debian-archive-keyring"
   [ -n "$missing" ] || return 0
   install_command="apt-get install$missing"
   command -v apt-get > /dev/null || fail "the lab needs the equivalents of these Debian packages:$missing; install them (there is no apt-get on this computer)"

@@ -1,12 +1,10 @@
 /** An isolated apt for one Debian release, which uses the mirrors and proxies of this computer. */
 
-import { access, mkdir, writeFile } from 'node:fs/promises';
+import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { Failure } from '../model/failure.ts';
+import { writeDebianKeys } from '../local/debian-keys.ts';
 import { type BuildContext, runBuildTool } from './build-context.ts';
 import type { Architecture } from './bundle-paths.ts';
-
-const keyring = '/usr/share/keyrings/debian-archive-keyring.gpg';
 
 /** The defaults of debootstrap, for a computer without a Debian mirror. */
 const defaultMirrors = { main: 'http://deb.debian.org/debian', security: 'http://deb.debian.org/debian-security' };
@@ -18,19 +16,14 @@ export interface Apt {
 
 /** Sets up apt in the directory and downloads the package lists. Reads the apt configuration of this computer, but does not change it. */
 export async function debianRelease(context: BuildContext, directory: string, release: string, architecture: Architecture): Promise<Apt> {
-  await access(keyring).catch((cause: unknown) => {
-    throw new Failure('TOOL_MISSING', `${keyring} is missing, and the packages cannot be verified without it`, {
-      remedy: 'apt-get install debian-archive-keyring',
-      cause,
-    });
-  });
   const remedy = 'check the log, the network and the mirror in /etc/apt, then run the same command again';
   const own = join(directory, 'apt.conf');
   const settings = await runBuildTool(context, ['apt-config', 'dump', '--no-empty', '--format', '%F "%v";%n', 'Acquire'], { remedy });
-  for (const folder of ['etc', 'state/lists/partial', 'cache/archives/partial', 'log']) {
+  for (const folder of ['etc/trusted.gpg.d', 'state/lists/partial', 'cache/archives/partial', 'log']) {
     await mkdir(join(directory, folder), { recursive: true });
   }
   await writeFile(join(directory, 'empty'), '');
+  await writeDebianKeys(join(directory, 'etc/trusted.gpg.d/debian.gpg'));
   await writeFile(join(directory, 'etc', 'sources.list'), sources(release, await mirrors(context, remedy)));
   await writeFile(own, configuration(directory, architecture, settings));
   const run: Apt['run'] = ([program = '', ...rest], { status = join(directory, 'empty'), cwd = directory } = {}) =>
@@ -52,7 +45,7 @@ async function mirrors(context: BuildContext, remedy: string): Promise<typeof de
 }
 
 function sources(release: string, { main, security }: typeof defaultMirrors): string {
-  const line = (uri: string, suite: string) => `deb [signed-by=${keyring}] ${uri} ${suite} main\n`;
+  const line = (uri: string, suite: string) => `deb ${uri} ${suite} main\n`;
   return line(main, release) + line(main, `${release}-updates`) + line(security, `${release}-security`);
 }
 

@@ -3,8 +3,10 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { open, readFile, stat } from 'node:fs/promises';
+import { release } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
+import { exists } from '../local/exists.ts';
 import { Failure } from '../model/failure.ts';
 import type { Cgroups } from './cgroups.ts';
 import { etcdDisk, etcdDiskDetached, hasEtcdDisk } from './etcd-disk.ts';
@@ -69,6 +71,7 @@ async function nspawnStart({ lab, host, cgroups }: BootInput): Promise<Start> {
     root,
     namespacePath: namespacePath(id),
     binds: [...binds.filter(({ path }) => disk?.binds.every((bind) => bind.path !== path) ?? true), ...(disk?.binds ?? [])],
+    kernelFiles: await kernelFiles(),
     initArguments: cgroups.nspawn.initArguments,
   });
   const overlay = `lowerdir=${image},upperdir=${upper},workdir=${work}`;
@@ -79,6 +82,12 @@ async function nspawnStart({ lab, host, cgroups }: BootInput): Promise<Start> {
     ],
     environment: { ...nspawnEnvironment, ...cgroups.nspawn.environment },
   };
+}
+
+/** kubeadm wants the configuration of the kernel. The kubelet refuses swap, which only this computer could turn off. */
+async function kernelFiles(): Promise<readonly string[]> {
+  const config = `/boot/config-${release()}`;
+  return [...((await exists(config)) ? [config] : []), ...((await exists('/proc/swaps')) ? ['/dev/null:/proc/swaps'] : [])];
 }
 
 async function umlStart({ lab, host }: BootInput): Promise<Start> {

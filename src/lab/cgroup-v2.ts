@@ -1,4 +1,4 @@
-/** Practice hosts on a computer with cgroup v2 and systemd: one scope per host. Untested: trivet's test environment has cgroup v1. */
+/** Practice hosts on a computer with cgroup v2 and systemd: one scope per host. */
 
 import { existsSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';

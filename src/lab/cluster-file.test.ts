@@ -35,3 +35,12 @@ test('clusterFile: quotes paths with special characters of YAML', () => {
   expect(spec.ssh).toEqual({ user: 'root', keyFile: '/a "b"/key', knownHosts: '/k: #' });
   expect(spec.bundle).toBe('/b: [x] #y');
 });
+
+test.each([
+  [160, undefined],
+  [155, '1Gi'],
+  [40, '1Gi'],
+])('clusterFile: with %i of 1000 GB free, the kubelet evicts below %s', (bavail, threshold) => {
+  const { spec } = parse(clusterFile({ ...input, bundle: undefined, disk: { bavail, blocks: 1000, bsize: 1e9 } }));
+  expect(spec.kubernetes.kubeadm?.kubeletConfiguration.evictionHard['imagefs.available']).toBe(threshold);
+});

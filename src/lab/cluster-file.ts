@@ -3,6 +3,11 @@
 import { defaultKubernetesVersion } from '../versions/versions.ts';
 import { type LabHost, labNetwork } from './lab-plan.ts';
 
+const lowThresholds = `
+    kubeadm:
+      # The disk of this computer is too full for the kubelet's defaults.
+      kubeletConfiguration: {imageGCHighThresholdPercent: 100, evictionHard: {nodefs.available: 1Gi, imagefs.available: 1Gi}}`;
+
 /** Returns YAML. Paths are written as JSON strings, which are valid YAML. */
 export function clusterFile({
   lab,
@@ -12,6 +17,7 @@ export function clusterFile({
   bundle,
   version = defaultKubernetesVersion,
   cgroupV1 = false,
+  disk,
 }: {
   readonly lab: string;
   readonly machines: readonly LabHost[];
@@ -22,7 +28,11 @@ export function clusterFile({
   readonly version?: string;
   /** The hosts share the control groups of this computer, which are version 1. Kubernetes 1.35 and later refuse them, also after an upgrade. */
   readonly cgroupV1?: boolean;
+  /** Of this computer, as statfs has it. */
+  readonly disk?: { readonly bavail: number; readonly blocks: number; readonly bsize: number };
 }): string {
+  // The kubelet evicts all pods below 15 %, and a host takes up to 2 GB.
+  const isFull = disk !== undefined && (disk.bavail - 0.15 * disk.blocks) * disk.bsize < machines.length * 2e9;
   const hosts = machines.map(({ name, address, role }) => `    - {name: ${name}, address: ${address}, roles: [${role}]}`);
   return `# Written by: trivet lab up --name ${lab}
 apiVersion: trivet.dev/v1alpha1
@@ -32,7 +42,7 @@ metadata:
 spec:
   lab: ${lab}
   kubernetes:
-    version: ${version}${cgroupV1 ? '\n    ignorePreflightErrors: [SystemVerification]' : ''}
+    version: ${version}${cgroupV1 ? '\n    ignorePreflightErrors: [SystemVerification]' : ''}${isFull ? lowThresholds : ''}
   ${bundle === undefined ? '# bundle: /path/of/bundle' : `bundle: ${JSON.stringify(bundle)}`}
   ssh: {user: root, keyFile: ${JSON.stringify(keyFile)}, knownHosts: ${JSON.stringify(knownHosts)}}
   controlPlaneEndpoint: {domain: ${labNetwork.domain}, address: ${labNetwork.vip}, port: 6443}

@@ -2,6 +2,7 @@
 
 import { chmod, glob, mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { basename, dirname, isAbsolute, join } from 'node:path';
+import { writeDebianKeys } from '../local/debian-keys.ts';
 import { cacheDirectory } from '../local/directories.ts';
 import { exists } from '../local/exists.ts';
 import { hostScript } from '../local/host-script.ts';
@@ -76,8 +77,11 @@ async function buildUnlessThere(
 
 async function debootstrap(release: string, target: string, logFile: string, signal: AbortSignal | undefined): Promise<void> {
   await mkdir(dirname(target), { recursive: true });
-  const include = `--include=${minimalPackages.join(',')}`;
-  await runTool([...buildSandbox, 'debootstrap', '--variant=minbase', include, release, target], { logFile, ...withSignal(signal) });
+  const keys = `${target}.gpg`;
+  await writeDebianKeys(keys);
+  const options = ['--variant=minbase', `--include=${minimalPackages.join(',')}`, `--keyring=${keys}`];
+  await runTool([...buildSandbox, 'debootstrap', ...options, release, target], { logFile, ...withSignal(signal) });
+  await rm(keys);
 }
 
 async function addPackages(packages: readonly string[], target: string, logFile: string, signal: AbortSignal | undefined): Promise<void> {

@@ -2,9 +2,11 @@
 
 import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { hostScript } from '../local/host-script.ts';
 import { Failure } from '../model/failure.ts';
 import { labDirectories } from './lab-directories.ts';
 import { withLock } from './local-lock.ts';
+import { runTool } from './run-tool.ts';
 import { applySysctls, restoreSysctls } from './sysctls.ts';
 
 /** Cleared when this computer boots, like the namespaces and the sysctls themselves. */
@@ -17,13 +19,14 @@ export function labLockFile(lab: string): string {
   return join(directory, `lab-${lab}.lock`);
 }
 
-/** Claims a lab name and sets the sysctls of this computer. Throws LAB if another state directory has the name. */
+/** Claims a lab name and prepares the kernel of this computer. Throws LAB if another state directory has the name. */
 export async function claimLab(lab: string): Promise<void> {
   await mkdir(claims, { recursive: true });
   await checkClaim(lab);
   await onBox(async () => {
     await writeFile(join(claims, lab), labDirectories(lab).directory);
     await applySysctls(saved);
+    await runTool(['sh', '-c', hostScript('lab/load-modules.sh')]);
   });
 }
 

@@ -1,6 +1,6 @@
 /** Creates a lab, or boots its hosts that are off. Does not change running hosts. */
 
-import { mkdir, readFile, writeFile } from 'node:fs/promises';
+import { mkdir, readFile, statfs, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { exists } from '../local/exists.ts';
 import type { Emit } from '../model/event.ts';
@@ -110,6 +110,7 @@ async function bringUp(input: LabUpInput, hosts: readonly LabHost[]): Promise<La
         ...{ lab: name, machines: hosts, keyFile: directories.key, knownHosts: directories.knownHosts, bundle },
         version: await versionIn(bundle),
         cgroupV1: await hasCgroupV1(),
+        disk: await statfs(directories.machines),
       }),
     );
   const booted = await bootMissing(lab, { emit, signal });

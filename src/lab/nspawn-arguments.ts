@@ -7,6 +7,8 @@ export interface NspawnInput {
   /** Path of the host's network namespace. */
   readonly namespacePath: string;
   readonly binds: readonly { readonly source: string; readonly path: string }[];
+  /** Of this computer, read-only: PATH or SOURCE:PATH. */
+  readonly kernelFiles?: readonly string[];
   readonly initArguments: readonly string[];
 }
 
@@ -46,6 +48,7 @@ export function nspawnArguments(input: NspawnInput): readonly string[] {
     // The kubelet reads out-of-memory kills from the kernel log, and does not start without it.
     '--bind=/dev/kmsg',
     ...input.binds.map(({ source, path }) => `--bind=${source}:${path}`),
+    ...(input.kernelFiles ?? []).map((file) => `--bind-ro=${file}`),
     ...input.initArguments,
   ];
 }
