@@ -157,8 +157,9 @@ export const doctorFaults: readonly DoctorFault[] = [
   {
     group: 'files',
     on: 'w1',
-    plant: 'systemctl enable nftables',
-    undo: 'systemctl disable nftables',
+    plant: `printf '[Service]\\nExecStart=true\\n[Install]\\nWantedBy=multi-user.target\\n' > /etc/systemd/system/nftables.service
+echo 'flush ruleset' >> /etc/nftables.conf; systemctl enable nftables`,
+    undo: 'systemctl disable nftables; rm /etc/systemd/system/nftables.service /etc/nftables.conf',
     check: 'firewall-reload',
     says: /nftables.service is enabled/,
   },
