@@ -23,7 +23,7 @@ ${markdownTable(
     result.case,
     result.etcd,
     result.certificates,
-    systemOf(result.release),
+    result.release === 'bookworm' ? 'Debian 12' : 'Debian 13',
     upSeconds(result),
     result.changedAgain === undefined ? '–' : String(result.changedAgain),
     secondsOf(result, 'reset leaves nothing'),
@@ -105,9 +105,5 @@ function secondsOf(result: MatrixResult, step: string): string {
 
 function versionsText({ kubernetes, release, packages }: MatrixResult): string {
   const others = Object.entries(packages).map(([name, version]) => `${name} ${version}`);
-  return `Kubernetes ${kubernetes}, ${systemOf(release)}: ${others.join(', ')}`;
-}
-
-function systemOf(release: string): string {
-  return { bookworm: 'Debian 12', trixie: 'Debian 13' }[release] ?? release;
+  return `Kubernetes ${kubernetes}, Debian ${release === 'bookworm' ? '12' : '13'}: ${others.join(', ')}`;
 }

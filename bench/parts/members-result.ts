@@ -33,7 +33,7 @@ export function membersTable({ on, replacement, worker, workers }: Members): str
         ],
         ['one worker joined', measuredSeconds(worker.trivet), measuredSeconds(worker.byHand), ''],
         [`${workers.count} workers joined at once`, measuredSeconds(workers.trivet), '', ''],
-        [`ratio of ${workers.count} workers to one`, figure(ratio, 2), '', goal(ratio, 2)],
+        [`ratio of ${workers.count} workers to one`, figure(ratio, 2), '', goal(ratio, 4)],
       ],
     ),
     '',

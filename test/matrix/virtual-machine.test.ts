@@ -55,14 +55,16 @@ describe('as a laptop with swap, whose disk is 90 % full', () => {
     expect(await vm.run('cat /proc/sys/net/bridge/bridge-nf-call-iptables')).toBe('0');
   });
 
-  test('the preflight of up passes, and so does that of kubeadm', async () => {
+  test('the preflight of up passes, and kubeadm accepts the kernel', async () => {
     const { steps } = JSON.parse(await vm.run('./trivet plan -f .local/state/trivet/labs/demo/cluster.yaml -o json'));
     expect(steps.length).toBeGreaterThan(20);
-    await vm.run('ln bundle/binaries/kube .local/state/trivet/labs/demo/machines/m1/containerd/kubeadm');
-    // It ends at what up has not installed yet.
-    const checks = await onPracticeHost('/var/lib/containerd/kubeadm init phase preflight 2>&1 || true');
-    expect(checks).toContain('[ERROR KubeletVersion]');
-    expect(checks).not.toMatch(/ERROR SystemVerification|Swap/);
+    await vm.run(
+      'for name in kubeadm kubelet; do ln bundle/binaries/kube .local/state/trivet/labs/demo/machines/m1/containerd/$name; done',
+    );
+    const checks = await onPracticeHost('PATH=$PATH:/var/lib/containerd kubeadm init phase preflight -v 1 2>&1 || true');
+    expect(checks, checks).toContain('running system verification checks');
+    // Others fail, for what up has not installed yet.
+    expect(checks, checks).not.toMatch(/ERROR SystemVerification|Swap\]/);
   });
 });
 

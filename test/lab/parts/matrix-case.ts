@@ -153,7 +153,7 @@ async function emptyResult(theCase: MatrixCase): Promise<MatrixResult> {
     ...(proxy === undefined ? {} : { proxy }),
     etcd: etcd ?? 'stacked',
     certificates: certificates ?? 'upload',
-    release: release ?? 'stripped',
+    release: release ?? 'trixie',
     kubernetes: defaultKubernetesVersion,
     packages: {},
     on: await surroundings(),

@@ -19,10 +19,8 @@ export interface CaseLab {
 
 /** Returns unused hosts, or those that the last case has verifiably cleaned. */
 export async function caseLab(name: string, variant: Variant, clean: boolean): Promise<CaseLab> {
-  // The user's own load balancer is installed from Debian's packages.
-  const os = planHosts(variantShape(variant)).map(({ role }) => (role === 'lb' ? 'trixie' : 'stripped'));
-  const shape = { ...variantShape(variant), ...(variant.scheme === 'external' && { os }) };
-  const release = variant.release ?? 'stripped';
+  const shape = variantShape(variant);
+  const release = variant.release ?? 'trixie';
   const there = await readLabFile(name);
   if (!clean || there?.release !== release || !sameMachines(there.machines, planHosts(shape))) await labDown(name, { emit });
   const bundle = await testBundle();
@@ -35,6 +33,6 @@ export async function caseLab(name: string, variant: Variant, clean: boolean): P
 }
 
 function sameMachines(some: readonly LabHost[], others: readonly LabHost[]): boolean {
-  const text = (machines: readonly LabHost[]) => machines.map(({ name, kind, release }) => `${name} ${kind} ${release}`).join();
+  const text = (machines: readonly LabHost[]) => machines.map(({ name, kind }) => `${name} ${kind}`).join();
   return text(some) === text(others);
 }

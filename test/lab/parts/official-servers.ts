@@ -1,4 +1,4 @@
-/** A file mirror and a registry on 127.0.0.1 with the official releases of the default version, but with other content. */
+/** A file mirror and a registry on 127.0.0.1 with the official releases of one version, but with other content. */
 
 import { spawn } from 'node:child_process';
 import { linkSync, mkdirSync, writeFileSync } from 'node:fs';
@@ -16,6 +16,8 @@ import { serveMirror, sha256Of } from '../../parts/local-mirror.ts';
 import { emit, until } from '../on-lab.ts';
 
 export interface Content {
+  /** Of Kubernetes; the default without it. */
+  readonly version?: string;
   /** The file that is all other programs. */
   readonly program: string;
   /** Files by the name of the program. */
@@ -44,7 +46,10 @@ export interface OfficialServers {
 export async function officialServers(scratch: string, content: Content): Promise<OfficialServers> {
   const architecture = hostArchitecture();
   const files = join(scratch, 'mirror');
-  for (const release of [...releases(versionsToBuild(defaultKubernetesVersion), architecture), ...runtimeReleases(architecture)]) {
+  for (const release of [
+    ...releases(versionsToBuild(content.version ?? defaultKubernetesVersion), architecture),
+    ...runtimeReleases(architecture),
+  ]) {
     const path = join(files, release.path);
     mkdirSync(dirname(path), { recursive: true });
     if (release.programs === undefined) linkSync(fileOf(content, release.name), path);

@@ -21,15 +21,16 @@ export function largeScratch(): string {
  * Compiles what the cache lacks, but changes none of its bundles. Clients must use another cache, or they would keep these programs as the
  * official ones.
  */
-export async function serveOwnReleases(scratch: string): Promise<OfficialServers> {
-  const compiled = join(scratch, 'compiled');
-  await trivetOk('bundle', 'create', '--from', 'source', '--containerd', '--output', compiled);
+export async function serveOwnReleases(scratch: string, version: string = defaultKubernetesVersion): Promise<OfficialServers> {
+  const compiled = join(scratch, `compiled-${version}`);
+  await trivetOk('bundle', 'create', '--from', 'source', '--kubernetes', version, '--output', compiled);
   const { files } = await verifyBundle(compiled);
   const programs = files.flatMap(({ path, names = [] }) => names.map((name) => [name, join(compiled, path)] as const));
   const references = files.flatMap(({ path, images = [] }) => (path === 'images/cluster.tar' ? images : []));
   return officialServers(mkdtempSync(join(scratch, 'servers-')), {
+    version,
     program: join(compiled, 'binaries', 'kube'),
-    programs: new Map([...programs, ...(await separatePrograms())]),
+    programs: new Map([...programs, ...(await separatePrograms(version))]),
     archive: join(compiled, 'images', 'cluster.tar'),
     references: references.filter((reference) => !reference.includes('/etcd:')),
   });
@@ -45,9 +46,9 @@ const mainPackages = {
 };
 
 /** Each built from its own main package, as the official ones are: it cannot stand in for another. */
-async function separatePrograms(): Promise<readonly (readonly [string, string])[]> {
+async function separatePrograms(version: string): Promise<readonly (readonly [string, string])[]> {
   const context = { parts: partsDirectory(), log: buildLogPath(), emit, signal: undefined };
-  const versions = versionsToBuild(defaultKubernetesVersion);
+  const versions = versionsToBuild(version);
   const flags = kubernetesFlags(versions);
   const { directory } = await cachedPart(context.parts, 'separate-programs', [flags, mainPackages], async (output) => {
     for (const [name, main] of Object.entries(mainPackages)) {
