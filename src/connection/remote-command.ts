@@ -21,6 +21,8 @@ export function remoteCommandOf(argv: readonly string[], { stdin, timeoutSeconds
 
 /** Formats argv for a message: on one line, at most 80 characters. */
 export function commandName(argv: readonly string[]): string {
+  const [, flags = '', script = '', name = 'trivet'] = argv;
+  if (/^-e?c$/.test(flags) && script.includes('\n')) return name === 'trivet' ? 'a script of trivet' : `the script ${name}`;
   const line = quote(argv).replaceAll(/\s+/g, ' ');
   return line.length > 80 ? `${line.slice(0, 79)}…` : line;
 }
