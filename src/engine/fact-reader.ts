@@ -43,7 +43,7 @@ export function factReader({ connect, mode, signal }: FactReaderInput, shared?: 
 type Reading = Pick<FactReaderInput, 'connect' | 'signal'>;
 type Command = Omit<Fact<unknown>, 'parse' | 'instead'>;
 
-async function readAlone({ connect, signal }: Reading, host: Host, { argv, stdin, timeoutSeconds = 30 }: Command): Promise<RunResult> {
+async function readAlone({ connect, signal }: Reading, host: Host, { argv, stdin, timeoutSeconds = 60 }: Command): Promise<RunResult> {
   const connection = await connect(host, signal);
   return connection.run(argv, { timeoutSeconds, signal, ...(stdin === undefined ? {} : { stdin }) });
 }

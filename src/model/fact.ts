@@ -9,7 +9,7 @@ export interface Fact<T> {
   readonly name: string;
   readonly argv: readonly string[];
   readonly stdin?: string | Secret;
-  /** Default 30. */
+  /** Default 60. */
   readonly timeoutSeconds?: number;
   /** Accepts any output and exit status that a host may produce. Throws a Failure only if the output is unusable. */
   readonly parse: (result: RunResult, host?: Host) => T;

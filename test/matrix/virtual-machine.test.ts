@@ -86,6 +86,8 @@ describe('as a worker', () => {
   });
 
   test('recovers with the next up: its pods reach the others through the tunnel', async () => {
+    // Emulated, it is busy for minutes after its boot.
+    await vm.run('until crictl ps --name kube-proxy -q | grep -q .; do sleep 20; done; sleep 30');
     const { code, stderr } = await trivet(up);
     expect(code, stderr).toBe(0);
     await healthyStatus(file);

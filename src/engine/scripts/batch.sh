@@ -12,12 +12,18 @@ trap 'exit 143' HUP INT TERM PIPE
 # Runs every command that no other worker has taken. With noclobber, only one of them can create its file.
 work() {
   set -C
+  # timeout has its own process group. Its command would outlive the batch, on a host that is too busy already.
+  running=''
+  trap '[ -z "$running" ] || kill "$running"; exit 143' TERM
   number=0
   for command do
     number=$((number + 1))
     { true > "$directory/$number"; } 2> /dev/null || continue
-    timeout -k 5 60 sh -c "$command" < /dev/null >> "$directory/$number" 2> "$directory/$number.errors"
+    timeout -k 5 60 sh -c "$command" < /dev/null >> "$directory/$number" 2> "$directory/$number.errors" &
+    running=$!
+    wait "$running"
     echo $? > "$directory/$number.status"
+    running=''
   done
 }
 workers=0
