@@ -37,11 +37,14 @@ export async function ensureHostDisk(
   await writeFile(join(upper, 'etc/hostname'), `${host.name}\n`);
   await writeFile(join(upper, 'etc/hosts'), `127.0.0.1 localhost\n::1 localhost ip6-localhost\n${host.address} ${host.name}\n`);
   await writeFile(join(upper, 'etc/machine-id'), `${randomBytes(16).toString('hex')}\n`, { mode: 0o444 });
+  const dropIn = async (of: string, text: string) => {
+    await mkdir(join(upper, `etc/systemd/${of}.d`), { recursive: true });
+    await writeFile(join(upper, `etc/systemd/${of}.d/10-lab.conf`), text);
+  };
   // In a container on cgroup v1, an older systemd may miss that the last process of a unit has ended, and then waits for the whole timeout.
-  if (release !== 'trixie' && (await hasCgroupV1())) {
-    await mkdir(join(upper, 'etc/systemd/system.conf.d'), { recursive: true });
-    await writeFile(join(upper, 'etc/systemd/system.conf.d/10-lab.conf'), '[Manager]\nDefaultTimeoutStopSec=5s\n');
-  }
+  if (release !== 'trixie' && (await hasCgroupV1())) await dropIn('system.conf', '[Manager]\nDefaultTimeoutStopSec=5s\n');
+  // On the stripped image, the interface keeps the name vec0.
+  if (host.kind === 'uml') await dropIn('system/trivet-lab-eth0.service', '[Unit]\nConditionPathExists=/usr/bin/perl\n');
   const hostKey = join(upper, 'etc/ssh/ssh_host_ed25519_key');
   await runTool(['ssh-keygen', '-q', '-t', 'ed25519', '-N', '', '-C', host.name, '-f', hostKey]);
   await mkdir(join(upper, 'root/.ssh'), { recursive: true, mode: 0o700 });
