@@ -26,7 +26,7 @@ const home = mkdtempSync(join(tmpdir(), 'trivet-readme-'));
 beforeAll(async () => {
   const bundle = await testBundle();
   await labDown(lab, { emit });
-  await labUp({ name: lab, shape: { masters: 3, workers: 1, etcd: 0, lb: 0, os: ['trixie', 'stripped', 'bookworm'] }, emit });
+  await labUp({ name: lab, shape: { masters: 3, workers: 1, etcd: 0, lb: 0 }, emit });
   // Simulates a new user's computer: an SSH key, kubectl, and a working directory.
   mkdirSync(join(home, '.ssh'), { mode: 0o700 });
   copyFileSync(labDirectories(lab).key, join(home, '.ssh', 'id_ed25519'));
