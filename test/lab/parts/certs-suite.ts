@@ -3,6 +3,7 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect } from 'vitest';
+import { parseDocument } from 'yaml';
 import type { ProbeEvent } from '../../../src/drill/probes/probe-event.ts';
 import { startProbes } from '../../../src/drill/probes/start-probes.ts';
 import { readKubeconfig } from '../../../src/kubernetes/kubeconfig.ts';
@@ -61,8 +62,9 @@ export function certsSuite({ step, cluster, quick = false }: CertsSuite): void {
   step('certs renew: no request through the endpoint fails, and every apiserver presents its new certificate', async () => {
     // These certificates are new. They are renewed because they are valid for longer than this file allows.
     const file = join(labDirectories(lab()).directory, 'half-a-year.yaml');
-    const validity = 'kubernetes:\n    kubeadm: {clusterConfiguration: {certificateValidityPeriod: 4380h0m0s}}';
-    await writeFile(file, (await readFile(cluster().file, 'utf8')).replace('kubernetes:', validity));
+    const document = parseDocument(await readFile(cluster().file, 'utf8'));
+    document.setIn(['spec', 'kubernetes', 'kubeadm', 'clusterConfiguration', 'certificateValidityPeriod'], '4380h0m0s');
+    await writeFile(file, document.toString());
     const processes = async () => (await Promise.all([pids('kube-apiserver'), pids('etcd')])).flat().join(' ');
     const before = await processes();
     const renew = async () => {
