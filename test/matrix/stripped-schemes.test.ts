@@ -34,7 +34,7 @@ for (const variant of variants)
     const { lab } = await labUp({ name, shape, release: 'stripped', bundle: await testBundle(), emit });
     if (isOwn) await balancerByHand(lab);
     writeFileSync(file, variantFile(readFileSync(file, 'utf8'), variant));
-    await trivetOk('up', '-f', file, '-y');
+    await trivetOk('up', '-f', file, '-y', '--allow-even');
     await trivetOk('plan', '-f', file, '--exit-code');
 
     const holders = vipMachines(variant, lab);
