@@ -67,7 +67,10 @@ const versionText = `a version such as ${defaultKubernetesVersion}`;
 const dataDirectory = (program: string) =>
   text(`an absolute path of letters, digits, _, . and -, such as /data/${program}`, /^(\/\w[\w.-]*)+\/?$/)
     .refine(
-      (path) => !/^\/(dev|etc|proc|run|sys|tmp|(opt|var\/lib)\/trivet|var\/lib\/(containerd|kubelet|etcd))(\/|$)/.test(path),
+      (path) =>
+        !/^\/(dev|etc|proc|run|sys|(var\/)?tmp|opt\/cni|(opt|var\/lib)\/trivet|var\/lib\/(cni|containerd|kubelet|(trivet-)?etcd))(\/|$)|^\/(opt|home|media|usr(\/local(\/(s?bin|lib))?)?)\/?$/.test(
+          path,
+        ),
       expects(`a directory for lasting data that nothing else uses, such as /data/${program}`),
     )
     .overwrite((path) => path.replace(/\/$/, ''))

@@ -103,19 +103,23 @@ export const dataDirectories: Check = {
 /** `isCleaned`: the host loses its data and its mounts before it joins. */
 function obstacle({ program, path }: DataDirectory, isCleaned: boolean): Fact<readonly Pick<Problem, 'message' | 'remedy'>[]> {
   const [usual, key, parent] = [`/var/lib/${program}`, `spec.directories.${program}`, path.replace(/[^/]+$/, '')];
-  const script = `used() { [ -e $1 ] && { [ ! -d $1 ] || ls -A $1 | grep -qvx lost+found; }; }
+  const script = `used() { [ -e $1 ] && { [ ! -d $1 ] || [ -n "$(ls -A -I lost+found $1)" ]; }; }
 unit=/etc/systemd/system/${unitOf(program)}
 if [ ${path} -ef ${usual} ] && [ ! -e $unit ]; then echo same
 elif grep -qsx RequiresMountsFor=${path} $unit; then :
 elif ! ${isCleaned} && [ -e $unit ]; then echo changed
+elif [ "$(readlink -m ${path})" != ${path} ]; then echo link
 elif [ ! -d ${parent} ]; then echo missing
 elif used ${path}; then echo used
 elif ! ${isCleaned} && used ${usual}; then echo hidden
 elif { findmnt -no OPTIONS -T ${path} || findmnt -no OPTIONS -T ${parent}; } | tail -n 1 | grep -qE '^ro,|noexec'; then echo unusable
+elif [ "$(stat -fc %T ${path} || stat -fc %T ${parent})" = tmpfs ]; then echo memory
 fi`;
   const obstacles: Readonly<Record<string, readonly [string, string]>> = {
-    same: [`${usual} leads to ${path} already`, `remove ${key}, or your own mount or link`],
+    same: [`${usual} and ${path} are one directory already`, `remove ${key}, or your own mount or link`],
     changed: [`${usual} has been set up with another directory than ${path}`, `set ${key} as before: systemctl cat ${unitOf(program)}`],
+    link: [`${path} leads through a symbolic link`, `set ${key} to its target: readlink -m ${path}`],
+    memory: [`${path} is in memory (tmpfs): a reboot would delete its data`, `name a directory on a disk in ${key}`],
     missing: [`there is no directory ${parent} for ${path}`, `mount the disk there and add it to /etc/fstab, or correct ${key}`],
     used: [`${path} is not an empty directory`, `name a new or empty one in ${key}`],
     hidden: [`${usual} has data, which ${path} would hide`, `systemctl stop ${program}, and move them away; or remove ${key}`],

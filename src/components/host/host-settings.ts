@@ -57,7 +57,7 @@ export function hostSettings(resolvConf: string): Fact<HostSettings> {
       selinux: 'cat /sys/fs/selinux/enforce',
       unusable: `for directory in ${writable.join(' ')}; do [ ! -e $directory ] || [ -w $directory ] || echo "$directory read-only"; done
 for directory in ${executable.join(' ')}; do
-  [ -e $directory ] && grep -q " $(stat -c %m $directory) [^ ]* [^ ]*\\bnoexec\\b" /proc/self/mounts && echo "$directory noexec"
+  [ -e $directory ] && grep -q " $(stat -c %m $directory/) [^ ]* [^ ]*\\bnoexec\\b" /proc/self/mounts && echo "$directory noexec"
 done; [ -e /dev/kmsg ] || echo '/dev/kmsg missing'`,
     }),
     parse: ({ stdout }) => {
