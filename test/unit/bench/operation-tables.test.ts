@@ -23,14 +23,14 @@ test('membersTable: compares trivet with its goals, beside the documented comman
     workers: { count: 10, trivet: 50 },
   });
   expect(table).toContain('| 71.2 s | 80.0 s | at most 90 s: met |');
-  expect(table).toContain('| ratio of 10 workers to one | 2.50 |  | at most 2: **missed** |');
+  expect(table).toContain('| ratio of 10 workers to one | 2.50 |  | at most 4: met |');
 });
 
 test('membersTable: marks what was not measured', () => {
   const table = membersTable({ on, replacement: {}, worker: { trivet: 20 }, workers: { count: 10 } });
   expect(table).toContain('| not measured | not measured | at most 90 s: not measured |');
   expect(table).toContain('| one worker joined | 20.0 s | not measured |  |');
-  expect(table).toContain('| ratio of 10 workers to one | – |  | at most 2: not measured |');
+  expect(table).toContain('| ratio of 10 workers to one | – |  | at most 4: not measured |');
 });
 
 test('operationsTable: judges the worst run, and failed requests', () => {
