@@ -12,8 +12,6 @@ export async function expectDrill(run: () => Promise<string>, tries = 2): Promis
   const row = drillRow(await run());
   console.log(JSON.stringify(row));
   const [verdict, text] = [drillVerdict(row), `${row.drill}: ${row.result}: ${row.reasons.join('; ')}`];
-  // Its clients wait one second for an answer. The following tests find a cluster that does not serve at all.
-  if (tries === 1 && row.result === 'refused' && text.includes(' was overloaded: ')) inconclusive(text);
   if (verdict === 'failed' || (verdict === 'late' && tries === 1)) throw new Error(text);
   if (verdict === 'late') await expectDrill(run, tries - 1);
   if (verdict === 'inconclusive') inconclusive(text);
