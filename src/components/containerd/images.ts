@@ -31,7 +31,7 @@ export const images: Phase = {
  * --local needs a third less CPU time than the transfer service of containerd 2. Without --sync-fs, a power cut leaves images that count as
  * complete and whose files are empty. 1.6 has neither flag.
  */
-const importScript = `ctr -n k8s.io images import $(ctr images import --help | grep -oE '^ +--(local|sync-fs) ') "$1" && sync -f /var/lib/containerd`;
+const importScript = `ctr -n k8s.io images import $(ctr images import --help | grep -oE '^ +--(local|sync-fs) ') "$1" && { sync -f /var/lib/containerd 2> /dev/null || sync; }`;
 
 async function importSteps({ cluster, host, read }: PlanInput, phase: string): Promise<readonly Step[]> {
   const bundle = cluster.openBundle;
