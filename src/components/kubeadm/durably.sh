@@ -8,12 +8,17 @@ save() { files \( -type f -o -type d \) -exec sync {} +; }
 files -type f -empty | while read -r file; do
   for lost in "$file" "${file%.*}.key"; do [ ! -e "$kept/${lost#/etc/kubernetes/}" ] || continue 2; done
   case $file in
-    */pki/*.crt | */pki/sa.pub) rm -f -- "${file%.*}.key" "$file" ;;
+    */pki/*.crt | */pki/sa.pub)
+      # The user may have added the key after the copy was made.
+      key=${file%.*}.key
+      [ ! -s "$key" ] || mv --backup=numbered -- "$key" "$key.unpaired"
+      rm -f -- "$file"
+      ;;
     */pki/*.key | */pki/kubelet-client-*.pem | */*admin.conf | */*kubelet.conf | */controller-manager.conf | */scheduler.conf) rm -f -- "$file" ;;
   esac
 done
 
-# Also meanwhile: etcd starts with these certificates.
+# Sync while it runs, too: etcd starts with these certificates before kubeadm ends.
 while sleep 2 && kill -0 $$; do save; done > /dev/null 2>&1 &
 "$@"
 code=$?

@@ -26,9 +26,9 @@ test('durably: creates the marker after the files are on the disk, and not after
   expect(run(files, 'exit 3')).toMatchObject({ status: 3, calls: expect.not.stringContaining('touch') });
 });
 
-test('durably: removes what a power cut has left empty, with its key, and nothing of the user', () => {
+test('durably: removes what a power cut has left empty, sets its key aside, and leaves the files of the user', () => {
   const whole = { [`${pki}/a.crt`]: 'certificate', [`${pki}/a.key`]: 'key', [`${pki}/notes`]: '' };
   const lost = { [`${pki}/b.crt`]: '', [`${pki}/b.key`]: 'key', [`${pki}/sa.pub`]: '', [`${pki}/sa.key`]: '' };
   const users = { [`${pki}/ca.crt`]: '', [`${pki}/ca.key`]: 'key', [`${keptKubernetesFiles}/pki/ca.key`]: 'key' };
-  expect(run({ ...whole, ...lost, ...users }).left).toEqual(['a.crt', 'a.key', 'ca.crt', 'ca.key', 'notes']);
+  expect(run({ ...whole, ...lost, ...users }).left).toEqual(['a.crt', 'a.key', 'b.key.unpaired', 'ca.crt', 'ca.key', 'notes']);
 });
