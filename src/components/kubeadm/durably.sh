@@ -2,7 +2,8 @@
 # durably COMMAND…: runs a part of kubeadm init or join. kubeadm and the kubelet never sync, so a power cut leaves their newest files empty.
 : "${kept:?the copy of what the user had in /etc/kubernetes}" "${marker?}"
 files() { find -H /etc/kubernetes /var/lib/kubelet/pki /var/lib/kubelet/*.yaml /var/lib/kubelet/*.env "$@" 2> /dev/null; }
-save() { files \( -type f -o -type d \) -exec sync {} +; }
+# Fails for an error of the disk, but not for a file that has gone meanwhile.
+save() { ! files \( -type f -o -type d \) -print0 | LC_ALL=C xargs -0r sync 2>&1 | grep -E 'Input/output|No space|quota exceeded' >&2; }
 
 # They create missing files, but refuse empty ones, and a key without its certificate.
 files -type f -empty | while read -r file; do
@@ -23,6 +24,6 @@ while sleep 2 && kill -0 $$; do save; done > /dev/null 2>&1 &
 "$@"
 code=$?
 kill $!
-save
+save || exit
 [ $code = 0 ] || exit $code
 [ -z "$marker" ] || { touch "$marker" && sync "$marker"; }
