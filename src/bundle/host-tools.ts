@@ -18,11 +18,29 @@ const packages = [...Object.keys(toolPrograms), 'iptables', 'libnginx-mod-stream
 /** glibc loads the first itself. The host's name services and preloaded libraries may need the others, which must be of the same glibc. */
 const loadedLater = ['libgcc_s.so.1', 'libpthread.so.0', 'libdl.so.2', 'librt.so.1', 'libresolv.so.2', 'libutil.so.1'];
 
+/** The notice for the rest of the bundle: earlier releases refuse a bundle with a file of a new kind. */
+const projects = `The other programs and images of the bundle, whose versions are in its manifest.json or shown by --version.
+All are under common-licenses/Apache-2.0. Their sources name the Go modules that they contain, each with its own licence.
+
+Kubernetes   https://github.com/kubernetes/kubernetes
+etcd         https://github.com/etcd-io/etcd
+CoreDNS      https://github.com/coredns/coredns
+containerd   https://github.com/containerd/containerd
+runc         https://github.com/opencontainers/runc
+CNI plugins  https://github.com/containernetworking/plugins
+crictl       https://github.com/kubernetes-sigs/cri-tools
+hello        trivet's src/bundle/modules; in a compiled bundle also pause
+
+runc contains glibc (https://sourceware.org/glibc) and libseccomp (https://github.com/seccomp/libseccomp): common-licenses/LGPL-2.1.
+The image of kube-proxy contains Debian's nftables and iptables, and their libraries: see the files of these names, and ORIGIN.
+Each file in the bundle's packages/ is Debian's, unchanged, and has its licence in usr/share/doc.
+`;
+
 /** Returns the archive, and a static busybox that unpacks it on a host without tar. Another `refresh` downloads the packages again. */
 export async function hostTools(context: BuildContext, architecture: Architecture, refresh: string): Promise<readonly SourceFile[]> {
   const hostFirst = `#!/bin/sh\n${hostScript('components/tools/host-first.sh')}`;
   const recipe = JSON.stringify([defaultRelease, architecture, toolPrograms, packages, loadedLater, hostFirst, 'layout 1']);
-  const part = await cachedPart(context.parts, 'tools', [recipe, refresh], (directory) =>
+  const part = await cachedPart(context.parts, 'tools', [recipe, projects, refresh], (directory) =>
     withProgramRoot(context, { part: 'tools', architecture, packages }, async (root) => {
       const files = await toolFiles(root);
       const notices = await noticesOf(context, root, [...files.values(), root.program('busybox')]);
@@ -37,6 +55,7 @@ export async function hostTools(context: BuildContext, architecture: Architectur
       await writeFile(join(staged, 'libexec/host-first'), hostFirst);
       const paths = [...files.keys(), 'libexec/host-first'];
       const entries = paths.map((path): TarEntry => ({ kind: 'file', path, source: join(staged, path), mode: 0o755 }));
+      entries.push({ kind: 'text', path: 'licences/PROJECTS', text: projects });
       await writeTar(`${staged}.tar`, layerEntries([...entries, ...notices, { kind: 'directory', path: 'empty' }]), context.signal);
       await mkdir(join(directory, folder));
       await writeFile(join(directory, folder, 'tools.tar.gz'), gzipSync(await readFile(`${staged}.tar`)));
