@@ -54,7 +54,7 @@ describe('chooseSources', () => {
     try {
       const { origin, messages } = await chosen({}, join(scratch, 'new'));
       expect(origin).toBe('source');
-      expect(messages).toEqual([expect.stringMatching(/because dl\.k8s\.io, github\.com, registry\.k8s\.io did not respond within 8 s/)]);
+      expect(messages).toEqual([expect.stringMatching(/because dl\.k8s\.io, github\.com, registry\.k8s\.io cannot be reached/)]);
     } finally {
       if (before === undefined) delete process.env.https_proxy;
       else process.env.https_proxy = before;

@@ -37,7 +37,7 @@ export async function chooseSources(
   if (origin === 'release' || choice.mirror !== undefined || choice.registry !== undefined) return sources;
   const silent = await unreachable(sources, signal);
   if (silent.length === 0) return sources;
-  say(`compiling Kubernetes, because ${silent.join(', ')} did not respond within 8 s; to download it from a mirror: --mirror daocloud`);
+  say(`compiling Kubernetes, because ${silent.join(', ')} cannot be reached; to download it from a mirror: --mirror daocloud`);
   return undefined;
 }
 

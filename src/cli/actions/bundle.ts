@@ -36,6 +36,12 @@ async function create(flags: CreateFlags, signal: AbortSignal): Promise<void> {
   if (from !== undefined && from !== 'release' && from !== 'source') {
     throw new Failure('USAGE', `unknown source ${from}`, { remedy: 'use --from release or --from source' });
   }
+  const unknown = flags.release?.find((name) => !/^(buster|bullseye|bookworm|trixie|forky|duke|(old)*stable|testing)$/.test(name));
+  if (unknown !== undefined) {
+    throw new Failure('USAGE', `--release ${unknown} is not the name of a Debian release, such as trixie (13) or bookworm (12)`, {
+      remedy: 'leave --release out: every bundle has programs for all distributions',
+    });
+  }
   const { createBundle } = await import('../../bundle/create-bundle.ts');
   const started = performance.now();
   const versions = flags.kubernetes ?? (flags.version === undefined ? undefined : [flags.version]);

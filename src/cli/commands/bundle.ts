@@ -23,9 +23,9 @@ const create: Subcommand = {
         flags.commaList,
       )
       .addOption(command.createOption('--version <version>', 'former name of --kubernetes').hideHelp())
-      .option('--release <name>', 'Debian release of hosts that run their own programs, repeatable (default: trixie)', flags.commaList)
+      .option('--release <name>', 'for Debian hosts that run their own programs: trixie (default), bookworm, or both', flags.commaList)
       .option('--output <path>', 'a directory, or a file that ends in .tar (default: in the cache)')
-      .option('--refresh', 'fetch the packages again, for security updates')
+      .option('--refresh', 'fetch Debian’s programs again, for security updates')
       .option('--containerd', 'with containerd 2, runc and the CNI plugins (default; compiling them needs gcc)')
       .option('--no-containerd', 'without them: hosts get those of their distribution')
       .action(async (options: CreateFlags) => {
