@@ -64,13 +64,18 @@ const controlPlaneFile = z.strictObject(
 );
 
 const versionText = `a version such as ${defaultKubernetesVersion}`;
+/** With everything below them. */
+const reserved = [
+  ...['/dev', '/etc', '/proc', '/run', '/sys', '/tmp', '/var/tmp', '/opt/cni', '/opt/trivet'],
+  ...['cni', 'containerd', 'kubelet', 'etcd', 'trivet', 'trivet-etcd'].map((name) => `/var/lib/${name}`),
+];
+/** They may be empty now, but others write there. */
+const shared = ['/opt', '/home', '/media', '/usr', '/usr/local', '/usr/local/bin', '/usr/local/sbin', '/usr/local/lib'];
+
 const dataDirectory = (program: string) =>
   text(`an absolute path of letters, digits, _, . and -, such as /data/${program}`, /^(\/\w[\w.-]*)+\/?$/)
     .refine(
-      (path) =>
-        !/^\/(dev|etc|proc|run|sys|(var\/)?tmp|opt\/cni|(opt|var\/lib)\/trivet|var\/lib\/(cni|containerd|kubelet|(trivet-)?etcd))(\/|$)|^\/(opt|home|media|usr(\/local(\/(s?bin|lib))?)?)\/?$/.test(
-          path,
-        ),
+      (path) => !shared.includes(path.replace(/\/$/, '')) && !reserved.some((one) => `${path}/`.startsWith(`${one}/`)),
       expects(`a directory for lasting data that nothing else uses, such as /data/${program}`),
     )
     .overwrite((path) => path.replace(/\/$/, ''))
@@ -85,7 +90,7 @@ const directories = z
   .refine(
     ({ containerd, kubelet }) =>
       !containerd || !kubelet || !(`${containerd}/`.startsWith(`${kubelet}/`) || kubelet.startsWith(`${containerd}/`)),
-    expects('two directories, neither inside the other'),
+    { ...expects('a directory beside that of containerd, neither inside the other'), path: ['kubelet'] },
   )
   .optional()
   .describe('Data on another disk, for new nodes. Nodes that have joined keep theirs where it is.');

@@ -24,6 +24,11 @@ describe('formatProblem', () => {
     );
   });
 
+  test('the caret is as wide as Chinese text, and stays below its place after such text', () => {
+    const source = { text: '名字: 主节点', length: 3 };
+    expect(formatProblem({ ...problem, source }).split('\n')[2]).toBe('      |       ^^^^^^');
+  });
+
   test('a flag has no line and no source', () => {
     const flag: Problem = { code: 'CLUSTER_FILE', file: '', line: 0, column: 0, path: '--vip', message: 'missing', expected: 'an address' };
     expect(formatProblem(flag)).toBe('--vip: missing; expected an address');

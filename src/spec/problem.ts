@@ -40,9 +40,15 @@ export function formatProblem(problem: Problem): string {
   // Lines of a minified file can be very long: only the part around the place is shown.
   const from = problem.column > width ? problem.column - width / 2 : 0;
   const text = visible(problem.source.text.slice(from, from + width));
-  const indent = ' '.repeat(problem.column - 1 - from);
-  const caret = '^'.repeat(Math.max(1, Math.min(problem.source.length, text.length - indent.length)));
+  const start = problem.column - 1 - from;
+  const indent = ' '.repeat(columns(text.slice(0, start).padEnd(start)));
+  const caret = '^'.repeat(Math.max(1, columns(text.slice(start, start + problem.source.length))));
   return `${headline}\n${number} | ${text}\n${' '.repeat(5)} | ${indent}${caret}`;
+}
+
+/** In a terminal, Chinese characters and their punctuation take two. */
+function columns(text: string): number {
+  return text.replaceAll(/[\u2e80-\ua4cf\uac00-\ud7a3\uff01-\uff60]/g, '..').length;
 }
 
 /** Hides the values of keys such as password: they must not reach a log. */
