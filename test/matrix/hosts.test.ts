@@ -54,6 +54,17 @@ describe('two stripped hosts', () => {
     for (const host of both) expect((await onHost(name, host, 'ls -d /var/lib/trivet/* /opt/*')).stdout).toBe('');
   });
 
+  test('so are a small /opt, foreign files in it, a dead link and a missing program', async () => {
+    await on('m1', 'mount -t tmpfs -o size=100m none /opt; mkdir -p /opt/trivet/tools');
+    await on('w1', 'ln -s /nowhere /opt/trivet; mv /usr/bin/find /root');
+    const { stderr } = await trivet(['up', '-f', file, '-y']);
+    await on('m1', 'umount /opt');
+    await on('w1', 'rm /opt/trivet; mv /root/find /usr/bin');
+    for (const found of ['m1: 0.1 GB free on /opt', 'm1: /opt/trivet/tools is in the way', 'w1: /opt/trivet is a file, or a link'])
+      expect(stderr).toContain(found);
+    expect(stderr).toMatch(/w1: find is not installed.*dnf install -y findutils.*nothing was changed/s);
+  });
+
   test('form a cluster whose programs load no library of the host, and whose kube-proxy uses iptables for an old kernel', async () => {
     // The lab's disk for images takes the place of a second one.
     const disk = 'mkdir /data /var/lib/containerd/lost+found; mount --bind /var/lib/containerd/lost+found /data';

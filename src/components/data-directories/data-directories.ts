@@ -123,7 +123,10 @@ fi`;
     missing: [`there is no directory ${parent} for ${path}`, `mount the disk there and add it to /etc/fstab, or correct ${key}`],
     used: [`${path} is not an empty directory`, `name a new or empty one in ${key}`],
     hidden: [`${usual} has data, which ${path} would hide`, `systemctl stop ${program}, and move them away; or remove ${key}`],
-    unusable: [`the disk of ${path} is read-only or noexec`, 'remount it with rw,exec, and correct /etc/fstab'],
+    unusable: [
+      `the disk of ${path} is read-only or noexec`,
+      `mount -o remount,rw,exec "$(stat -c %m ${path} 2> /dev/null || stat -c %m ${parent})", and correct /etc/fstab`,
+    ],
   };
   return {
     name: `data-directory ${program} ${isCleaned}`,

@@ -25,7 +25,7 @@ export interface HostCapacity {
   readonly disks: readonly Disk[];
 }
 
-const paths = ['/', '/var/lib', '/var/lib/etcd', '/var/lib/containerd', '/var/lib/kubelet'];
+const paths = ['/', '/opt', '/var/lib', '/var/lib/etcd', '/var/lib/containerd', '/var/lib/kubelet'];
 
 const commands = {
   processors: 'nproc',

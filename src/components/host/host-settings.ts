@@ -10,6 +10,13 @@ import { lines, readSections, sections } from './sections.ts';
 import { formatIpv4, type Subnet } from './subnet.ts';
 import { swapAtBoot } from './swap.ts';
 
+const reasons = ['read-only', 'noexec', 'missing', 'no-directory', 'foreign', 'no-program'] as const;
+
+export interface Unusable {
+  readonly path: string;
+  readonly reason: (typeof reasons)[number];
+}
+
 export interface HostSettings {
   /** Active programs that manage the firewall: docker, firewalld, nftables, ufw. */
   readonly firewalls: readonly string[];
@@ -30,8 +37,8 @@ export interface HostSettings {
   /** What turns swap on at boot: /etc/fstab, units, zram. */
   readonly swapAtBoot: readonly string[];
   readonly selinuxEnforcing?: boolean;
-  /** Directories and devices that Kubernetes needs, and why it cannot use them. */
-  readonly unusable: readonly { readonly path: string; readonly reason: 'read-only' | 'noexec' | 'missing' }[];
+  /** Directories, devices and programs that Kubernetes needs, and why it cannot use them. */
+  readonly unusable: readonly Unusable[];
 }
 
 /** Shell command: prints the active programs that manage the firewall. The unit of ufw is active even where ufw is off. */
@@ -58,7 +65,11 @@ export function hostSettings(resolvConf: string): Fact<HostSettings> {
       unusable: `for directory in ${writable.join(' ')}; do [ ! -e $directory ] || [ -w $directory ] || echo "$directory read-only"; done
 for directory in ${executable.join(' ')}; do
   [ -e $directory ] && grep -q " $(stat -c %m $directory/) [^ ]* [^ ]*\\bnoexec\\b" /proc/self/mounts && echo "$directory noexec"
-done; [ -e /dev/kmsg ] || echo '/dev/kmsg missing'`,
+done
+for path in /opt /opt/trivet /usr/local /usr/local/bin; do [ -d $path ] || { [ ! -e $path ] && [ ! -L $path ]; } || echo "$path no-directory"; done
+[ -L /opt/trivet/tools ] || [ ! -e /opt/trivet/tools ] || echo '/opt/trivet/tools foreign'
+for name in awk find grep sed useradd; do command -v $name > /dev/null || [ -x /usr/sbin/$name ] || echo "$name no-program"; done
+[ -e /dev/kmsg ] || echo '/dev/kmsg missing'`,
     }),
     parse: ({ stdout }) => {
       const section = readSections(stdout);
@@ -81,8 +92,8 @@ done; [ -e /dev/kmsg ] || echo '/dev/kmsg missing'`,
         swapAtBoot: lines(section('swap')),
         ...(section('selinux') === '1' && { selinuxEnforcing: true }),
         unusable: lines(section('unusable')).flatMap((line) => {
-          const [path = '', reason] = line.split(' ');
-          return reason === 'read-only' || reason === 'noexec' || reason === 'missing' ? [{ path, reason }] : [];
+          const [path = '', word] = line.split(' ');
+          return reasons.filter((reason) => reason === word).map((reason) => ({ path, reason }));
         }),
       };
     },

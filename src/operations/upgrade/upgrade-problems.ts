@@ -100,7 +100,7 @@ export async function diskProblems({ cluster, bundles }: UpgradeStart, read: Rea
       images.has(`registry.k8s.io/kube-proxy:${manifest.kubernetesVersion}`) ? [] : manifest.files,
     );
     const bytesOf = (part: string) => files.filter((file) => file.part === part).reduce((sum, { bytes }) => sum + bytes, 0);
-    const needs: Readonly<Record<string, number>> = { '/': bytesOf('binary'), '/var/lib/containerd': 3 * bytesOf('image') };
+    const needs: Readonly<Record<string, number>> = { '/opt': bytesOf('binary'), '/var/lib/containerd': 3 * bytesOf('image') };
     return disks.flatMap(({ mount, totalBytes, freeBytes, paths }) => {
       const needed = paths.reduce((sum, path) => sum + (needs[path] ?? 0), 0);
       // From 85 % on, kubelets delete images that no pod uses yet.

@@ -64,3 +64,10 @@ test("capacity: a new node is refused below the kubelet's threshold for the disk
   const lowered = { ...testCluster, kubernetes: { ...kubernetes, kubeadm: { ...kubernetes.kubeadm, kubelet } } };
   expect(capacity(healthySurvey(hosts, lowered))).toEqual([]);
 });
+
+test('capacity: a separate /opt needs room for the programs, until they are there', () => {
+  const small = having('m1', { disks: [{ mount: '/opt', totalBytes: 1e9, freeBytes: 0.3e9, paths: ['/opt'] }] });
+  expect(capacity(healthySurvey({ m1: small }))).toMatchObject([{ severity: 'error', remedy: expect.stringContaining('0.6 GB') }]);
+  const traces = { hasReceipt: true, clusterName: 'test', kubernetes: [], cni: [], caSha256: undefined, kubeletServer: undefined };
+  expect(capacity(healthySurvey({ m1: { ...small, traces } }))).toEqual([]);
+});

@@ -12,6 +12,8 @@ const GB = 1_000_000_000;
 /** The images of a control-plane node have some thousand files. */
 const leastInodes = 10_000;
 
+const isForPrograms = (paths: readonly string[]): boolean => paths.every((path) => path === '/opt');
+
 export const capacity: Judge<Survey> = ({ cluster, hosts }) =>
   hosts.flatMap((surveyed) =>
     [...disks(surveyed, cluster), ...memory(surveyed, cluster), ...processors(surveyed)].map((finding) => ({
@@ -22,6 +24,8 @@ export const capacity: Judge<Survey> = ({ cluster, hosts }) =>
 
 function disks({ host, capacity, traces }: SurveyedHost, cluster: Cluster): readonly Problem[] {
   return (capacity?.disks ?? []).flatMap((disk): readonly Problem[] => {
+    // Its programs are there already.
+    if (isForPrograms(disk.paths) && belongs(cluster, traces)) return [];
     if (disk.freeInodes !== undefined && disk.freeInodes < leastInodes) {
       return [
         {
@@ -72,6 +76,12 @@ function diskPressure(cluster: Cluster, { mount, paths, freeBytes, totalBytes }:
 /** A load balancer host stores little but packages. etcd limits its own data to 2 GB. */
 function spaceFor(host: Host, paths: readonly string[]): { readonly least: number; readonly enough: number; readonly remedy: string } {
   if (host.roles.every((role) => role === 'lb')) return { least: 0.5 * GB, enough: GB, remedy: 'free at least 0.5 GB for packages' };
+  if (isForPrograms(paths))
+    return {
+      least: 0.6 * GB,
+      enough: 1.5 * GB,
+      remedy: 'free at least 0.6 GB for programs, preferably 1.5 GB for those of an upgrade too',
+    };
   if (paths.every((path) => path.startsWith('/var/lib/etcd')))
     return {
       least: 0.2 * GB,

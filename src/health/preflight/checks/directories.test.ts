@@ -15,3 +15,8 @@ test('directories: read-only ones, and those whose programs may not run, are err
     { host: 'm2', check: 'missing', message: expect.stringContaining('the kubelet does not start') },
   ]);
 });
+
+test('directories: a missing program is named with its package', () => {
+  const settings = { ...settled, unusable: [{ path: 'find', reason: 'no-program' as const }] };
+  expect(directories(healthySurvey({ m2: { settings } }))).toMatchObject([{ host: 'm2', remedy: 'apt-get install findutils' }]);
+});

@@ -1,28 +1,41 @@
 /** Preflight check: trivet can write its files, and the kernel runs the programs that it installs. */
 
+import type { Unusable } from '../../../components/host/host-settings.ts';
+import type { HostIdentity } from '../../../components/host/identity.ts';
 import type { Judge, Problem } from '../../../model/check.ts';
 import { isNode, type Survey } from '../survey.ts';
+import { installCommand } from './programs.ts';
+
+const packageOf: Readonly<Record<string, string>> = { awk: 'gawk', find: 'findutils', useradd: 'passwd' };
 
 export const directories: Judge<Survey> = ({ hosts }) =>
-  hosts.flatMap(({ host, settings }) =>
+  hosts.flatMap(({ host, settings, identity }) =>
     (settings?.unusable ?? [])
       .filter(({ reason }) => reason !== 'missing' || isNode(host))
-      .map(({ path, reason }): Problem => ({ severity: 'error', host: host.name, check: reason, ...found(path, reason) })),
+      .map((one): Problem => ({ severity: 'error', host: host.name, check: one.reason, ...found(one, identity.os) })),
   );
 
-function found(path: string, reason: 'read-only' | 'noexec' | 'missing'): Pick<Problem, 'message' | 'remedy'> {
+function found({ path, reason }: Unusable, os: HostIdentity['os']): Pick<Problem, 'message' | 'remedy'> {
   switch (reason) {
     case 'read-only':
       return {
         message: `${path} is read-only`,
-        remedy:
-          'the kernel does that after an error of the disk: dmesg | grep -iE "error|remount"; else: mount -o remount,rw "$(stat -c %m PATH)"',
+        remedy: `the kernel does that after an error of the disk: dmesg | grep -iE "error|remount"; else: mount -o remount,rw "$(stat -c %m ${path}/)"`,
       };
     case 'noexec':
       return {
         message: `${path} is mounted with noexec: its programs cannot run`,
-        remedy: `mount -o remount,exec "$(stat -c %m ${path})", and remove noexec from /etc/fstab`,
+        remedy: `mount -o remount,exec "$(stat -c %m ${path}/)", and remove noexec from /etc/fstab`,
       };
+    case 'no-directory':
+      return {
+        message: `${path} is a file, or a link that leads to no directory`,
+        remedy: `mount or create its target, or move it away: ls -ld ${path}`,
+      };
+    case 'foreign':
+      return { message: `${path} is in the way of trivet’s programs`, remedy: `move it away: mv -T ${path} /opt/former-tools` };
+    case 'no-program':
+      return { message: `${path} is not installed, and no bundle has it`, remedy: installCommand(os, [packageOf[path] ?? path]) };
     case 'missing':
       return {
         message: `there is no ${path}, as in some containers: the kubelet does not start`,

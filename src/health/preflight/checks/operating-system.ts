@@ -31,14 +31,19 @@ export const operatingSystem: Judge<Survey> = ({ cluster, hosts }) =>
 
 function system({ host, identity: { os } }: SurveyedHost): readonly Problem[] {
   if (os.id === 'debian' && testedDebian.includes(os.version)) return [];
-  const name = os.pretty || `${os.id} ${os.version}`.trim() || 'an unknown operating system';
+  const name = os.pretty || `${os.id} ${os.version}`.trim() || 'a system that /etc/os-release does not name';
   const isExpected = Number.parseFloat(os.version.replace(/^v/i, '')) >= (oldest[os.id.toLowerCase()] ?? Number.POSITIVE_INFINITY);
   const found = isExpected
     ? {
         message: `${name} is expected to work, but only a stand-in for it is tested`,
         remedy: 'prove it on your hosts afterwards: trivet drill run',
       }
-    : { message: `${name} is not supported`, remedy: 'use a system from the table in docs/hosts.md; or continue at your own risk' };
+    : {
+        message: `${name} is not supported`,
+        remedy: `continue at your own risk, or use one of these, or a later one: ${Object.entries(oldest)
+          .map((one) => one.join(' '))
+          .join(', ')}`,
+      };
   return [{ severity: 'warning', host: host.name, check: 'operating-system', ...found }];
 }
 

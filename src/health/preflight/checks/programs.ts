@@ -24,7 +24,7 @@ function withoutBundle(cluster: Cluster, surveyed: SurveyedHost): Found {
   const missing = [...kubernetes, ...etcdctl, ...packages];
   if (missing.length === 0) return undefined;
   const commands = [
-    ...(packages.length === 0 ? [] : [installCommand(os.id, packages)]),
+    ...(packages.length === 0 ? [] : [installCommand(os, packages)]),
     ...(kubernetes.length === 0 ? [] : [`${kubernetes.join(', ')} from https://pkgs.k8s.io`]),
     ...etcdctl.map((name) => `${name} from https://etcd.io, or Debian’s package etcd-client`),
   ];
@@ -44,14 +44,14 @@ function withBundle(cluster: Cluster, surveyed: SurveyedHost): Found {
   if (!releases.includes(os.codename)) {
     return {
       message: `${[...runtime, ...packages].join(', ')}: not installed, and the bundle has no packages for ${os.pretty || 'this system'} (it has: ${releases.join(', ') || 'none'})`,
-      remedy: `install them: ${installCommand(os.id, [...runtime, ...packages])}; or ${otherwise(cluster, surveyed)}`,
+      remedy: `install them: ${installCommand(os, [...runtime, ...packages])}; or ${otherwise(cluster, surveyed)}`,
     };
   }
   const lacking = packages.filter((name) => !bundled.some((one) => one.name === name && one.release === os.codename));
   if (lacking.length === 0) return undefined;
   return {
     message: `${lacking.join(', ')}: not installed, and not in the bundle`,
-    remedy: `rebuild the bundle (trivet bundle create), or install them: ${installCommand(os.id, lacking)}`,
+    remedy: `rebuild the bundle (trivet bundle create), or install them: ${installCommand(os, lacking)}`,
   };
 }
 
@@ -96,11 +96,11 @@ const ofNodes: Readonly<Record<string, string>> = {
   curl: 'curl',
 };
 
-/** `distribution`: ID in /etc/os-release. `packages`: as Debian names them. */
-function installCommand(distribution: string, packages: readonly string[]): string {
+/** `packages`: as Debian names them. */
+export function installCommand({ id: distribution, version }: SurveyedHost['identity']['os'], packages: readonly string[]): string {
   const named = (names: Readonly<Record<string, string>>) => [...new Set(packages.map((name) => names[name] ?? name))].join(' ');
   if (/^(rhel|centos|rocky|almalinux|ol|fedora|amzn|openeuler|anolis|kylin)/i.test(distribution))
-    return `dnf install -y ${named({ conntrack: 'conntrack-tools', iproute2: 'iproute', 'libnginx-mod-stream': 'nginx-mod-stream' })}`;
+    return `${/^[27]\b/.test(version) ? 'yum' : 'dnf'} install -y ${named({ passwd: 'shadow-utils', conntrack: 'conntrack-tools', iproute2: 'iproute', 'libnginx-mod-stream': 'nginx-mod-stream' })}`;
   if (/^(opensuse|sles)/.test(distribution))
     return `zypper install -y ${named({ conntrack: 'conntrack-tools', 'containernetworking-plugins': 'cni-plugins' })}`;
   if (/^(arch|manjaro)/.test(distribution))
