@@ -21,6 +21,9 @@ export const vmHost: LabHost = { name: 'vm', address: '192.0.2.60', role: 'worke
 const packages = 'linux-image-cloud-amd64 udev kmod apparmor systemd-resolved systemd-container debootstrap iproute2 nftables'.split(' ');
 const network = maskedUnits.filter((unit) => /(networkd|resolved)\./.test(unit)).join(' ');
 
+/** Without the processor's help, /dev/kvm runs only kernels that were built for it. */
+const hasKvm = existsSync('/dev/kvm') && /\b(vmx|svm)\b/.test(readFileSync('/proc/cpuinfo', 'utf8'));
+
 const prepare = `cp -a "$1" root; cd root
 systemctl -q --root=. disable ${preparationUnit}; systemctl -q --root=. unmask ${network}; systemctl -q --root=. enable ${network}
 echo ${vmHost.name} > etc/hostname; echo '127.0.0.1 localhost' > etc/hosts; tr -d - < /proc/sys/kernel/random/uuid > etc/machine-id
@@ -41,7 +44,7 @@ export async function virtualMachine(lab: string, directory: string, files: Read
   appendFileSync(knownHosts, `${vmHost.address} ${readFileSync(join(directory, 'root/etc/ssh/ssh_host_ed25519_key.pub'), 'utf8')}`);
   await connectHost(lab, vmHost);
   const qemu = [
-    ...`setpriv --pdeathsig KILL qemu-system-x86_64 -accel ${existsSync('/dev/kvm') ? 'kvm' : 'tcg'} -cpu Westmere -m 6G`.split(' '),
+    ...`setpriv --pdeathsig KILL qemu-system-x86_64 -accel ${hasKvm ? 'kvm' : 'tcg'} -cpu Westmere -m 6G`.split(' '),
     ...'-display none -serial file:console -drive file=disk,format=raw,if=virtio -device virtio-rng-pci'.split(' '),
     ...['-nic', `tap,ifname=${vmHost.name},script=no,downscript=no,model=virtio-net-pci`],
     ...[
