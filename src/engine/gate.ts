@@ -7,7 +7,7 @@ import { Failure } from '../model/failure.ts';
 import type { Host } from '../model/host.ts';
 import type { RollingStage } from '../model/operation.ts';
 import type { Watch } from '../model/phase.ts';
-import { factReader } from './fact-reader.ts';
+import { batchingFactReader, factReader } from './fact-reader.ts';
 import type { Run } from './run.ts';
 
 const everyMs = 1000;
@@ -100,6 +100,14 @@ export async function settle(run: Run, gate: readonly Check[]): Promise<void> {
       message: `all changes are made, but the cluster is not healthy yet (${problem}); check it: trivet status`,
     });
   }
+}
+
+/** Never throws: whoever waits for the check afterwards reports why. */
+export function passesNow(run: Run, check: Check): Promise<boolean> {
+  return problemsOf(run, check, undefined, batchingFactReader(run)).then(
+    (problems) => problems.length === 0,
+    () => false,
+  );
 }
 
 /** Returns a failed read as a problem: facts about a component fail while it restarts. */

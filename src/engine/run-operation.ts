@@ -11,7 +11,7 @@ import type { Operation, Stage } from '../model/operation.ts';
 import type { Step } from '../model/step.ts';
 import { type Clock, realClock, secondsSince } from './clock.ts';
 import { asFailure, combineFailures } from './failures.ts';
-import { settle } from './gate.ts';
+import { passesNow, settle } from './gate.ts';
 import { planAhead } from './plan-ahead.ts';
 import { type Receipt, receiptOf } from './record.ts';
 import type { Run } from './run.ts';
@@ -79,7 +79,12 @@ export async function runOperation(input: RunOperationInput): Promise<RunOperati
     throw failure;
   };
   stopAt(await unreachable(input));
-  const [ahead] = await Promise.all([input.ahead ? planAhead(run, stages) : [], input.verify?.()]);
+  const proof = input.mode === 'apply' ? operation.proof : undefined;
+  const [ahead, isProved] = await Promise.all([
+    input.ahead ? planAhead(run, stages) : [],
+    input.ahead && proof && passesNow(run, proof),
+    input.verify?.(),
+  ]);
   for (const [index, stage] of stages.entries()) {
     const plans = input.signal.aborted ? undefined : ahead[index];
     const { hosts, failures } = plans === undefined ? await runStage(run, stage) : reportStage(run, stage, plans);
@@ -94,11 +99,12 @@ export async function runOperation(input: RunOperationInput): Promise<RunOperati
     }
     stopAt(combineFailures(failures));
   }
-  if (changed > 0 && input.only === undefined && operation.settled !== undefined) {
+  const checks = operation.settled?.filter((check) => changed > 0 || (check === proof && !isProved)) ?? [];
+  if (input.only === undefined && checks.length > 0) {
     stopAt(
       await settle(
         run,
-        operation.settled.map((check) => without(leftOut, check)),
+        checks.map((check) => without(leftOut, check)),
       ).then(
         () => undefined,
         (error: unknown) => asFailure(error, input.signal, ''),

@@ -9,6 +9,7 @@ import type { Check, CheckInput, Problem } from '../model/check.ts';
 import { isAdopted, masters, nodes } from '../model/cluster.ts';
 import type { Fact, ReadFact } from '../model/fact.ts';
 import type { Host } from '../model/host.ts';
+import { lastLine } from '../model/text.ts';
 import { valueOrReason } from './cluster-facts.ts';
 
 interface Slice {
@@ -58,6 +59,18 @@ async function dnsOf({ cluster, hosts, read }: CheckInput): Promise<{ pods: read
 async function problemsOn(host: Host, pods: readonly DnsPod[], service: readonly string[], read: ReadFact): Promise<readonly Problem[]> {
   const outcomes = await valueOrReason(read(host, fromPod([...pods.map(({ address }) => address), ...service])));
   if (typeof outcomes === 'string') return [];
+  if ('refusal' in outcomes) {
+    const message = `the traffic of its pods was not tested, as the CNI plugin connects no further one: ${outcomes.refusal}`;
+    return [
+      {
+        severity: 'warning',
+        check: 'pod-traffic',
+        host: host.name,
+        message,
+        remedy: 'see whether pods start there: journalctl -u kubelet -n 50',
+      },
+    ];
+  }
   const outcomeOf = (address: string) => outcomes.find((one) => one.address === address)?.outcome;
   const common = { severity: 'error', check: 'pod-traffic', host: host.name } as const;
   const lost = pods.find(({ address }) => outcomeOf(address) === 'silent');
@@ -73,12 +86,19 @@ async function problemsOn(host: Host, pods: readonly DnsPod[], service: readonly
       ...common,
       message: `its pods do not reach the Service of the DNS (${address}, port 53)`,
       remedy: `see why kube-proxy does not forward it: kubectl -n kube-system logs -l k8s-app=kube-proxy --prefix; on ${host.name}: sysctl net.bridge.bridge-nf-call-iptables`,
+      lasting: true,
     }));
 }
 
-/** Empty on a node without the built-in network, or without a free address. */
-function fromPod(addresses: readonly string[]): Fact<readonly Reach[]> {
+/** Empty on a node without the built-in network. */
+function fromPod(addresses: readonly string[]): Fact<readonly Reach[] | { readonly refusal: string }> {
   const { name, argv, parse } = reachable(addresses.map((address) => ({ address, port: 53 })));
   const program = shellProgram('components/pod-network/as-pod.sh', { cni: cniPath });
-  return { name: `as-pod ${name}`, argv: ['unshare', '--net', 'sh', '-c', program, 'as-pod', ...argv], slow: true, parse };
+  return {
+    name: `as-pod ${name}`,
+    argv: ['unshare', '--net', 'sh', '-c', program, 'as-pod', ...argv],
+    slow: true,
+    parse: (result) =>
+      result.code === 3 ? { refusal: /"msg": *"(.*)"/.exec(result.stderr)?.[1] ?? lastLine(result.stderr) } : parse(result),
+  };
 }

@@ -51,7 +51,7 @@ export async function connectHost(lab: string, host: LabHost): Promise<void> {
   if (host.filterSources) await filterSources(lab, host);
 }
 
-async function filterSources(lab: string, { name, address }: LabHost): Promise<void> {
+export async function filterSources(lab: string, { name, address }: LabHost): Promise<void> {
   const rules = `table bridge ${name} { chain in { type filter hook prerouting priority 0; }; }
 flush table bridge ${name}
 add rule bridge ${name} in iifname "${name}" ip saddr != ${address} ip saddr != ${labNetwork.vip} drop\n`;

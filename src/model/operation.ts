@@ -20,6 +20,8 @@ export interface Operation {
    * long. It fails only for a lasting problem. Default: none.
    */
   readonly settled?: readonly Check[];
+  /** One of them that must also pass in a run without changes: the same command again must not turn its failure into a success. */
+  readonly proof?: Check;
 }
 
 export type Stage = ParallelStage | RollingStage;

@@ -45,6 +45,7 @@ export const up: Operation = {
   summary: 'create the cluster, or apply changes from the cluster file; removes nothing',
   needs: 'quorum',
   settled: [...settledChecks, podTraffic],
+  proof: podTraffic,
   stages: [
     parallel(machine),
     parallel(mountDirectories),

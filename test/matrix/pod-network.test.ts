@@ -4,7 +4,9 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { beforeAll, expect, test } from 'vitest';
 import { labDirectories } from '../../src/lab/lab-directories.ts';
 import { labDown } from '../../src/lab/lab-down.ts';
+import { requireLab } from '../../src/lab/lab-file.ts';
 import { labUp } from '../../src/lab/lab-up.ts';
+import { filterSources } from '../../src/lab/network.ts';
 import { withKey } from '../../src/spec/edit-endpoint.ts';
 import { emit, expectNothingToChange, onHost, outputOf, testBundle, trivet, trivetOk, until } from '../lab/on-lab.ts';
 import { untilDoctorFindsNothing } from '../lab/parts/doctor-suite.ts';
@@ -75,10 +77,14 @@ test('doctor names the port if it is closed later', async () => {
   expect(found).toContainEqual(expect.objectContaining({ check: 'pod-traffic', remedy: expect.stringContaining('UDP port 8472') }));
 });
 
+test('doctor says so if it cannot test a node', async () => {
+  await on('w1', 'mv /opt/cni/bin/host-local /root');
+  const found = await findings().finally(() => on('w1', 'mv /root/host-local /opt/cni/bin'));
+  expect(found).toContainEqual(expect.objectContaining({ check: 'pod-traffic', message: expect.stringMatching(/not tested.*host-local/) }));
+});
+
 test('where the network drops the packets of pods, up fails and names the setting, which helps', async () => {
-  for (const host of ['m1', 'w1']) await drop(host, 'ip saddr 10.244.0.0/16');
-  // Only a run that changes something checks.
-  await on('w1', 'echo >> /etc/trivet/pod-routes');
+  for (const host of (await requireLab(name)).machines) await filterSources(name, host);
   await expect(up()).rejects.toThrow(/its pods do not reach those on .*spec.network.tunnel: always/s);
   writeFileSync(file, withKey(readFileSync(file, 'utf8'), 'network', { tunnel: 'always' }) ?? '');
   await up();

@@ -1,6 +1,6 @@
 #!/bin/sh
 # Runs its arguments in the network of a pod: the CNI plugin connects this program's own namespace (unshare --net), as it does for the
-# kubelet. That needs no image, and no admission.
+# kubelet. That needs no image, and no admission. Exits 3 if the plugin refuses.
 set -u
 : "${cni:?configuration of the built-in pod network}"
 
@@ -16,5 +16,5 @@ flock -w 15 9 || exit 1
 trap 'plugin DEL' EXIT
 trap 'exit 143' HUP INT TERM PIPE
 # A probe that was killed has kept its address.
-plugin ADD || { plugin DEL && plugin ADD; } || exit 1
+plugin ADD || { plugin DEL && plugin ADD; } || exit 3
 "$@"

@@ -36,14 +36,22 @@ async function complete(answers: readonly Answer[] = []) {
   return { cluster, machines };
 }
 
-test('a run that changes nothing takes three rounds, and three commands on each host', async () => {
+test('a run that changes nothing takes three rounds, and three commands on each host beside the check of pod traffic', async () => {
   const { cluster, machines } = await complete();
   const counted = countRounds(machines);
   expect((await rehearse(up, cluster, counted.machines, { ahead: true })).result?.changed).toBe(0);
   expect(counted.rounds()).toBeLessThanOrEqual(3);
-  expect(counted.commands.length).toBeLessThanOrEqual(12);
+  expect(counted.commands.length).toBeLessThanOrEqual(12 + 5);
   // It takes 0.3 s of CPU time to start.
   expect(counted.commands.filter((command) => command.includes('kubectl --'))).toEqual([]);
+});
+
+test.each([true, false])('a run that changes nothing still fails with its proof (planned ahead: %s)', async (ahead) => {
+  const { cluster, machines } = await complete();
+  const problem = { severity: 'error', check: 'proof', message: 'no packet arrives', remedy: '', lasting: true } as const;
+  const proof = { name: 'proof', run: async () => [problem] };
+  const { error, steps } = await rehearse({ ...up, settled: [proof], proof }, cluster, machines, { ahead });
+  expect([String(error), steps('changed')]).toEqual([expect.stringContaining('no packet arrives'), []]);
 });
 
 /** The files of a host of this cluster; nothing else that preflight alone reads. So it refuses, once it has read everything. */
