@@ -11,7 +11,7 @@ set -eu
 # iptables service of Red Hat by a rule without a condition. A rule in a table of trivet's own would not help: a packet must pass all chains.
 # Only firewalld may change its table: preflight asks for a rule there.
 closed_chains() {
-  nft list chains | awk '
+  printf '%s\n' "$chains" | awk '
     /^table/ { table = $2 " " $3 }
     $1 == "chain" { chain = $2 }
     table ~ /^(ip|inet) / && table !~ / (trivet|kube-proxy|firewalld)/ && /hook (input|forward) / {
@@ -20,6 +20,8 @@ closed_chains() {
     if [ "$policy" = drop ] || drops_the_rest "$family" "$table" "$chain"; then echo "$hook $family $table $chain"; fi
   done
 }
+# A crash does not mean that there are none.
+read_chains() { chains=$(nft list chains) || [ $? -lt 128 ]; }
 drops_the_rest() {
   nft list chain "$@" 2> /dev/null |
     grep -qE '^[[:space:]]*(counter packets [0-9]+ bytes [0-9]+ |log |prefix "[^"]*" )*(drop|reject|xt target "?REJECT)'
@@ -46,6 +48,7 @@ case ${1:-} in
     ;;
   check)
     if legacy_blocks INPUT || legacy_blocks FORWARD; then exit 1; fi
+    read_chains
     closed_chains | while read -r _ family table chain; do [ -n "$(rules_in "$family" "$table" "$chain")" ] || exit 1; done
     exit
     ;;
@@ -100,6 +103,7 @@ END
 if [ -n "$local_address" ]; then tunnel_up "$local_address" "$mtu"; else tunnel_down; fi
 
 accept() { nft insert rule "$@" accept comment '"trivet-pods"'; }
+read_chains
 closed_chains | while read -r hook family table chain; do
   [ -z "$(rules_in "$family" "$table" "$chain")" ] || continue
   accept "$family" "$table" "$chain" ip saddr "$cluster"

@@ -38,7 +38,9 @@ for d in ${drillsDirectory}/*; do
   fi
   echo "fault $id $(cat "$d/fault") $left"
 done
-if [ ! -d ${drillsDirectory} ] && command -v nft > /dev/null && nft list table inet ${drillTable} > /dev/null 2>&1; then echo table; fi
+if [ ! -d ${drillsDirectory} ] && command -v nft > /dev/null; then
+  if nft list table inet ${drillTable} > /dev/null 2>&1; then echo table; elif [ $? -gt 128 ]; then echo crash; fi
+fi
 true
 `;
 
@@ -49,6 +51,7 @@ export function parseFaults(stdout: string, host: Host): readonly string[] {
       return [
         `${host.name} has the nftables table inet ${drillTable}, which belongs to no drill; delete it: nft delete table inet ${drillTable}`,
       ];
+    if (word === 'crash') return [`nft crashes on ${host.name}, so a fault could be neither seen nor undone there; update nftables`];
     if (word !== 'fault') return [];
     const when = /^-?\d+$/.test(left)
       ? `${host.name} undoes it by itself in ${Math.max(0, Number(left))} s`
