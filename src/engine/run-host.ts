@@ -127,6 +127,7 @@ async function applyGroup(session: HostSession, group: readonly Step[], report: 
 }
 
 async function applyStep(session: HostSession, step: Step, report: Report): Promise<0 | 1> {
+  if (step.warning !== undefined) session.emit({ kind: 'warning', host: step.host, message: step.warning });
   report(step, 'started');
   const start = session.clock.now();
   try {

@@ -114,6 +114,8 @@ export interface Step {
   readonly action: Action;
   /** Required for every command that leaves something on the host, since the engine cannot derive that. */
   readonly undo?: Undo;
+  /** Shown when the step is executed. */
+  readonly warning?: string;
   /** Hosts with a problem that does not concern this run. The run warns of them, and does not wait for their health in the end. */
   readonly leavesOut?: readonly { readonly host: string; readonly warning: string }[];
 }

@@ -13,7 +13,7 @@ import { etcdAuthority } from '../components/etcd/etcd-phases.ts';
 import { etcdRedundancy } from '../components/etcd/etcd-redundancy.ts';
 import { forgetUpgrade } from '../components/kubeadm/upgrade-record.ts';
 import { publishSettings } from '../components/settings/publish-settings.ts';
-import { checkArguments } from '../components/upgrade/check-arguments.ts';
+import { checkArguments, untriedArguments } from '../components/upgrade/check-arguments.ts';
 import { recordUpgrade } from '../components/upgrade/record-upgrade.ts';
 import { upgradeDns, upgradeKubeProxy } from '../components/upgrade/upgrade-addons.ts';
 import { upgradeApiservers, upgradeControllers } from '../components/upgrade/upgrade-control-plane.ts';
@@ -102,6 +102,7 @@ function softwareStages(bundles: readonly Bundle[]): readonly Stage[] {
     parallel(onlyOn(programs, isWorker)),
     parallel(onlyOn(images, isWorker)),
     parallel(checkArguments(bundles)),
+    parallel(untriedArguments),
   ];
 }
 

@@ -9,6 +9,8 @@ proc=${proc:-/proc}
 programs=${programs:-/opt/trivet/bin}
 pki=${pki:-/etc/kubernetes/pki}
 directory=$(mktemp -d "${run:-/run}/trivet-arguments.XXXXXX") || exit 1
+untried=${run:-/run}/trivet-untried
+rm -f "$untried"
 mounted=
 unmount() {
   if [ -n "$mounted" ] && ctr -n k8s.io images unmount --rm "$mounted" > /dev/null 2>&1; then mounted=; fi
@@ -34,8 +36,7 @@ find_program() {
       if [ ! -x "$found" ]; then
         # containerd names the snapshot after the path, and may not have deleted the last one yet.
         image=$directory/image-$version-$name
-        mkdir -p "$image" && ctr -n k8s.io images mount "$origin" "$image" > /dev/null 2>&1 ||
-          { echo "$name of $version was not tried: $origin cannot be mounted" >&2 && return 1; }
+        mkdir -p "$image" && ctr -n k8s.io images mount "$origin" "$image" > /dev/null 2>&1 || return 1
         mounted=$image found=$image/usr/local/bin/$name
       fi
       ;;
@@ -110,7 +111,8 @@ while [ $# -gt 0 ]; do
   manifest=${manifests:-/etc/kubernetes/manifests}/$name.yaml
   [ ! -e "$manifest" ] || refuse_copies "$name" "$manifest" || exit 1
   # Where an image cannot be mounted, its program is not tried: a component that does not start gets its former version back.
-  if [ -s "$arguments" ] && find_program; then
+  [ -s "$arguments" ] || continue
+  if find_program; then
     # The kubelet and kube-proxy handle --version before their feature gates and configuration files; the others set their gates first.
     case $name in
       kubelet) try --tls-cert-file=/dev/null --tls-private-key-file=/dev/null --tls-min-version=$stop ;;
@@ -118,6 +120,8 @@ while [ $# -gt 0 ]; do
       kube-apiserver) try_apiserver ;;
       *) try --version ;;
     esac
+  else
+    echo "$name $version" >> "$untried"
   fi
   unmount
 done

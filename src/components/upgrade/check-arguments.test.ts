@@ -1,6 +1,6 @@
 /** Runs check-arguments.sh with a simulated program, which prints the messages of the real ones. */
 
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
@@ -37,11 +37,11 @@ exit 1
 `,
 );
 
-function check(name: string, words: string, stored = '') {
+function check(name: string, words: string, stored = '', version = 'v2') {
   write('7/cmdline', `${name} ${words} `.replaceAll(' ', '\0'));
   const parameters = { proxy_config: '', stored, proc: directory, programs: directory, run: directory };
   const origin = name.startsWith('kube-') ? ['image', words.replaceAll(' ', '\n')] : [`${name}.service`, ''];
-  const argv = ['-c', shellProgram('components/upgrade/check-arguments.sh', parameters), 'check', 'v2', name, ...origin];
+  const argv = ['-c', shellProgram('components/upgrade/check-arguments.sh', parameters), 'check', version, name, ...origin];
   const { status, stdout, stderr } = runSync('sh', argv, { env: { PATH: `${directory}:/usr/bin:/bin` } });
   return [status, stdout + stderr];
 }
@@ -67,4 +67,10 @@ test.each([
 
 test('check-arguments.sh refuses objects that are stored in an API that is gone', () => {
   expect(check('kube-apiserver', '--v=1', 'x/v1beta1 ys\nx/v1alpha1 zs')).toEqual([1, expect.stringMatching(/^.*get -A zs\.x\)\n$/)]);
+});
+
+test('check-arguments.sh notes a program whose image cannot be mounted', () => {
+  write('ctr', '#!/bin/sh\nexit 1\n');
+  expect(check('kube-scheduler', '--gone', '', 'v3')).toEqual([0, '']);
+  expect(readFileSync(join(directory, 'trivet-untried'), 'utf8')).toBe('kube-scheduler v3\n');
 });

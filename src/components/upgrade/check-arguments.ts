@@ -6,6 +6,7 @@ import type { Phase, PlanInput } from '../../model/phase.ts';
 import { addonWorkloads } from '../addons/addon-workloads.ts';
 import { asList, asObject } from '../apply-difference.ts';
 import { etcdUnit } from '../etcd/etcd-paths.ts';
+import { lines } from '../host/sections.ts';
 import { completedMaster } from '../kubeadm/joining.ts';
 import { upgradeRecord } from '../kubeadm/upgrade-record.ts';
 import { storedSettings } from '../settings/cluster-settings.ts';
@@ -14,6 +15,30 @@ import { storedPrereleases } from './cluster-use.ts';
 import { controlPlaneFiles, manifest } from './upgrade-control-plane.ts';
 import { upgradedFiles } from './upgraded-files.ts';
 
+const untriedPath = '/run/trivet-untried';
+
+/** After checkArguments: warns of the programs that it could not run. */
+export const untriedArguments: Phase = {
+  name: 'untried-arguments',
+  summary: 'name the components whose settings could not be tried',
+  usualSeconds: 1,
+  hosts: (cluster) => cluster.hosts.filter((host) => nodes(cluster).includes(host) || hasHostedMember(cluster, host)),
+  plan: async ({ host, read }) => {
+    const names = await read(host, { name: 'untried', argv: ['cat', untriedPath], parse: ({ stdout }) => lines(stdout).join(', ') });
+    if (names === '') return [];
+    const warning = `the settings were not tried with ${names}: ctr cannot mount the image, or the program is not where expected. A component that does not start gets its former version back`;
+    return [
+      {
+        id: 'untried-arguments/warn',
+        host: host.name,
+        title: `remove ${untriedPath}`,
+        warning,
+        action: { kind: 'remove', path: untriedPath },
+      },
+    ];
+  },
+};
+
 /** The programs and images must be on the hosts. */
 export function checkArguments(bundles: readonly Bundle[]): Phase {
   const summary = 'try the settings of the components with the new programs';
@@ -21,7 +46,7 @@ export function checkArguments(bundles: readonly Bundle[]): Phase {
     name: 'check-arguments',
     summary,
     usualSeconds: 5,
-    hosts: (cluster) => cluster.hosts.filter((host) => nodes(cluster).includes(host) || hasHostedMember(cluster, host)),
+    hosts: untriedArguments.hosts,
     plan: async (input) => {
       const { cluster, host, read } = input;
       // A version that is under way has passed, and up could not correct anything now. Later ones are tried when they begin.
