@@ -128,7 +128,9 @@ describe('Debian 12 with its own programs, beside a stripped host', () => {
     // As while dpkg works for a killed run: this package of the host must not become trivet's.
     expect(await on('m1', 'dpkg-trigger --no-await /etc/dbus-1/system.d && dpkg-query -s dbus')).toContain('triggers-pending');
     setKeys({ hosts: hosts.slice(0, 1) });
+    await on('m1', 'mkdir -p /etc/selinux; echo SELINUX=disabled > /etc/selinux/config');
     await run('up');
+    expect(await on('m1', 'ls /opt/trivet/scripts/libexec')).toContain('pod-routes');
     expect(await on('m1', 'nft --version; nft list ruleset')).toMatch(/v1\.0\.6.*table ip kube-proxy.*map service-ips/s);
     expect(await on('m1', 'cat /var/lib/trivet/receipt.ndjson')).not.toContain('"dbus"');
   });
@@ -148,6 +150,7 @@ describe('Debian 12 with its own programs, beside a stripped host', () => {
     expect(await on('w1', running)).toMatch(/\/opt\/trivet\/tools-\w+\/bin\/nginx/);
     await healthyStatus(file);
     await run('reset');
+    expect(await on('m1', 'find /opt /usr/local -name trivet')).toBe('');
   });
 });
 

@@ -10,7 +10,7 @@ import { lines, readSections, sections } from './sections.ts';
 import { formatIpv4, type Subnet } from './subnet.ts';
 import { swapAtBoot } from './swap.ts';
 
-const reasons = ['read-only', 'noexec', 'missing', 'no-directory', 'foreign', 'no-program'] as const;
+const reasons = ['read-only', 'noexec', 'missing', 'no-directory', 'foreign', 'no-program', 'old-program'] as const;
 
 export interface Unusable {
   readonly path: string;
@@ -68,7 +68,9 @@ for directory in ${executable.join(' ')}; do
 done
 for path in /opt /opt/trivet /usr/local /usr/local/bin; do [ -d $path ] || { [ ! -e $path ] && [ ! -L $path ]; } || echo "$path no-directory"; done
 [ -L /opt/trivet/tools ] || [ ! -e /opt/trivet/tools ] || echo '/opt/trivet/tools foreign'
-for name in awk find grep sed useradd; do command -v $name > /dev/null || [ -x /usr/sbin/$name ] || echo "$name no-program"; done
+for name in awk find grep sed useradd tar gzip cmp; do command -v $name > /dev/null || [ -x /usr/sbin/$name ] || echo "$name no-program"; done
+case $(/usr/sbin/nginx -v 2>&1) in *nginx/1.1[0-8].* | *nginx/1.19.[0-4]) echo 'nginx old-program' ;; esac
+case $(/usr/sbin/haproxy -v) in *'Proxy version 1.'* | *'Proxy version 2.'[0-2].*) echo 'haproxy old-program' ;; esac
 [ -e /dev/kmsg ] || echo '/dev/kmsg missing'`,
     }),
     parse: ({ stdout }) => {

@@ -9,7 +9,7 @@ import { getsBundled } from '../containerd/bundled-containerd.ts';
 import { installedContainerd } from '../containerd/installed-containerd.ts';
 import { shellProgram } from '../shell-program.ts';
 import { hostPrograms } from '../tools/installed-tools.ts';
-import { toolsSteps } from '../tools/tools.ts';
+import { scriptsSteps, toolsSteps } from '../tools/tools.ts';
 import { installedPackages, unsyncedPackages } from './installed-packages.ts';
 
 /** Packages that trivet needs on every host; schemes add theirs. */
@@ -30,9 +30,8 @@ export const packages: Phase = {
   hosts: (cluster) => cluster.hosts,
   adopted: true,
   plan: async (input) => {
-    if (input.cluster.openBundle === undefined) return [];
     const [{ kind }, steps] = await Promise.all([hostPrograms(input), packageSteps(input)]);
-    return kind === 'bundled' ? [...(await toolsSteps(input)), ...steps] : steps;
+    return [...(await (kind === 'bundled' ? toolsSteps : scriptsSteps)(input)), ...steps];
   },
 };
 

@@ -17,6 +17,8 @@ export interface InstalledTools {
   readonly usesDistribution: boolean;
   /** Its nginx is laid out as by Red Hat and SUSE. */
   readonly hasLib64Nginx: boolean;
+  /** It has SELinux, and none of trivet's scripts yet. */
+  readonly isNewWithSelinux?: boolean;
 }
 
 export const installedTools: Fact<InstalledTools> = {
@@ -26,8 +28,9 @@ export const installedTools: Fact<InstalledTools> = {
     'sh',
     '-c',
     `readlink /opt/trivet/tools; printf '%s\\n' /opt/trivet/tools-*
-[ -L /usr/local/lib/trivet ] || { [ ! -e /usr/local/lib/trivet ] && [ ! -e ${completedMarker} ]; } || echo distribution
-[ -e /usr/lib/nginx/modules ] || [ ! -e /usr/lib64/nginx/modules ] || echo lib64`,
+[ "$(readlink /usr/local/lib/trivet)" = /opt/trivet/libexec ] || { [ ! -e /usr/local/lib/trivet ] && [ ! -e ${completedMarker} ]; } || echo distribution
+[ -e /usr/lib/nginx/modules ] || [ ! -e /usr/lib64/nginx/modules ] || echo lib64
+[ ! -e /etc/selinux/config ] || [ -e /usr/local/lib/trivet ] || echo selinux`,
   ],
   parse: ({ stdout }) => {
     const lines = stdout.split('\n');
@@ -36,6 +39,7 @@ export const installedTools: Fact<InstalledTools> = {
       folders: lines.filter((line) => line.startsWith('/')).flatMap((line) => toolsFolderIn(line) ?? []),
       usesDistribution: lines.includes('distribution'),
       hasLib64Nginx: lines.includes('lib64'),
+      isNewWithSelinux: lines.includes('selinux'),
     };
   },
 };

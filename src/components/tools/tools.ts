@@ -58,6 +58,23 @@ export async function toolsSteps({ cluster, host, read }: PlanInput): Promise<re
   ];
 }
 
+/** For a host with its own programs, what unpack-tools.sh does for the others: SELinux runs scripts in a libexec, but not in a lib. */
+export async function scriptsSteps({ host, read }: PlanInput): Promise<readonly Step[]> {
+  if (host.adopted || !(await read(host, installedTools)).isNewWithSelinux) return [];
+  const [link, own] = ['/usr/local/lib/trivet', '/opt/trivet/scripts'];
+  const script = `umask 022; mkdir -p ${own}/libexec /usr/local/lib; restorecon -R ${own} || true; ln -sfT ${own}/libexec ${link}`;
+  const found = `find ${link} ${own} -maxdepth 0 \\( -type l -o -path ${own} \\) 2> /dev/null`;
+  return [
+    {
+      id: 'packages/scripts',
+      host: host.name,
+      title: `keep trivet’s scripts in ${own}, for SELinux`,
+      action: { kind: 'command', argv: ['sh', '-ec', script], check: ['test', '-d', link], timeoutSeconds: 30 },
+      undo: undoScript(`${found} -exec rm -rf --one-file-system {} +; rmdir /opt/trivet`, found),
+    },
+  ];
+}
+
 /** For a rolling stage, after a bundle with other programs: connections through the host's load balancer are cut once. */
 export const replacedTools: Phase = {
   name: 'replaced-tools',
