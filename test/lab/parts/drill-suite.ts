@@ -36,11 +36,12 @@ export function drillSuite({ step, cluster }: DrillSuite): void {
       return (await run(...args)).stdout;
     });
 
+  const first = quick ? 'machine-power-off' : 'vip-drift';
   if (findChromium() === undefined)
-    step('drill vip-drift (dashboard not checked: Chromium is not installed)', () => passes('vip-drift', '--hold', '10'));
+    step(`drill ${first} (dashboard not checked: Chromium is not installed)`, () => passes(first, '--hold', '10'));
   else
-    step('drill vip-drift, and the dashboard shows the move', async () => {
-      const seen = await watchDashboard(file(), () => passes('vip-drift', '--hold', '10'));
+    step(`drill ${first}, and the dashboard shows the move`, async () => {
+      const seen = await watchDashboard(file(), () => passes(first, '--hold', '10'));
       expect(seen.complaints).toEqual([]);
       expect(new Set(seen.holders).size).toBeGreaterThan(1);
       expect(seen.drillShown).toBe(true);
