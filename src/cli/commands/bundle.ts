@@ -6,7 +6,7 @@ import type { Subcommand } from './subcommand.ts';
 
 const create: Subcommand = {
   name: 'create',
-  summary: 'download or compile Kubernetes, fetch the Debian packages, and write both with checksums',
+  summary: 'download or compile Kubernetes, add the programs that hosts need, and write all with checksums',
   examples: ['trivet bundle create --release bookworm --output bundle.tar', 'trivet bundle create --from release --mirror daocloud'],
   define: (command, flags) =>
     command

@@ -76,7 +76,7 @@ function haproxySteps(input: BalancerInput): readonly [string, ApplyStep] {
     argv: ['sh', '-c', haproxyApply(input, unit)],
     check: ['sh', '-c', haproxyCheck(input)],
     timeoutSeconds: 60,
-    hint: `haproxy -c -f ${paths.haproxy}; journalctl -u ${unit} -n 50`,
+    hint: `${input.programs?.sbin ?? '/usr/sbin'}/haproxy -c -f ${paths.haproxy}; journalctl -u ${unit} -n 50`,
   };
   return [haproxyConfig(input), { title: `haproxy balances over ${names(input)}`, action }];
 }
@@ -88,7 +88,7 @@ function nginxSteps(input: BalancerInput): readonly [string, ApplyStep] {
     argv: ['systemctl', 'reload', unit],
     check: ['grep', '-qs', `^${createHash('sha256').update(config).digest('hex')} `, nginxLoadedDigest],
     timeoutSeconds: 60,
-    hint: `nginx -t -c ${paths.nginx}; journalctl -u ${unit} -n 50`,
+    hint: `${input.programs?.sbin ?? '/usr/sbin'}/nginx -t -c ${paths.nginx}; journalctl -u ${unit} -n 50`,
   };
   return [config, { title: `nginx balances over ${names(input)}`, action }];
 }

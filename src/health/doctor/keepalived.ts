@@ -21,7 +21,9 @@ export const keepalived: Subject = {
   judge: (examined) => [
     ...examined.hosts.flatMap(({ host, text }) => {
       const { unclear } = parseKeepalived(text('keepalived'));
-      return unclear === undefined ? [] : [warning(host.name, `keepalived.conf was not examined: ${unclear}`, 'keepalived --config-test')];
+      return unclear === undefined
+        ? []
+        : [warning(host.name, `keepalived.conf was not examined: ${unclear}`, 'PATH=/opt/trivet/tools/bin:$PATH keepalived --config-test')];
     }),
     ...[...virtualAddresses(examined.hosts)].flatMap(([address, members]) => [
       ...(members.length > 1 ? disagreements(address, members) : []),

@@ -81,7 +81,7 @@ function localCareWith(backend: CareBackend): SchemeParts {
 
 function runsStep(host: Host): Step {
   const argv = [careProgram, '--version'];
-  const hint = `it needs glibc 2.28 and libstdc++: ldd ${careProgram}. Use trivet's released executable, or a scheme other than local-care`;
+  const hint = `it needs glibc 2.28 and libstdc++: ldd ${careProgram}. If npm was out of reach when it was built: rm -r ~/.cache/trivet/build/executable-*, and try again. Or use trivet's released executable, or a scheme other than local-care`;
   return {
     id: 'endpoint/care-runs',
     host: host.name,
