@@ -62,7 +62,7 @@ describe('two stripped hosts', () => {
     await on('w1', 'rm /opt/trivet; mv /root/find /usr/bin');
     for (const found of ['m1: 0.1 GB free on /opt', 'm1: /opt/trivet/tools is in the way', 'w1: /opt/trivet is a file, or a link'])
       expect(stderr).toContain(found);
-    expect(stderr).toMatch(/w1: find is not installed.*dnf install -y findutils.*nothing was changed/s);
+    expect(stderr).toMatch(/nothing was changed.*w1: find is not installed.*dnf install -y findutils/s);
   });
 
   test('form a cluster whose programs load no library of the host, and whose kube-proxy uses iptables for an old kernel', async () => {

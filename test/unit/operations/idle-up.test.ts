@@ -50,7 +50,7 @@ test.each([true, false])('a run that changes nothing still fails with its proof 
   const { cluster, machines } = await complete();
   const problem = { severity: 'error', check: 'proof', message: 'no packet arrives', remedy: '', lasting: true } as const;
   const proof = { name: 'proof', run: async () => [problem] };
-  const { error, steps } = await rehearse({ ...up, settled: [proof], proof }, cluster, machines, { ahead });
+  const { error, steps } = await rehearse(up, cluster, machines, { ahead, operation: { ...up, settled: [proof], proof } });
   expect([String(error), steps('changed')]).toEqual([expect.stringContaining('no packet arrives'), []]);
 });
 
