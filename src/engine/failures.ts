@@ -3,9 +3,9 @@
 import { Failure, messageOf } from '../model/failure.ts';
 
 /** INTERRUPTED after an abort; INTERNAL for anything else that is not a Failure. */
-export function asFailure(error: unknown, signal: AbortSignal, host: string): Failure {
+export function asFailure(error: unknown, signal: AbortSignal, host?: string): Failure {
   if (error instanceof Failure && !signal.aborted) {
-    if (error.host !== undefined) return error;
+    if (error.host !== undefined || host === undefined) return error;
     return rebuilt(error, { host });
   }
   if (signal.aborted) {
@@ -15,7 +15,7 @@ export function asFailure(error: unknown, signal: AbortSignal, host: string): Fa
       cause: error,
     });
   }
-  return new Failure('INTERNAL', messageOf(error), { host, cause: error });
+  return new Failure('INTERNAL', messageOf(error), { ...(host !== undefined && { host }), cause: error });
 }
 
 /** Returns the first failure, with the others among its findings. */

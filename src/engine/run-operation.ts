@@ -107,7 +107,7 @@ export async function runOperation(input: RunOperationInput): Promise<RunOperati
         checks.map((check) => without(leftOut, check)),
       ).then(
         () => undefined,
-        (error: unknown) => asFailure(error, input.signal, ''),
+        (error: unknown) => asFailure(error, input.signal),
       ),
     );
   }

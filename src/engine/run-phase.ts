@@ -106,7 +106,7 @@ async function runRolling(run: Run, stage: RollingStage): Promise<StageResult> {
     await Promise.all(others.map(([host, own]) => limit(() => take(host, own, place()))));
     if (changed && failures.length === 0) await passGate(run, stage, undefined);
   } catch (error) {
-    failures.push(asFailure(error, run.signal, turns.at(-1)?.[0].name ?? ''));
+    failures.push(asFailure(error, run.signal, turns.at(-1)?.[0].name));
   }
   for (const end of ends) end(failures.length === 0);
   return { hosts, failures };
