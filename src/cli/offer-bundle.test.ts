@@ -2,11 +2,11 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { clusterFile } from '../../test/fake-host/rehearsal.ts';
+import { clusterFile, specOf } from '../../test/fake-host/rehearsal.ts';
 import { hasCurl } from '../../test/parts/local-mirror.ts';
-import { defaultBundlePath } from '../bundle/bundle-paths.ts';
+import { defaultBundlePath, hostArchitecture } from '../bundle/bundle-paths.ts';
 import { Failure } from '../model/failure.ts';
-import { offerBundle } from './offer-bundle.ts';
+import { offerBundle, releasesFor } from './offer-bundle.ts';
 
 const refusal = new Failure('BUNDLE_MISSING', 'no bundle', { findings: ['m1: containerd'], remedy: 'create one' });
 const wanted = { version: 'v1.34.4', releases: ['trixie'] };
@@ -37,12 +37,12 @@ test('offerBundle: -y accepts the existing bundle, and the cluster file names it
   expect(readFileSync(file, 'utf8')).toContain(`  bundle: ${path}\n`);
 });
 
-test('offerBundle: without a terminal or for hosts with another system, the refusal stands and the file is unchanged', async () => {
+test('offerBundle: without a terminal or for hosts with another architecture, the refusal stands and the file is unchanged', async () => {
   created();
   const before = readFileSync(file, 'utf8');
   await expect(offerBundle(refusal, wanted, { file })).rejects.toMatchObject({
     code: 'BUNDLE_MISSING',
-    remedy: 'trivet up -y gets a bundle for Debian hosts; or create one',
+    remedy: 'trivet up -y gets a bundle; or create one',
   });
   await expect(offerBundle(refusal, { ...wanted, releases: [] }, { file, yes: true })).rejects.toBe(refusal);
   expect(readFileSync(file, 'utf8')).toBe(before);
@@ -56,4 +56,13 @@ test.skipIf(!hasCurl)('offerBundle: where the official servers do not respond, i
     findings: ['m1: containerd'],
     remedy: expect.stringMatching(/127\.0\.0\.1:1.* TRIVET_MIRROR .*bundle create --kubernetes 1\.34 --release bookworm/),
   });
+});
+
+test('releasesFor: the default bundle for any distribution, unless Debian hosts run their own programs', async () => {
+  const spec = specOf(readFileSync(file, 'utf8'));
+  const host = (id: string, codename: string) => ({ os: { id, codename, version: '', pretty: '' }, architecture: hostArchitecture() });
+  const hosts = [host('rocky', ''), host('ubuntu', 'noble'), host('debian', 'bookworm')];
+  expect(await releasesFor(spec, hosts)).toEqual(['trixie']);
+  expect(await releasesFor({ ...spec, programs: 'host' }, hosts)).toEqual(['bookworm']);
+  expect(await releasesFor(spec, [{ ...host('rocky', ''), architecture: undefined }])).toEqual([]);
 });

@@ -1,12 +1,12 @@
 /** Offers a bundle for a new cluster whose hosts have no Kubernetes: the one that is there, or a new one from official releases. */
 
-import { defaultBundlePath, hostArchitecture } from '../bundle/bundle-paths.ts';
+import { defaultBundlePath, defaultRelease, hostArchitecture } from '../bundle/bundle-paths.ts';
 import { createBundle } from '../bundle/create-bundle.ts';
 import { createdBundle } from '../bundle/find-bundle.ts';
 import { sourcesOf, unreachable } from '../bundle/official/sources.ts';
 import { type HostIdentity, hostIdentity } from '../components/host/identity.ts';
 import { batchingFactReader } from '../engine/fact-reader.ts';
-import { nodes } from '../model/cluster.ts';
+import { type ClusterSpec, nodes } from '../model/cluster.ts';
 import { Failure } from '../model/failure.ts';
 import { withKey } from '../spec/edit-endpoint.ts';
 import { minorOf, versionsToBuild } from '../versions/versions.ts';
@@ -20,7 +20,7 @@ import { withCluster } from './with-cluster.ts';
 /** What the hosts need. */
 export interface WantedBundle {
   readonly version: string;
-  /** Debian's code names, sorted. Empty if bundles cannot have packages for every host. */
+  /** Debian's code names, sorted. Empty if this computer cannot make a bundle for the hosts' architecture. */
   readonly releases: readonly string[];
 }
 
@@ -29,7 +29,13 @@ export function wantedBundle(options: RunOptions): Promise<WantedBundle> {
   return withCluster(options, { bundle: false }, async (session) => {
     const read = batchingFactReader(session);
     const found = await Promise.all(nodes(session.cluster).map((host) => read(host, hostIdentity).catch(() => undefined)));
-    return { version: session.cluster.kubernetes.version, releases: releasesOf(found.filter((host) => host !== undefined)) };
+    return {
+      version: session.cluster.kubernetes.version,
+      releases: await releasesFor(
+        session.cluster,
+        found.filter((host) => host !== undefined),
+      ),
+    };
   });
 }
 
@@ -62,7 +68,7 @@ export async function offerBundle(refusal: Failure, wanted: WantedBundle, option
 /** The refusal of a command that cannot offer a bundle, with the one that does. */
 export function withOffer(refusal: Failure, command: string): Failure {
   const { code, message, findings, remedy } = refusal;
-  return new Failure(code, message, { findings, remedy: `${command} gets a bundle for Debian hosts; or ${remedy}`, cause: refusal });
+  return new Failure(code, message, { findings, remedy: `${command} gets a bundle; or ${remedy}`, cause: refusal });
 }
 
 /** Throws CLUSTER_FILE if the file contradicts a bundle. undefined: there is no file, or it cannot be edited. */
@@ -71,9 +77,15 @@ async function namedInFile(options: RunOptions, path: string): Promise<FileChang
   return file === undefined ? undefined : planFileChange(file, 'with a bundle', (text) => withKey(text, 'bundle', path));
 }
 
-function releasesOf(hosts: readonly HostIdentity[]): readonly string[] {
-  const fits = hosts.every(({ os, architecture }) => os.id === 'debian' && os.codename !== '' && architecture === hostArchitecture());
-  return fits ? [...new Set(hosts.map(({ os }) => os.codename))].sort() : [];
+/** Every bundle serves every distribution. Debian's releases matter for hosts with their own programs, or if the operator made a bundle for them. */
+export async function releasesFor(
+  { kubernetes, programs, containerd }: ClusterSpec,
+  hosts: readonly Pick<HostIdentity, 'os' | 'architecture'>[],
+): Promise<readonly string[]> {
+  if (hosts.length === 0 || hosts.some(({ architecture }) => architecture !== hostArchitecture())) return [];
+  const own = [...new Set(hosts.flatMap(({ os }) => (os.id === 'debian' && os.codename !== '' ? [os.codename] : [])))].sort();
+  if (own.length === 0) return [defaultRelease];
+  return programs === 'host' || containerd === 'host' || (await createdBundle(kubernetes.version, own)) ? own : [defaultRelease];
 }
 
 /** Throws the refusal with what to do where the official servers cannot be reached. */
@@ -86,7 +98,7 @@ async function newBundle(refusal: Failure, { version, releases }: WantedBundle) 
     const flags = `--kubernetes ${minorOf(version)} ${releases.map((release) => `--release ${release}`).join(' ')}`;
     throw new Failure(refusal.code, refusal.message, {
       findings: refusal.findings,
-      remedy: `${silent.join(', ')} did not respond within 2 s, so set TRIVET_MIRROR (daocloud, or a URL) and run trivet up again; or compile Kubernetes in about 15 minutes (trivet bundle create ${flags}), and name the bundle in the cluster file (spec.bundle)`,
+      remedy: `${silent.join(', ')} cannot be reached, so set TRIVET_MIRROR (daocloud, or a URL) and run trivet up again; or compile Kubernetes in about 15 minutes (trivet bundle create ${flags}), and name the bundle in the cluster file (spec.bundle)`,
       cause: refusal,
     });
   }
@@ -95,5 +107,5 @@ async function newBundle(refusal: Failure, { version, releases }: WantedBundle) 
       const emit = printProgress(performance.now());
       await createBundle({ ...choice, from: 'release', versions: [version], releases, emit, signal });
     });
-  return { question: `Download Kubernetes ${version} and the packages that it needs (about 400 MB) into a bundle?`, create };
+  return { question: `Download Kubernetes ${version} and the programs that it needs (about 400 MB) into a bundle?`, create };
 }

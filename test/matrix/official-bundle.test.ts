@@ -49,7 +49,7 @@ beforeAll(async () => {
   symlinkSync(join(cacheDirectory(), 'go'), join(cache, 'go'));
   writeFileSync(authFile, '{}');
   await labDown(name, { emit });
-  await labUp({ name, shape: { masters: 1, workers: 1, etcd: 0, lb: 0 }, emit });
+  await labUp({ name, shape: { masters: 1, workers: 1, etcd: 0, lb: 0, os: ['stripped', 'bookworm'] }, emit });
   servers = await isolatedServers({ enter: enterLab(name, []), address: labNetwork.controller }, filled, scratch);
 });
 
@@ -130,7 +130,9 @@ test.each(['m1', 'w1'])("%s has containerd 2, runc and the CNI plugins of the ar
   expect.soft(runtime).toContain(containerRuntime.containerd);
   expect.soft(await outputOf(name, host, 'runc --version')).toContain(containerRuntime.runc);
   expect.soft(await outputOf(name, host, 'readlink -e /opt/cni/bin/bridge')).toBe(`/opt/trivet/${cniFolder(cniVersion)}/bridge`);
-  expect.soft(await outputOf(name, host, 'dpkg --get-selections')).not.toMatch(/^(containerd|runc|containernetworking-plugins)\s/m);
+  expect
+    .soft(await outputOf(name, host, '! command -v dpkg || dpkg --get-selections'))
+    .not.toMatch(/^(containerd|runc|containernetworking-plugins)\s/m);
 });
 
 test('a pod on the worker is reached from the other node', async () => {

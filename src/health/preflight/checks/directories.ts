@@ -11,6 +11,9 @@ const packageOf: Readonly<Record<string, string>> = { awk: 'gawk', find: 'findut
 /** And for certificates; cmp also for the kubelet's settings. */
 const forBackups = ['tar', 'gzip', 'cmp'];
 
+/** Under `programs`, up offers a bundle, which has them. */
+const checkOf = ({ path, reason }: Unusable): string => (reason === 'old-program' || forBackups.includes(path) ? 'programs' : reason);
+
 export const directories: Judge<Survey> = ({ cluster, hosts }) =>
   hosts.flatMap(({ host, settings, identity, tools }) => {
     const matters = ({ path, reason }: Unusable): boolean => {
@@ -21,7 +24,7 @@ export const directories: Judge<Survey> = ({ cluster, hosts }) =>
     };
     return (settings?.unusable ?? [])
       .filter(matters)
-      .map((one): Problem => ({ severity: 'error', host: host.name, check: one.reason, ...found(one, identity.os) }));
+      .map((one): Problem => ({ severity: 'error', host: host.name, check: checkOf(one), ...found(one, identity.os) }));
   });
 
 function found({ path, reason }: Unusable, os: HostIdentity['os']): Pick<Problem, 'message' | 'remedy'> {
