@@ -77,7 +77,7 @@ async function problemsOn(host: Host, pods: readonly DnsPod[], service: readonly
   if (lost !== undefined) {
     const remedy = (await read(host, tunnelPeers)).has(lost.host.internalAddress)
       ? `admit UDP port ${tunnelPort} between the nodes, in their firewalls and security groups: it carries the tunnel ${tunnelDevice}`
-      : 'if the network drops packets with the addresses of pods, as clouds do, set spec.network.tunnel: always and run trivet up; trivet doctor finds firewalls on the hosts';
+      : `if the network drops packets with the addresses of pods, as clouds do, set spec.network.tunnel: always, admit UDP port ${tunnelPort} between the nodes, and run trivet up; trivet doctor finds firewalls on the hosts`;
     return [{ ...common, message: `its pods do not reach those on ${lost.host.name} (${lost.address}, port 53)`, remedy, lasting: true }];
   }
   return service
