@@ -19,6 +19,10 @@ export const timeService: Subject = {
           text('time-services') === '' && survey.hosts.some((each) => each.host === host && !each.identity.insideContainer),
       )
       .map(({ host }) =>
-        warning(host.name, 'no time service runs', 'apt-get install -y chrony; or: systemctl enable --now systemd-timesyncd'),
+        warning(
+          host.name,
+          'no time service runs',
+          'apt-get install -y chrony; or: dnf install -y chrony && systemctl enable --now chronyd',
+        ),
       ),
 };
