@@ -62,15 +62,15 @@ export async function toolsSteps({ cluster, host, read }: PlanInput): Promise<re
 export async function scriptsSteps({ host, read }: PlanInput): Promise<readonly Step[]> {
   if (host.adopted || !(await read(host, installedTools)).isNewWithSelinux) return [];
   const [link, own] = ['/usr/local/lib/trivet', '/opt/trivet/scripts'];
-  const script = `umask 022; mkdir -p ${own}/libexec /usr/local/lib; restorecon -R ${own} || true; ln -sfT ${own}/libexec ${link}`;
-  const found = `find ${link} ${own} -maxdepth 0 \\( -type l -o -path ${own} \\) 2> /dev/null`;
+  const script = `umask 022; mkdir -p ${own}/libexec /usr/local/lib; restorecon -R ${own}/libexec || true; ln -sfT ${own}/libexec ${link}`;
+  const found = `find ${link} ${own}/libexec -maxdepth 0 \\( -lname ${own}/libexec -o -path ${own}/libexec \\) 2> /dev/null`;
   return [
     {
       id: 'packages/scripts',
       host: host.name,
       title: `keep trivet’s scripts in ${own}, for SELinux`,
       action: { kind: 'command', argv: ['sh', '-ec', script], check: ['test', '-d', link], timeoutSeconds: 30 },
-      undo: undoScript(`${found} -exec rm -rf --one-file-system {} +; rmdir /opt/trivet`, found),
+      undo: undoScript(`${found} -exec rm -rf --one-file-system {} +; rmdir ${own} /opt/trivet`, found),
     },
   ];
 }
