@@ -60,7 +60,7 @@ async function problemsOn(host: Host, pods: readonly DnsPod[], service: readonly
   const outcomes = await valueOrReason(read(host, fromPod([...pods.map(({ address }) => address), ...service])));
   if (typeof outcomes === 'string') return [];
   if ('refusal' in outcomes) {
-    const message = `the traffic of its pods was not tested, as the CNI plugin connects no further one: ${outcomes.refusal}`;
+    const message = `pod traffic was not tested, because the CNI plugin failed: ${outcomes.refusal}`;
     return [
       {
         severity: 'warning',

@@ -22,7 +22,7 @@ export const timeService: Subject = {
         warning(
           host.name,
           'no time service runs',
-          'apt-get install -y chrony; or: dnf install -y chrony && systemctl enable --now chronyd',
+          'systemctl enable --now systemd-timesyncd; or: apt-get install -y chrony; or: dnf install -y chrony && systemctl enable --now chronyd',
         ),
       ),
 };
