@@ -44,6 +44,7 @@ import { leftovers } from './preflight/checks/leftovers.ts';
 import { nameServers } from './preflight/checks/name-servers.ts';
 import { operatingSystem } from './preflight/checks/operating-system.ts';
 import { ownKeepalived } from './preflight/checks/own-keepalived.ts';
+import { ownPrograms } from './preflight/checks/own-programs.ts';
 import { ports } from './preflight/checks/ports.ts';
 import { programs } from './preflight/checks/programs.ts';
 import { reach } from './preflight/checks/reach.ts';
@@ -106,6 +107,7 @@ export const preflightChecks: readonly Check[] = checksOf(gatherSurvey, {
   swap: ofNewHosts(swap),
   'kubelet-flags': ofNewHosts(kubeletFlags),
   directories: ofNewHosts(directories),
+  'no-program': ofNewHosts(ownPrograms),
   'name-servers': ofNewHosts(nameServers),
   ports: ofNewHosts(ports),
   capacity,
