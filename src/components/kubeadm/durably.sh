@@ -20,10 +20,23 @@ files -type f -empty | while read -r file; do
 done
 
 # Sync while it runs, too: etcd starts with these certificates before kubeadm ends.
-while sleep 2 && kill -0 $$; do save; done > /dev/null 2>&1 &
+# The kernel reports an error only to the first sync after it, so the loop ends between two of them, and its status counts.
+{
+  trap 'exit 0' TERM
+  while kill -0 $$; do
+    sleep 2 &
+    wait $!
+    trap 'ended=1' TERM
+    save || exit 74
+    trap 'exit 0' TERM
+    [ -z "${ended-}" ] || exit 0
+  done
+} > /dev/null 2>&1 &
 "$@"
 code=$?
-kill $!
+kill $! 2> /dev/null
+wait $! 2> /dev/null
+[ $? != 74 ] || { echo 'the files in /etc/kubernetes did not reach the disk, which is full or failing: df -h; dmesg' >&2 && exit 1; }
 save || exit
 [ $code = 0 ] || exit $code
 [ -z "$marker" ] || { touch "$marker" && sync "$marker"; }

@@ -8,7 +8,7 @@ import { durably } from './durably.ts';
 
 const pki = '/etc/kubernetes/pki';
 
-function run(files: Readonly<Record<string, string>>, kubeadm = '') {
+function run(files: Readonly<Record<string, string>>, kubeadm = '', fakes = {}) {
   const root = mkdtempSync(join(tmpdir(), 'trivet-durably-'));
   onTestFinished(() => rmSync(root, { recursive: true }));
   for (const [file, text] of Object.entries(files)) {
@@ -16,7 +16,12 @@ function run(files: Readonly<Record<string, string>>, kubeadm = '') {
     writeFileSync(join(root, file), text);
   }
   const [, , script = ''] = durably([], '/var/lib/done');
-  const { status, calls } = runProgram(script.replaceAll(/\/(etc|var)\//g, `${root}$&`), ['kubeadm'], { kubeadm, sync: '', touch: '' });
+  const { status, calls } = runProgram(script.replaceAll(/\/(etc|var)\//g, `${root}$&`), ['kubeadm'], {
+    kubeadm,
+    sync: '',
+    touch: '',
+    ...fakes,
+  });
   return { status, calls: calls.join('\n').replaceAll(root, ''), left: readdirSync(join(root, pki)) };
 }
 
@@ -31,4 +36,10 @@ test('durably: removes what a power cut has left empty, sets its key aside, and 
   const lost = { [`${pki}/b.crt`]: '', [`${pki}/b.key`]: 'key', [`${pki}/sa.pub`]: '', [`${pki}/sa.key`]: '' };
   const users = { [`${pki}/ca.crt`]: '', [`${pki}/ca.key`]: 'key', [`${keptKubernetesFiles}/pki/ca.key`]: 'key' };
   expect(run({ ...whole, ...lost, ...users }).left).toEqual(['a.crt', 'a.key', 'b.key.unpaired', 'ca.crt', 'ca.key', 'notes']);
+});
+
+test('durably: fails for an error that only a sync during the command was told of', () => {
+  const sync = '[ -e $state ] || { : > $state; /bin/sleep 0.1; echo Input/output error; }';
+  const result = run({ [`${pki}/ca.key`]: 'key' }, 'until [ -e $state ]; do /bin/sleep 0.01; done', { sync, sleep: '' });
+  expect(result).toMatchObject({ status: 1, calls: expect.not.stringContaining('touch') });
 });
