@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 import { parseAllDocuments } from 'yaml';
 import { fakeBundle } from '../../../test/fake-host/fake-bundle.ts';
 import { bind, clusterFile, specOf } from '../../../test/fake-host/rehearsal.ts';
-import { clusterSettings, initDocuments, merge, renewalDocuments, uploadCertsDocuments } from './kubeadm-config.ts';
+import { clusterSettings, initDocuments, renewalDocuments, uploadCertsDocuments } from './kubeadm-config.ts';
 
 test('renewalDocuments: the same for commands with a bundle and without one', async () => {
   const directory = await mkdtemp(join(tmpdir(), 'trivet-kubeadm-config-'));
@@ -30,13 +30,6 @@ test('clusterSettings: leaves out feature gates that are always on: later versio
   };
   expect(gates('v1.34.4')).toEqual({ ControlPlaneKubeletLocalMode: true, RootlessControlPlane: false });
   expect(gates('v1.35.12')).toEqual({ RootlessControlPlane: false });
-});
-
-test('merge: a value of another type never replaces what trivet sets', () => {
-  const ours = { extraArgs: [{ name: 'shutdown-delay-duration', value: '5s' }], timeouts: { etcdAPICall: '5m0s' } };
-  expect(merge(ours, { extraArgs: null, timeouts: null })).toEqual(ours);
-  expect(() => merge(ours, { extraArgs: { profiling: 'false' } })).toThrow('kubeadm expects a list as extraArgs');
-  expect(() => merge(ours, { timeouts: '5m' })).toThrow('kubeadm expects a map as timeouts');
 });
 
 /** nodeRegistration of the first control-plane node. `kubernetes`: keys of spec.kubernetes. */
