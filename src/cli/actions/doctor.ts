@@ -3,6 +3,8 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { batchingFactReader } from '../../engine/fact-reader.ts';
 import { doctorChecks } from '../../health/checks.ts';
+import { clusterFacts } from '../../health/cluster-facts.ts';
+import { notCreated } from '../../health/not-created.ts';
 import { runChecks } from '../../model/check.ts';
 import { decideFix } from '../../operations/fix/decide.ts';
 import { changeCluster, type RunOptions } from '../change-cluster.ts';
@@ -46,7 +48,12 @@ async function fixCluster(options: RunOptions): Promise<void> {
 /** Repeats the checks after errors: a host that is busy for a moment is not a failure. */
 export async function diagnose({ cluster, connect, signal }: Pick<Session, 'cluster' | 'connect' | 'signal'>): Promise<Diagnosis> {
   const begun = performance.now();
-  const look = () => runChecks(doctorChecks, { cluster, hosts: cluster.hosts, read: batchingFactReader({ connect, signal }) });
+  const look = async (): Promise<Diagnosis['problems']> => {
+    const input = { cluster, hosts: cluster.hosts, read: batchingFactReader({ connect, signal }) };
+    const [found, facts] = await Promise.all([runChecks(doctorChecks, input), clusterFacts(input)]);
+    const missing = await notCreated(cluster, facts, input.read);
+    return missing === undefined ? found : [missing];
+  };
   const problems = await lastingAfter(look, (ms) => delay(ms, undefined, { signal }));
   return {
     cluster: cluster.name,
