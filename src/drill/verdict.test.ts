@@ -173,6 +173,12 @@ describe('judgeRecording', () => {
     expect(judgeRecording(ended).reasons[0]?.text).toMatch(/^new connections from outside: 5\.\d+ s without success.*; not served again$/);
   });
 
+  it('does not count a pause without errors, long after the fault, as the failover', () => {
+    const isLate = (event: RecordedEvent) => event.kind === 'probe' && event.startedMs > 6650 && event.startedMs < 7350;
+    const verdict = judgeRecording(otherwise({ each: (event) => (isLate(event) ? [] : [event]) }));
+    expect([verdict.gaps[0]?.gapMs, verdict.failOverMs]).toEqual([800, 508]);
+  });
+
   it('counts a client without further attempts as not served', () => {
     const silent = otherwise({
       each: (event) => (event.kind === 'probe' && event.probe === 'new connections' && event.startedMs > 2000 ? [] : [event]),

@@ -52,7 +52,7 @@ export function judgeRecording(
   const watches = judgeWatches(recording, clients, fault, window.untilMs);
   const detect = judgeDetect(recording, fault);
   const recover = judgeRecover(recording, fault);
-  const failOverMs = failOver(gaps, window.faultMs);
+  const failOverMs = failOver(clients, window);
   const ownDelays = ownDelaysOf(lanes, window.faultMs);
   const writes = judgeWrites(recording);
   const judged = judgeBudgets({
@@ -111,12 +111,21 @@ function budgetsFor(recording: Recording, fault: FaultTimes, own: ReadonlyMap<st
 /** Shorter gaps are the usual interval of probes. */
 const noticedMs = 200;
 
-function failOver(gaps: readonly GapFigures[], faultMs: number | undefined): number | undefined {
+/** A slow answer that comes later than this after the fault and after the last error is no part of the failover. */
+const settledMs = 3000;
+
+function failOver(clients: readonly Lane[], { faultMs, untilMs }: Window): number | undefined {
   if (faultMs === undefined) return undefined;
-  const own = gaps.filter(({ probe }) => budgetName(probe) === 'new-connections');
+  const own = clients.filter(({ probe }) => budgetName(probe) === 'new-connections');
   if (own.length === 0) return undefined;
   let worstMs = 0;
-  for (const { gapMs, endMs } of own) {
+  for (const lane of own) {
+    const lastMs = Math.max(faultMs, lane.attempts.findLast(({ event }) => !event.ok)?.event.endedMs ?? 0) + settledMs;
+    const settled = lane.attempts.findIndex(({ event }) => event.startedMs > lastMs);
+    const { gapMs, endMs } =
+      settled < 0
+        ? judgeGap(lane, { faultMs, untilMs })
+        : judgeGap({ ...lane, attempts: lane.attempts.slice(0, settled + 1) }, { faultMs, untilMs: lastMs });
     if (gapMs <= noticedMs) continue;
     if (endMs === undefined) return undefined;
     worstMs = Math.max(worstMs, endMs - faultMs);

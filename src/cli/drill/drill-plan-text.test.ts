@@ -14,7 +14,7 @@ async function text(drill: Drill, hasSwitch = false): Promise<string> {
 it('drillPlanText: a fault that the host undoes itself lasts exactly that long', async () => {
   expect(await text(powerOff())).toMatch(/\n {2}for {5}10 s\n {2}undone {2}by m1 after 10 s at the latest/);
   expect(await text(powerOff(), true)).toMatch(
-    /\n {2}for {5}10 s, then until clients are served again \(at most 45 s more\)\n.*after 130 s/,
+    /\n {2}for {5}10 s, then until clients are served again \(at most 45 s more\)\n.*by the lab after 130 s/,
   );
 });
 

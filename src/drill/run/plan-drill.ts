@@ -24,6 +24,8 @@ export interface DrillPlan {
   readonly holdSeconds: number;
   /** The host undoes the fault after this time, with or without the operator. */
   readonly limitSeconds: number;
+  /** What a lab's power switch does to the victims. */
+  readonly bySwitch?: Fault['inLab'] | undefined;
   /** Effect on the quorum of etcd; undefined if it loses no member. */
   readonly quorum: string | undefined;
   readonly status: ClusterStatus;
@@ -86,6 +88,7 @@ export async function planDrill(
     fault,
     holdSeconds,
     limitSeconds: undoneByHost ? holdSeconds : holdSeconds + servedWithinSeconds + spareSeconds + moreSeconds,
+    bySwitch: context.power === undefined ? undefined : fault?.inLab,
     quorum: quorum?.words,
     status,
   };
@@ -176,9 +179,10 @@ function didNotStart({ name }: Drill): string {
 }
 
 /** Describes how the fault ends without an operator. */
-export function undoWords({ drill, holdSeconds, limitSeconds, victims, fault }: DrillPlan): string {
+export function undoWords({ drill, holdSeconds, limitSeconds, victims, fault, bySwitch }: DrillPlan): string {
   if (fault === undefined) return 'no fault is injected; the objects of the drill are removed afterwards';
   if (drill.act.kind === 'fault' && holdSeconds === 0) return 'recovers by itself, which is verified';
+  if (bySwitch) return `by the lab after ${limitSeconds} s at the latest, even if trivet is killed`;
   const names = victims.map(({ name }) => name).join(' and ');
   return `by ${names} after ${limitSeconds} s at the latest, even if this computer fails`;
 }

@@ -197,7 +197,9 @@ async function recorded(
   run.report('fetching events from the hosts', 3);
   const { events, clocks, missing } = await stop();
   run.end();
-  for (const what of missing)
+  // An agent ends with its host's power.
+  const off = plan.bySwitch === 'off' ? victims : [];
+  for (const what of missing.filter((one) => !off.some((name) => one.startsWith(`${name}:`))))
     run.record({ kind: 'warning', atMs: clock.nowMs(), message: `part of the recording could not be fetched: ${what}` });
   if (trouble === undefined) {
     run.report('reading the writes back', 2);
