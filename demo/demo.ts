@@ -46,7 +46,7 @@ async function demo(): Promise<void> {
   void cachedImage({ release: defaultRelease, packages: [] }, { emit: () => undefined }).catch(() => undefined);
   const bundle = await part(
     'Offline bundle: Kubernetes and packages',
-    'minutes the first time, 15 to 20 if it compiles',
+    'minutes the first time, 15 to 25 if it compiles',
     async () => (await createdBundle(defaultKubernetesVersion)) ?? (await trivetOutput('bundle', 'create')).trim(),
   );
   await part('Lab: three control-plane nodes and a worker', '2 min the first time, then 15 s', () =>

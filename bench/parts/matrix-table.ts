@@ -77,6 +77,8 @@ These tests take too long for \`npm test\`. \`npm run test:matrix\` runs them al
 
 const schemesMethod = `Every scheme in a lab with three control-plane nodes and a worker, and with load balancer or etcd hosts if the case needs them. Each case creates a cluster (some start with one control-plane node and grow to three), runs \`trivet up\` and \`trivet plan\` again, powers hosts off by [drills](drills.md), and resets the cluster.
 
+The tables below hold for the commits and the Kubernetes version under [Environment](#environment). Each case stores its own result, apart from the row of \`matrix.test.ts\` above.
+
 Clients outside use the endpoint. If it is node-local, they use the control-plane nodes directly, and try the next one after 0.3 s without a connection. Clients on the worker use the same endpoint as its kubelet. New connections are opened every 50 ms, with a timeout of 1 s. Silent connections are closed after 6 s, as trivet configures it for kubelets. The kubelet's watch is measured twice a second, by pods that are bound to its node directly and that it must reject.
 `;
 

@@ -45,7 +45,7 @@ export function operationsTable({ on, readers: times, renewal }: Operations): st
     ),
     '',
     markdownTable(
-      ['certificates renewed on 3 control-plane nodes', 'time', 'new connections', 'failed', 'longest time without a success', 'goal'],
+      ['certificates renewed on 3 control-plane nodes', 'time', 'new connections', 'failed', 'goal', 'longest time without a success'],
       [
         renewalRow('`trivet certs renew`', renewal.trivet, 0),
         renewalRow('`kubeadm certs renew all`, and the static pods restarted', renewal.byHand),
@@ -59,5 +59,5 @@ export function operationsTable({ on, readers: times, renewal }: Operations): st
 function renewalRow(name: string, measured: z.infer<typeof renewalSchema> | undefined, limit?: number): readonly string[] {
   const { requests = Number.NaN, failed = Number.NaN, longestMs = Number.NaN } = measured ?? {};
   const compared = limit === undefined ? '' : goal(failed, limit);
-  return [name, measuredSeconds(measured?.seconds), figure(requests, 0), figure(failed, 0), figure(longestMs, 0, ' ms'), compared];
+  return [name, measuredSeconds(measured?.seconds), figure(requests, 0), figure(failed, 0), compared, figure(longestMs, 0, ' ms')];
 }

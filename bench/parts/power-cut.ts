@@ -145,5 +145,5 @@ export const chinesePowerCut: PowerCutWords = {
   healthy: (writes) => `集群恢复健康；${writes} 次已确认的写入无一丢失`,
   picture: () => '故障演练的报告页面：断电前后各类请求是否成功',
   measured: ({ date, scheme, hosts, on }) =>
-    `${date} 由 \`trivet drill run machine-power-off\` 录制：${hosts} 台演练主机运行在同一台 ${on.cores} 核电脑（${on.processor}）上，方案为 \`${scheme}\`。您可以[自行核验录制数据](docs/drills.md#results)（英文）。`,
+    `${date} 由 \`trivet drill run machine-power-off\` 录制：${hosts} 台练习主机运行在同一台 ${on.cores} 核电脑（${on.processor}）上，方案为 \`${scheme}\`。您可以[自行核验录制数据](docs/drills.md#results)（英文）。`,
 };

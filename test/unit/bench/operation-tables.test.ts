@@ -38,8 +38,8 @@ test('operationsTable: judges the worst run, and failed requests', () => {
   const table = operationsTable({ on, readers: { status: [0.7, 0.8, 1.2], doctor: [2], up: [], typed: [0.5] }, renewal });
   expect(table).toContain('| `trivet status` | 3 | 0.80 s | 1.20 s | at most 1 s: **missed** |');
   expect(table).toContain('| `trivet up` with nothing to do | 0 | – | – | at most 3 s: not measured |');
-  expect(table).toContain('| `trivet certs renew` | 40.0 s | 400 | 0 | 120 ms | at most 0: met |');
-  expect(table).toContain('restarted | not measured | – | – | – |  |');
+  expect(table).toContain('| `trivet certs renew` | 40.0 s | 400 | 0 | at most 0: met | 120 ms |');
+  expect(table).toContain('restarted | not measured | – | – |  | – |');
 });
 
 test('restoreTable: marks what was not measured', () => {

@@ -105,6 +105,7 @@ it('matrixPage: has a row for each case and each loss, and marks failures', () =
     ],
     '',
   );
+  expect(page).toContain('hold for the commits and the Kubernetes version under [Environment](#environment)');
   expect(page).toContain('| local-proxy/haproxy | stacked | upload | Debian 13 | 40 s + 50 s | 0 | 12 s | passed |');
   expect(page).toContain('| external | stacked | upload | Debian 13 | – | – | – | **failed** at «up»: x |');
   expect(page).toContain('| local-proxy/haproxy | m2, a control-plane node | 0.60 s / 0.60 s |');
