@@ -1,11 +1,23 @@
-/** The versions of what trivet stores. A file of a later trivet is named as such, never taken for a damaged or an absent one. */
+/**
+ * The versions of what trivet stores. A file of a later trivet is named as such, never taken for a damaged or an absent one. What has no
+ * `formatVersion` has the format 1.
+ */
 
 import { Failure } from './failure.ts';
 
 /** Throws NEWER_FORMAT. `found`: the marker in the file, if it has one. */
 export function refuseNewerFormat(what: string, found: unknown, newest = 1): void {
-  if (typeof found !== 'number' || found <= newest) return;
-  throw new Failure(
+  if (typeof found === 'number' && found > newest) throw newerFormat(what, found, newest);
+}
+
+/** For a cluster file that trivet has kept on a host. Throws NEWER_FORMAT. */
+export function refuseNewerClusterFile(text: string): void {
+  const found = /^apiVersion: trivet\.dev\/(\w+)/m.exec(text)?.[1] ?? 'v1alpha1';
+  if (found !== 'v1alpha1') throw newerFormat('the cluster file in the cluster', found, 'v1alpha1');
+}
+
+function newerFormat(what: string, found: number | string, newest: number | string): Failure {
+  return new Failure(
     'NEWER_FORMAT',
     `${what} was written by a newer trivet: it has the format ${found}, and this one reads up to ${newest}`,
     {
@@ -31,10 +43,11 @@ export function recordText(record: object): string {
   return `${JSON.stringify({ formatVersion: 1, ...record })}\n`;
 }
 
-/** Of recordText(), or of a release that wrote no marker. undefined: the text is empty. */
-export function parseRecord<T>(path: string, text: string): T | undefined {
+/** Of recordText(), or without a marker. undefined: the text is empty. */
+export function parseRecord<T>(path: string, text = ''): T | undefined {
   if (text.trim() === '') return undefined;
-  const { formatVersion, ...record } = JSON.parse(text);
+  const value = JSON.parse(text);
+  const { formatVersion, ...record } = value;
   refuseNewerFormat(path, formatVersion);
-  return record;
+  return formatVersion === undefined ? value : record;
 }

@@ -5,17 +5,22 @@
 
 import { globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { afterAll, expect, test, vi } from 'vitest';
 import { parse } from 'yaml';
 import { parseManifest } from '../../src/bundle/parse-manifest.ts';
 import { verifyBundle } from '../../src/bundle/verify-bundle.ts';
+import { readChanges } from '../../src/care/dataplane/host-changes.ts';
 import { stateFile } from '../../src/care/state-file.ts';
 import { describeBackup, readBackup } from '../../src/components/backup/read-backup.ts';
+import { restoreState } from '../../src/components/backup/restore-record.ts';
 import { leftEndpoint, moveRecord } from '../../src/components/endpoint-move/move-record.ts';
 import { upgradeRecord } from '../../src/components/kubeadm/upgrade-record.ts';
+import { parseStoredSettings } from '../../src/components/settings/cluster-settings.ts';
+import { settingsOnHost } from '../../src/components/settings/settings-steps.ts';
 import { parseReceipt } from '../../src/engine/receipt.ts';
+import { savedInventory } from '../../src/lab/fill/inventory.ts';
 import { labDirectories } from '../../src/lab/lab-directories.ts';
 import { readLabFile } from '../../src/lab/lab-file.ts';
 import { recordText } from '../../src/model/stored-format.ts';
@@ -81,7 +86,7 @@ test.each([
 
 test.each(samples('receipt.ndjson'))('the receipt %s', (sample) => {
   const lines = textOf(sample).trimEnd().split('\n');
-  expect(parseReceipt(textOf(sample))).toEqual(lines.map((line) => JSON.parse(line)));
+  expect(parseReceipt(textOf(sample))).toEqual(lines.map((line) => ({ ...JSON.parse(line), formatVersion: undefined })));
   expect(() => parseReceipt(lines.map(later).join('\n'))).toThrow(expect.objectContaining(newer));
 });
 
@@ -113,4 +118,45 @@ test.each(samples('members-*.json'))("care's state %s", async (sample) => {
   expect((await file.read())?.members.map(({ ip, port }) => `${ip}:${port}`)).toEqual(JSON.parse(textOf(sample)).members);
   writeFileSync(file.path, JSON.stringify({ ...JSON.parse(textOf(sample)), version: 9 }));
   expect([await file.read(), log.mock.lastCall?.[1]]).toEqual([undefined, expect.stringContaining('a newer trivet')]);
+});
+
+const asRecord = (text: string) => ({ code: 0, stdout: `==section record\n${text}\n`, stderr: '' });
+
+function store(path: string, text: string): void {
+  mkdirSync(dirname(path), { recursive: true });
+  writeFileSync(path, text);
+}
+
+const readers: Record<string, (text: string) => unknown> = {
+  'restore.json': (text) => restoreState(undefined).parse(asRecord(text)).record,
+  'settings.json': (text) => {
+    const metadata = { name: 'kubeadm-config', annotations: { 'trivet.dev/settings': text } };
+    return parseStoredSettings(`${JSON.stringify({ items: [{ metadata }] })}\n`).given;
+  },
+  'inventory.json': (text) => {
+    vi.stubEnv('XDG_STATE_HOME', scratch);
+    store(join(labDirectories('old').directory, 'inventory.json'), text);
+    return savedInventory('old');
+  },
+  '*.changes.json': (text) => {
+    for (const sample of samples('*.changes.json')) store(join(scratch, basename(sample)), text);
+    return readChanges(scratch, { ip: '10.103.97.2', port: 6443, family: 4 });
+  },
+};
+
+test.each(Object.entries(readers))('the record %s', async (name, read) => {
+  for (const text of samples(name).map(textOf)) {
+    expect(await read(text)).toEqual(JSON.parse(text));
+    await expect(async () => read(later(text))).rejects.toMatchObject(newer);
+  }
+});
+
+test.each(samples('settings.json'))('a host keeps a list of %s', (sample) => {
+  const read = (text: string) => settingsOnHost({ name: 'kubelet', files: [] }).parse(asRecord(text)).recorded;
+  expect(read(`[${textOf(sample)}]`)).toEqual([JSON.parse(textOf(sample))]);
+  expect(() => read(later('{}'))).toThrow(expect.objectContaining(newer));
+});
+
+test.each(samples('manifest.json'))('the manifest %s', (sample) => {
+  expect(parseManifest(textOf(sample))).toMatchObject({ contents: { files: JSON.parse(textOf(sample)).files } });
 });

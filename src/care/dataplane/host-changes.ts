@@ -2,7 +2,8 @@
 
 import { mkdir, open, readFile, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { isRecord, parseJson, textOf } from '../../model/json.ts';
+import { isRecord, textOf } from '../../model/json.ts';
+import { recordText, storedValue } from '../../model/stored-format.ts';
 import type { Address } from '../address.ts';
 import { serviceName } from './service-names.ts';
 
@@ -17,9 +18,10 @@ export interface HostChanges {
 
 export const noChanges: HostChanges = { addressOn: undefined, link: undefined, sysctls: {} };
 
-/** Treats an unreadable or damaged file as missing: the previous values are unknown then. */
+/** Treats an unreadable or damaged file as missing: the previous values are unknown then. Throws NEWER_FORMAT. */
 export async function readChanges(stateDirectory: string, service: Address): Promise<HostChanges> {
-  const content = parseJson(await readFile(fileOf(stateDirectory, service), 'utf8').catch(() => ''));
+  const path = fileOf(stateDirectory, service);
+  const content = storedValue(path, await readFile(path, 'utf8').catch(() => ''));
   if (!isRecord(content)) return noChanges;
   const sysctls = Object.entries(isRecord(content.sysctls) ? content.sysctls : {}).flatMap(([name, value]) =>
     typeof value === 'string' && /^[a-z0-9_.-]+$/i.test(name) ? [[name, value] as const] : [],
@@ -33,7 +35,7 @@ export async function writeChanges(stateDirectory: string, service: Address, cha
   await mkdir(stateDirectory, { recursive: true, mode: 0o700 });
   const file = await open(`${path}.new`, 'w', 0o600);
   try {
-    await file.writeFile(`${JSON.stringify(changes)}\n`);
+    await file.writeFile(recordText(changes));
     await file.sync();
   } finally {
     await file.close();

@@ -4,6 +4,7 @@ import { parse } from 'yaml';
 import type { Cluster, DnsOptions } from '../../model/cluster.ts';
 import { type Fact, parseOnce, type ReadFact } from '../../model/fact.ts';
 import type { Host } from '../../model/host.ts';
+import { refuseNewerClusterFile } from '../../model/stored-format.ts';
 import { clusterFilePath } from './cluster-file.ts';
 
 export interface FormerFile extends Cluster {
@@ -29,5 +30,8 @@ const keptSpec: Fact<KeptSpec | undefined> = {
   lasting: true,
   argv: ['cat', clusterFilePath],
   secret: true,
-  parse: parseOnce(({ code, stdout }) => (code === 0 ? parse(stdout)?.spec : undefined)),
+  parse: parseOnce(({ code, stdout }) => {
+    refuseNewerClusterFile(stdout);
+    return code === 0 ? parse(stdout)?.spec : undefined;
+  }),
 };

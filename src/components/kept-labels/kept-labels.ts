@@ -6,6 +6,7 @@ import type { ReadFact } from '../../model/fact.ts';
 import type { Host } from '../../model/host.ts';
 import type { Phase } from '../../model/phase.ts';
 import type { Step } from '../../model/step.ts';
+import { refuseNewerFormat } from '../../model/stored-format.ts';
 import { workerLabel } from '../addons/dns.ts';
 import { cordonMark } from '../drain/drain-phases.ts';
 import { apiList, itemsOf } from '../kubeadm/api-list.ts';
@@ -41,6 +42,11 @@ export const keepLabels: Phase = {
   },
 };
 
+interface NodeRecord {
+  readonly metadata: { readonly name: string };
+  readonly data?: { readonly formatVersion?: string };
+}
+
 /** Before the join: a kubelet takes over the node that it finds, so no pod can land on it without its taints. */
 export const restoreLabels: Phase = {
   name: 'restore-labels',
@@ -55,7 +61,8 @@ export const restoreLabels: Phase = {
     const joining = hosts.filter((_, index) => !states[index]?.completed);
     if (joining.length === 0) return [];
     const path = `/api/v1/namespaces/kube-system/configmaps?labelSelector=${recordLabel}`;
-    const records = itemsOf(await read(host, apiList<{ readonly metadata: { readonly name: string } }>(path)), 'the recorded nodes');
+    const records = itemsOf(await read(host, apiList<NodeRecord>(path)), 'the recorded nodes');
+    for (const { metadata, data } of records) refuseNewerFormat(`the ConfigMap ${metadata.name}`, Number(data?.formatVersion));
     const recorded = joining.filter(({ name }) => records.some(({ metadata }) => metadata.name === `trivet-node-${name}`));
     return recorded.map(({ name }) => step(host, 'restore', name, `register ${name} with its former labels and taints`));
   },

@@ -6,6 +6,7 @@ import type { Fact } from '../../model/fact.ts';
 import type { Host } from '../../model/host.ts';
 import type { PlanInput } from '../../model/phase.ts';
 import type { Step } from '../../model/step.ts';
+import { refuseNewerFormat } from '../../model/stored-format.ts';
 import { formerFile } from '../cluster-file/former-file.ts';
 import { apiList, itemsOf } from '../kubeadm/api-list.ts';
 import { completedMaster } from '../kubeadm/joining.ts';
@@ -15,7 +16,7 @@ import { shellProgram } from '../shell-program.ts';
 export const manifestPath = '/var/lib/trivet/cni.yaml';
 
 /** Its key `objects` has a digest of each document of the manifest. */
-const record = apiList<{ readonly data?: { readonly objects?: string } }>(
+const record = apiList<{ readonly data?: { readonly objects?: string; readonly formatVersion?: string } }>(
   '/api/v1/namespaces/kube-system/configmaps?fieldSelector=metadata.name%3Dtrivet-pod-network',
 );
 
@@ -26,7 +27,9 @@ export async function manifestSteps(input: PlanInput): Promise<readonly Step[]> 
   if (text === undefined) return [];
   const master = await completedMaster(cluster, read);
   if (host !== (master ?? masters(cluster)[0])) return [];
-  const recorded = master && itemsOf(await read(master, record), 'the record of the pod network')[0]?.data?.objects?.split(' ');
+  const data = master && itemsOf(await read(master, record), 'the record of the pod network')[0]?.data;
+  refuseNewerFormat('the ConfigMap trivet-pod-network', Number(data?.formatVersion));
+  const recorded = data?.objects?.split(' ');
   const applied = recorded ?? (master === undefined ? [] : await appliedWithoutRecord(input, text));
   const documents = documentsOf(text);
   const changed = documents.filter((document) => !applied.includes(digestOf(document)));

@@ -4,6 +4,7 @@ import { type Cluster, type JsonObject, masters, reachableHosts } from '../../mo
 import { type Fact, parseOnce, type ReadFact } from '../../model/fact.ts';
 import { Failure } from '../../model/failure.ts';
 import type { Host } from '../../model/host.ts';
+import { parseRecord } from '../../model/stored-format.ts';
 import { apiFunction, wholeLines } from '../kubeadm/api-curl.ts';
 import { initConfigPath } from '../kubeadm/first-master.ts';
 import type { ClusterSettings } from '../kubeadm/kubeadm-config.ts';
@@ -80,13 +81,13 @@ export function parseStoredSettings(stdout: string): StoredSettings {
   const givenProxy = annotation('kube-proxy');
   const config = find('kube-proxy')?.data?.['config.conf'];
   return {
-    given: given === undefined ? undefined : JSON.parse(given),
+    given: parseRecord(`${settingsAnnotation} of kubeadm-config`, given),
     complete: withoutDefaults({
       cluster: document('kubeadm-config', 'ClusterConfiguration'),
       kubelet: document('kubelet-config', 'kubelet'),
       kubeProxy: document('kube-proxy', 'config.conf'),
     }),
-    kubeProxy: config === undefined ? undefined : { config, given: givenProxy === undefined ? undefined : JSON.parse(givenProxy) },
+    kubeProxy: config === undefined ? undefined : { config, given: parseRecord(`${settingsAnnotation} of kube-proxy`, givenProxy) },
   };
 }
 

@@ -6,6 +6,7 @@ import type { Fact } from '../../model/fact.ts';
 import type { Host } from '../../model/host.ts';
 import type { PlanInput } from '../../model/phase.ts';
 import type { Step } from '../../model/step.ts';
+import { parseRecord } from '../../model/stored-format.ts';
 import { applyDifference } from '../apply-difference.ts';
 import { readSections, sections } from '../host/sections.ts';
 import { completedMaster } from '../kubeadm/joining.ts';
@@ -78,7 +79,7 @@ interface SettingsOnHost {
   readonly files: (component: string) => string;
 }
 
-function settingsOnHost(part: SettingsPart): Fact<SettingsOnHost> {
+export function settingsOnHost(part: Pick<SettingsPart, 'name' | 'files'>): Fact<SettingsOnHost> {
   const files = Object.fromEntries(part.files.map(({ component, path }) => [component, `cat ${path}`]));
   return {
     name: `settings-on-host ${part.name}`,
@@ -86,12 +87,12 @@ function settingsOnHost(part: SettingsPart): Fact<SettingsOnHost> {
     secret: true,
     parse: ({ stdout }) => {
       const section = readSections(stdout);
-      return { recorded: JSON.parse(section('record') || '[]'), files: section };
+      return { recorded: parseRecord<SettingsOnHost['recorded']>(recordPath(part), section('record')) ?? [], files: section };
     },
   };
 }
 
-function recordPath({ name }: SettingsPart): string {
+function recordPath({ name }: Pick<SettingsPart, 'name'>): string {
   return `/var/lib/trivet/settings/${name}.json`;
 }
 

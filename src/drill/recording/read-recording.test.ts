@@ -79,7 +79,7 @@ describe('readRecording', () => {
     ['text', 'hello\n', 'test is not a recording of a drill: line 1: not JSON'],
     ['JSON of another kind', '{"kind":"run","state":"started"}\n', 'test is not a recording of a drill: line 1 is not a header'],
     ['a list', '[1,2]\n', 'test is not a recording of a drill: line 1: not a JSON object'],
-    ['a newer format', pass.replace('"format":1', '"format":2'), 'test, line 1: format 2; this trivet reads 1 and older'],
+    ['a newer format', pass.replace('"format":1', '"format":2'), 'test, line 1: format 2, of a newer trivet; this one reads 1 and older'],
     ['half a header', pass.replace('"cluster":"lab",', ''), 'test, line 1: invalid header: cluster is not a string'],
     ['two headers', edited(50, pass.split('\n')[0] ?? ''), 'test, line 50: a second header: two recordings in one file'],
   ])('rejects %s', async (_, text, message) => {

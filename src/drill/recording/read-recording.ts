@@ -133,9 +133,13 @@ function headerOf(name: string, line: number, kind: unknown, fields: Fields): Re
   const format = fields.get('format');
   if (typeof format === 'number' && format > recordingFormat) {
     const made = fields.get('trivet');
-    throw new Failure('DRILL_RECORDING', `${name}, line ${line}: format ${format}; this trivet reads ${recordingFormat} and older`, {
-      remedy: `use trivet ${typeof made === 'string' && /^[\w.+-]{1,40}$/.test(made) ? made : 'the version that recorded it,'} or newer`,
-    });
+    throw new Failure(
+      'DRILL_RECORDING',
+      `${name}, line ${line}: format ${format}, of a newer trivet; this one reads ${recordingFormat} and older`,
+      {
+        remedy: `use trivet ${typeof made === 'string' && /^[\w.+-]{1,40}$/.test(made) ? made : 'the version that recorded it,'} or newer`,
+      },
+    );
   }
   try {
     return readHeader(fields);

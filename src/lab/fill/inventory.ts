@@ -7,6 +7,7 @@ import * as z from 'zod';
 import { hostScript } from '../../local/host-script.ts';
 import { Failure } from '../../model/failure.ts';
 import { fieldsOf, parseJson, recordsOf, textOf } from '../../model/json.ts';
+import { recordText, storedValue } from '../../model/stored-format.ts';
 import { labDirectories } from '../lab-directories.ts';
 import type { LabCluster } from './lab-cluster.ts';
 
@@ -128,13 +129,13 @@ function fileItems(host: string, lines: string): readonly Item[] {
 const inventoryPath = (lab: string) => join(labDirectories(lab).directory, 'inventory.json');
 
 export async function saveInventory(lab: string, inventory: Inventory): Promise<void> {
-  await writeFile(`${inventoryPath(lab)}.${process.pid}`, JSON.stringify(inventory));
+  await writeFile(`${inventoryPath(lab)}.${process.pid}`, recordText(inventory));
   await rename(`${inventoryPath(lab)}.${process.pid}`, inventoryPath(lab));
 }
 
 /** Throws LAB if the lab was never filled. */
 export async function savedInventory(lab: string): Promise<Inventory> {
-  const { data } = inventorySchema.safeParse(parseJson(await readFile(inventoryPath(lab), 'utf8').catch(() => '')));
+  const { data } = inventorySchema.safeParse(storedValue(inventoryPath(lab), await readFile(inventoryPath(lab), 'utf8').catch(() => '')));
   if (data !== undefined) return data;
   throw new Failure('LAB', `lab ${lab} has not been filled, so there is nothing to compare with`, {
     remedy: `trivet lab fill --name ${lab}`,

@@ -3,6 +3,7 @@
 import { foundCluster } from '../../components/nodes/found-cluster.ts';
 import { type Cluster, masters } from '../../model/cluster.ts';
 import type { ReadFact } from '../../model/fact.ts';
+import { refuseNewerClusterFile } from '../../model/stored-format.ts';
 import { schemeOf } from '../../schemes/schemes.ts';
 import { parseClusterFile } from '../../spec/parse-cluster-file.ts';
 import { specByHand } from '../../spec/spec-by-hand.ts';
@@ -18,6 +19,7 @@ async function keptCluster(cluster: Cluster, read: ReadFact): Promise<FormerClus
   const found = await Promise.all(masters(cluster).map((host) => read(host, foundCluster)));
   const file = found.find((one) => one.file !== undefined)?.file;
   if (file === undefined) return undefined;
+  refuseNewerClusterFile(file);
   const result = parseClusterFile(file, { path: 'the cluster file in the cluster', directory: process.cwd(), allowEven: true });
   if (result.kind === 'problems') return undefined;
   // The kept file has no credentials.

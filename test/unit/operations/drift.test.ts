@@ -1,6 +1,6 @@
 /** What users change in the cluster by hand survives `up` and `remove`; what they change in the cluster file is applied. */
 
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
@@ -106,6 +106,20 @@ describe.each(['this', 'an earlier'])('a cluster of %s release', (release) => {
     edit(dns, { replicas: 6, metadata: { annotations: { 'trivet.dev/dns': '' } } });
     await run(fake, clusterOf(file));
     expect([fake.workloads.has('daemonset/coredns'), fake.workloads.get(dns)?.replicas]).toEqual([true, 3]);
+  });
+
+  test('a frozen record of DNS opens; that of a newer trivet, or its cluster file, stops up', async () => {
+    const { fake, edit } = inUse();
+    const cluster = clusterOf(file);
+    const withRecord = async (text?: string) => {
+      edit(dns, { replicas: 6, metadata: { $patch: 'replace', annotations: text === undefined ? {} : { 'trivet.dev/dns': text } } });
+      return (await rehearse(up, cluster, [...fake.machines.values()], { only: ['addons'] })).error;
+    };
+    const frozen = await readFile(join(import.meta.dirname, '../../releases/cab631b/stored/dns.json'), 'utf8');
+    expect([await withRecord(frozen), fake.workloads.get(dns)?.replicas]).toEqual([undefined, 6]);
+    expect(await withRecord('{"formatVersion":2}')).toMatchObject({ code: 'NEWER_FORMAT' });
+    fake.machines.get('m1')?.put('/var/lib/trivet/cluster.yaml', { content: 'apiVersion: trivet.dev/v1\n' });
+    expect(await withRecord()).toMatchObject({ code: 'NEWER_FORMAT' });
   });
 
   test('replicas that were set by hand stay after the file has asked for the same number, and then for another', async () => {
