@@ -7,7 +7,7 @@ import pLimit from 'p-limit';
 import { stateDirectory } from '../src/local/directories.ts';
 import { runLocal } from '../src/local/run-local.ts';
 import { runLive } from './run-live.ts';
-import { countTests, inconclusiveTests, type TestCount } from './test-count.ts';
+import { brokeSafety, countTests, inconclusiveTests, type TestCount } from './test-count.ts';
 
 /** Checks that the last lab restores the settings of this computer, so there must be no other lab. */
 const alone = 'lab';
@@ -41,7 +41,9 @@ interface FileResult {
   readonly name: string;
   readonly seconds: number;
   readonly count: TestCount;
-  /** It failed before, and is counted by its second run. */
+  /** A safety property has failed. */
+  readonly isFinal?: boolean;
+  /** It failed before. */
   readonly repeated?: true;
 }
 
@@ -67,11 +69,14 @@ export async function runLabTests(root: string, bundle: Promise<number>, print: 
   const created = (await bundle) === 0;
   const ready = minutes(sinceStart());
 
-  // A failure beside the compiler may be due to its load: only one that happens again counts.
-  for (const [index, { name, count }] of results.entries()) {
-    if (count.failed === 0) continue;
+  // A failure beside the compiler may be due to its load: if it does not happen again, the test counts as skipped.
+  for (const [index, { name, count, isFinal }] of results.entries()) {
+    if (count.failed === 0 || isFinal) continue;
     print(`repeating ${name} alone`);
-    results[index] = { ...(await run(name, 'live')), repeated: true };
+    const again = await run(name, 'live');
+    const { passed, failed, skipped } = again.count;
+    const late = failed === 0 ? count.failed : 0;
+    results[index] = { ...again, count: { passed: passed - late, failed, skipped: skipped + late }, repeated: true };
   }
   const failed = () => results.some(({ count }) => count.failed > 0);
   if (!created) {
@@ -83,7 +88,7 @@ export async function runLabTests(root: string, bundle: Promise<number>, print: 
 
   print('— Durations in minutes');
   for (const { name, seconds, count, repeated } of results) {
-    const note = repeated && count.failed === 0 ? ' (FAILED the first time: the reason is above)' : '';
+    const note = repeated && count.failed === 0 ? ' (what FAILED the first time counts as skipped: the reason is above)' : '';
     print(`${minutes(seconds).padStart(6)}  ${name}${note}`);
   }
   print(`${ready.padStart(6)}  until the bundle was ready and the tests without clusters had ended`);
@@ -107,7 +112,7 @@ async function runFile(root: string, name: string, how: 'quiet' | 'live', print:
   const count = code === 0 ? found : { ...found, failed: Math.max(1, found.failed) };
   print(`${count.failed === 0 ? 'ok    ' : 'FAILED'} ${name} (${minutes(seconds)}): ${count.passed} passed, ${count.failed} failed`);
   for (const line of await inconclusiveTests(report)) print(`skipped ${line}`);
-  return { name, seconds, count };
+  return { name, seconds, count, isFinal: await brokeSafety(report) };
 }
 
 async function runQuietly(argv: readonly string[], cwd: string, logFile: string, print: Print): Promise<number> {

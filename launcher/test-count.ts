@@ -12,7 +12,7 @@ export interface TestCount {
 const testSchema = z.object({
   status: z.string(),
   title: z.string().optional(),
-  meta: z.object({ inconclusive: z.string().optional() }).optional(),
+  meta: z.object({ inconclusive: z.string().optional(), safety: z.boolean().optional() }).optional(),
 });
 
 const reportSchema = z.object({
@@ -30,10 +30,19 @@ export async function countTests(path: string): Promise<TestCount> {
   return countReport(JSON.parse(text));
 }
 
+async function testsOf(path: string): Promise<readonly z.infer<typeof testSchema>[]> {
+  const text = await readFile(path, 'utf8').catch(() => undefined);
+  return text === undefined ? [] : reportSchema.parse(JSON.parse(text)).testResults.flatMap((file) => file.assertionResults);
+}
+
+/** Whether a test with `meta: { safety: true }` has failed. */
+export async function brokeSafety(path: string): Promise<boolean> {
+  return (await testsOf(path)).some(({ status, meta }) => status === 'failed' && meta?.safety);
+}
+
 /** For each test whose timing was inconclusive, its name and the reason. */
 export async function inconclusiveTests(path: string): Promise<readonly string[]> {
-  const text = await readFile(path, 'utf8').catch(() => undefined);
-  const tests = text === undefined ? [] : reportSchema.parse(JSON.parse(text)).testResults.flatMap((file) => file.assertionResults);
+  const tests = await testsOf(path);
   return tests.flatMap(({ title, meta }) => (meta?.inconclusive === undefined ? [] : [`${title}: inconclusive: ${meta.inconclusive}`]));
 }
 

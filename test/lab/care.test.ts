@@ -122,7 +122,7 @@ describe.each(['nft', 'proxy'] as const)('trivet care --backend %s', (dataplane)
     await daemon.until('all UP again', deadlineSeconds, allUp);
   });
 
-  test('no request is lost while a backend shuts down like an apiserver', async () => {
+  test('no request is lost while a backend shuts down like an apiserver', { meta: { safety: true } }, async () => {
     const probes = probeVip(care, 3000);
     await delay(1000);
     await care.backend(m3).tell({ do: 'shutdown', afterMs: 4000 });

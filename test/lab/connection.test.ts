@@ -215,7 +215,9 @@ test('connect: sudo that needs a password is SUDO without one, with a remedy', a
   await expect(connections().connect(hostAs({ user: 'asked' }))).rejects.toMatchObject(failure);
 });
 
-test('connect: password login and sudo; the password appears in no command line, environment or standard input', async () => {
+test('connect: password login and sudo; the password appears in no command line, environment or standard input', {
+  meta: { safety: true },
+}, async () => {
   const seen = new Set<string>();
   let watching = true;
   const watch = (async () => {

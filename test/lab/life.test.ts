@@ -19,6 +19,7 @@ import { drillSuite } from './parts/drill-suite.ts';
 import { endLabAfterAll, keptLab } from './parts/end-lab.ts';
 import { fillSuite } from './parts/fill-suite.ts';
 import { fill, harmingNothing, type Losses } from './parts/in-use.ts';
+import { killInPhase } from './parts/kill-often.ts';
 import { killedUpSuite } from './parts/killed-up-suite.ts';
 import { memberSuite } from './parts/member-suite.ts';
 import { networkSuite } from './parts/network-suite.ts';
@@ -122,8 +123,13 @@ certsSuite({ step, cluster, quick });
 
 // test/matrix/endpoint-move.test.ts has the long version, and the settings below need the VIP.
 if (quick)
-  step('endpoint move changes the scheme, and up has nothing to change', async () => {
-    await run('endpoint', 'move', '--to', 'local-care', '--unused-for', '5');
+  step('endpoint move is killed and rolled back; then it changes the scheme, and the old endpoint is retired', async () => {
+    const move = ['endpoint', 'move', '--to', 'local-care'];
+    await killInPhase(name, [...move, '-f', file], 'endpoint', () => 0);
+    await run('endpoint', 'rollback', '--unused-for', '5');
+    expect(await healthyStatus(file)).toMatchObject({ scheme: 'vip-on-masters/none' });
+    await run(...move, '--keep-old');
+    await run('endpoint', 'retire', '--unused-for', '5');
     expect(await healthyStatus(file)).toMatchObject({ scheme: 'local-care/nft' });
     expect(await vipHolders(name, masters)).toEqual([]);
     await expectOldNftToRead(name, ['w1']);

@@ -144,8 +144,9 @@ export async function vipHolder(lab: string, machines: readonly string[]): Promi
   return found[0] ?? '';
 }
 
-/** Waits until `trivet status` has no problem, and returns its JSON. */
+/** Waits until `trivet status` has no problem, and returns its JSON. Does not wait for one of two holders of the VIP to give up. */
 export async function healthyStatus(file: string) {
+  let splits = 0;
   let text = '';
   await until(
     'trivet status is healthy',
@@ -153,11 +154,13 @@ export async function healthyStatus(file: string) {
     async () => {
       const { code, stdout, stderr } = await trivet(['status', '-f', file, '-o', 'json'], { env: { TRIVET_TEST_QUIET: '1' } });
       text = stdout;
-      if (code !== 0) throw new Error(stdout === '' ? stderr : JSON.stringify(JSON.parse(stdout).problems));
+      splits = stdout.includes('all hold the virtual IP') ? splits + 1 : 0;
+      if (code !== 0 && splits < 3) throw new Error(stdout === '' ? stderr : JSON.stringify(JSON.parse(stdout).problems));
       return true;
     },
     2000,
   );
+  if (splits > 0) throw new Error(JSON.parse(text).problems.join('; '));
   return JSON.parse(text);
 }
 

@@ -86,7 +86,12 @@ function testExample(example: string): void {
     else expect(code, `${stdout}\n${stderr}`).toBe(0);
     return true;
   };
-  test(`--help: ${example}`, async () => void (await until(example, 30, run, 5000)));
+  test(`--help: ${example}`, async () => {
+    // The cluster may be ill for a moment: what only reads waits for it, and what changes something runs once.
+    if (!/ (up|renew|now|verify)\b(?!.*--dry-run)/.test(example)) return void (await until(example, 30, run, 5000));
+    await runCommand('./trivet status');
+    await run();
+  });
 }
 
 for (const command of commands) {
@@ -118,7 +123,7 @@ async function runDrill(command: string): Promise<void> {
   // Without a power switch the drill isolates the host, whose programs then reconnect in a busy loop: too much for shared cores.
   const file = join(home, 'cluster.yaml');
   writeFileSync(file, readFileSync(file, 'utf8').replace(/^spec:\n/m, `spec:\n  lab: ${lab}\n`));
-  await expectDrill(async () => (await asNewUser(`${command} ${drillFlags.join(' ')}`)).stdout);
+  await expectDrill(async () => (await asNewUser(`${command} --hold 10 ${drillFlags.join(' ')}`)).stdout);
 }
 
 /** The hosts of a lab share the control groups of this computer. */

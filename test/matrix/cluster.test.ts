@@ -131,6 +131,7 @@ test('if the VIP holder loses power, the VIP moves; after the boot the host has 
   const holder = await vipHolder(lab, masters);
   await powerOff({ lab, machine: holder, emit });
   await until('the VIP on another host', 30, async () => (await vipHolders(lab, masters)).some((name) => name !== holder));
+  await vipHolder(lab, masters);
   await powerOn({ lab, machine: holder, emit });
   await healthy();
   await vipHolder(lab, masters);
@@ -160,11 +161,13 @@ test('the VIP returns to the first host with preempt, and stays without it', asy
     (await readFile(file, 'utf8')).replace('scheme: vip-on-masters', 'scheme: {kind: vip-on-masters, preempt: true}'),
   );
   await trivetOk('up', '-f', preempting, '-y');
-  await until('the VIP on m1', 60, async () => (await vipHolders(lab, masters)).join() === 'm1');
+  await until('the VIP on m1', 60, async () => (await vipHolders(lab, masters)).includes('m1'));
+  expect(await vipHolder(lab, masters)).toBe('m1');
   await outputOf(lab, 'm1', 'systemctl stop keepalived');
   await until('the VIP on another host', 30, async () => !(await vipHolders(lab, masters)).includes('m1'));
   await outputOf(lab, 'm1', 'systemctl start keepalived');
-  await until('the VIP back on m1', 40, async () => (await vipHolders(lab, masters)).join() === 'm1');
+  await until('the VIP back on m1', 40, async () => (await vipHolders(lab, masters)).includes('m1'));
+  expect(await vipHolder(lab, masters)).toBe('m1');
   await trivetOk('up', '-f', file, '-y');
   await outputOf(lab, 'm1', 'systemctl stop keepalived');
   await until('the VIP on another host', 30, async () => !(await vipHolders(lab, masters)).includes('m1'));

@@ -26,6 +26,10 @@ export function backupSuite({ step, cluster }: BackupSuite): void {
     return ['before', 'between', 'after'].filter((name) => list.includes(`configmap/${name}`));
   };
   const healthy = () => healthyStatus(cluster().file);
+  const deleteOldData = async () => {
+    await ok('restore', '--delete-old-data', '-y');
+    for (const host of masters) expect(await on(host, 'ls /var/lib/etcd')).toBe('member');
+  };
   const destroy = (hosts: readonly string[], then = 'true') =>
     Promise.all(hosts.map((host) => on(host, `systemctl stop kubelet; pkill -KILL -x etcd; rm -rf /var/lib/etcd/member; ${then}`)));
 
@@ -59,6 +63,7 @@ export function backupSuite({ step, cluster }: BackupSuite): void {
     await ok('restore', '-y');
     expect(await written()).toEqual(['before', 'between']);
     await healthy();
+    await deleteOldData();
   });
 
   if (quick) return;
@@ -91,7 +96,6 @@ export function backupSuite({ step, cluster }: BackupSuite): void {
     );
     await on('m1', `${admin} delete deployment restored; ${admin} delete configmap before between`);
     await expectNothingToChange(cluster().file);
-    await ok('restore', '--delete-old-data', '-y');
-    for (const host of masters) expect(await on(host, 'ls /var/lib/etcd')).toBe('member');
+    await deleteOldData();
   });
 }

@@ -72,6 +72,7 @@ export function certsSuite({ step, cluster, quick = false }: CertsSuite): void {
         expect(JSON.parse(await trivetOk('certs', 'renew', '-f', file, '-y', '-o', 'json'))).toMatchObject({ skipped: [] });
       });
       const failed = events.filter(({ ok }) => !ok).map(({ probe, detail }) => `${probe}: ${detail}`);
+      expect(failed.filter((reason) => /certificate|tls|ssl|ECONNREFUSED|status 40[13]/i.test(reason))).toEqual([]);
       return { failed: failed.length, first: failed.slice(0, 5) };
     };
     await expectInTime('requests during the renewal', renew, ({ failed }) => failed === 0, 1);

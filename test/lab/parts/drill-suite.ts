@@ -2,7 +2,7 @@
 
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { expect } from 'vitest';
+import { expect, test } from 'vitest';
 import { drillTable } from '../../../src/drill/faults/network-rules.ts';
 import { drillsDirectory } from '../../../src/drill/faults/shell-parts.ts';
 import { readKubeconfig } from '../../../src/kubernetes/kubeconfig.ts';
@@ -37,9 +37,10 @@ export function drillSuite({ step, cluster }: DrillSuite): void {
     });
 
   const first = quick ? 'machine-power-off' : 'vip-drift';
-  if (findChromium() === undefined)
-    step(`drill ${first} (dashboard not checked: Chromium is not installed)`, () => passes(first, '--hold', '10'));
-  else
+  if (findChromium() === undefined) {
+    step(`drill ${first}`, () => passes(first, '--hold', '10'));
+    test('the dashboard shows the move', ({ skip }) => skip('Chromium is not installed'));
+  } else
     step(`drill ${first}, and the dashboard shows the move`, async () => {
       const seen = await watchDashboard(file(), () => passes(first, '--hold', '10'));
       expect(seen.complaints).toEqual([]);

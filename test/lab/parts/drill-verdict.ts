@@ -9,7 +9,10 @@ const slowness = 3;
 const causedByLoad = /already not served|was delayed by| was overloaded: |^the clock error of/;
 
 /** Lost writes, stale reads, two leaders and two VIP holders are none of them. */
-const aboutTime = /the budget is|so its budget of|not healthy|never ran$|no probe ran|attempts was served|not every watch from/;
+const aboutTime = /the budget is(?!.*not served again)/;
+
+/** Only an overloaded computer excuses these: the drill then ends its clients early. */
+const cutShort = /not served again|so its budget of|not healthy(?!.*all hold the virtual IP)|not every watch from/;
 
 /** `late`: another run may pass. `failed`: nothing excuses it. */
 export function drillVerdict({ result, reasons }: Pick<DrillRow, 'result' | 'reasons'>): 'passed' | 'inconclusive' | 'late' | 'failed' {
@@ -17,7 +20,9 @@ export function drillVerdict({ result, reasons }: Pick<DrillRow, 'result' | 'rea
   // It has injected no fault: the clients were not served yet.
   if (result === 'refused') return 'late';
   const own = reasons.filter((reason) => !causedByLoad.test(reason));
-  if (!own.every((reason) => aboutTime.test(reason)) || (result === 'fail' && own.length === 0)) return 'failed';
+  const isOverloaded = reasons.some((reason) => reason.includes(' was overloaded: '));
+  if (!own.every((reason) => aboutTime.test(reason) || (isOverloaded && cutShort.test(reason))) || (result === 'fail' && own.length === 0))
+    return 'failed';
   return result === 'inconclusive' || own.every(isNearBudget) ? 'inconclusive' : 'late';
 }
 

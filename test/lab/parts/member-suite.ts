@@ -4,7 +4,7 @@ import { expect } from 'vitest';
 import { clusterFilePath } from '../../../src/components/cluster-file/cluster-file.ts';
 import type { Lab } from '../../../src/lab/lab-file.ts';
 import { powerOff } from '../../../src/lab/power.ts';
-import { emit, healthyStatus, outputOf, quick, trivet, trivetOk, until, vipHolder } from '../on-lab.ts';
+import { emit, healthyStatus, outputOf, quick, trivet, trivetOk, vipHolder } from '../on-lab.ts';
 import type { Losses } from './in-use.ts';
 import { bootRemoved, reinstall } from './returning-host.ts';
 
@@ -21,8 +21,7 @@ const masters = ['m1', 'm2', 'm3'];
 export function memberSuite({ step, cluster }: MemberSuite): void {
   const lab = () => cluster().lab.name;
   const file = () => cluster().file;
-  const healthy = (voters: number) =>
-    until(`the cluster is healthy with ${voters} voters`, 30, async () => (await healthyStatus(file())).etcd.voters === voters, 2000);
+  const healthy = async (voters: number) => expect((await healthyStatus(file())).etcd.voters).toBe(voters);
 
   step(
     'remove takes a dead control-plane node out of the cluster and out of the file',

@@ -35,3 +35,10 @@ export async function expectInTime<T>(what: string, measure: () => Promise<T>, i
   console.log(`${text}: measuring again`);
   await expectInTime(what, measure, isGood, tries - 1);
 }
+
+declare module 'vitest' {
+  interface TaskMeta {
+    /** In a file without a cluster: after this test has failed, the file does not run again. */
+    safety?: boolean;
+  }
+}

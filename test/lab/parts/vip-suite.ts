@@ -6,7 +6,7 @@ import { labDirectories } from '../../../src/lab/lab-directories.ts';
 import { runInLab } from '../../../src/lab/run-in-lab.ts';
 import { healthyStatus, outputOf, quick, until, vipHolder, vipHolders } from '../on-lab.ts';
 import { whileProbed } from './measure-endpoint.ts';
-import { expectInTime } from './timing.ts';
+import { expectInTime, inconclusive } from './timing.ts';
 
 const masters = ['m1', 'm2', 'm3'];
 
@@ -56,7 +56,7 @@ export function vipSuite(lab: string): void {
       return gaps;
     };
     // On a busy computer samples are missing. Without a holder the VIP would be absent for longer than the freeze.
-    await expectInTime('the VIP while apiservers are frozen', freeze, ({ absentMs, apartMs }) => absentMs - apartMs < 2000);
+    await expectInTime('the VIP while apiservers are frozen', freeze, ({ absentMs, apartMs }) => absentMs - apartMs < 2000, 1);
   });
 
   if (quick) return;
@@ -71,11 +71,9 @@ until curl -sf -m 1 -o /dev/null http://127.0.0.1:10248/healthz; do sleep 0.05; 
       return { holder, now: await vipHolder(lab, masters), silentSeconds: to - from };
     };
     // A host whose kubelet is silent for 2 s must release it; that is the time since the last check, half a second earlier.
-    await expectInTime(
-      'the VIP during a kubelet restart',
-      restart,
-      ({ holder, now, silentSeconds }) => now === holder || silentSeconds > 1.2,
-    );
+    const { holder, now, silentSeconds } = await restart();
+    if (now !== holder && silentSeconds > 1.2) inconclusive(`the kubelet took ${silentSeconds} s to restart`);
+    else expect(now).toBe(holder);
     const first = await vipHolder(lab, masters);
     await outputOf(lab, first, 'systemctl stop kubelet');
     const seconds = await until('the VIP leaves', 30, async () => !(await vipHolders(lab, [first])).includes(first), 100);
