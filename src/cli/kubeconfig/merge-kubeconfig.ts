@@ -1,6 +1,6 @@
 /** Adds a cluster to the kubeconfig of a user who has others, and removes it. */
 
-import { type Document, isMap, isScalar, isSeq, Pair, parseDocument, stringify, YAMLSeq } from 'yaml';
+import { type Document, isMap, isScalar, isSeq, Pair, parseDocument, stringify, type Tags, YAMLSeq } from 'yaml';
 import { Failure } from '../../model/failure.ts';
 import { yamlStyle } from '../../model/yaml-style.ts';
 import type { Kubeconfig } from './admin-kubeconfig.ts';
@@ -140,8 +140,11 @@ function splitDocuments(text: string): { readonly first: string; readonly ignore
   return { first: text.slice(0, end), ignored: text.slice(end) };
 }
 
+/** What looks like a number keeps its text: a token such as 1234e5678 would be written back as another value. */
+const withoutNumbers = (tags: Tags): Tags => tags.filter((one) => typeof one === 'string' || !/:(int|float|timestamp)$/.test(one.tag));
+
 function read(text: string): Document {
-  const document: Document = parseDocument(splitDocuments(text).first, { merge: true, uniqueKeys: false });
+  const document: Document = parseDocument(splitDocuments(text).first, { merge: true, uniqueKeys: false, customTags: withoutNumbers });
   const [error] = document.errors;
   if (error !== undefined) throw notAKubeconfig(`line ${error.linePos?.[0].line ?? 1} is not valid YAML`);
   if (document.contents === null || (isScalar(document.contents) && document.contents.value === null)) {
