@@ -63,3 +63,14 @@ test.each([{ kind: 'environment', variable: 'NOT_SET' }, { kind: 'file', path: '
 test('readPasswords: undefined for a host without a source', async () => {
   expect(await readPasswords(input)(hostWith(undefined))).toBeUndefined();
 });
+
+test('readPasswords: reads a file as editors save it, and refuses an encoding that it would misread', async () => {
+  const path = join(directory, 'saved');
+  const read = async (bytes: Buffer | string) => {
+    writeFileSync(path, bytes, { mode: 0o600 });
+    return (await readPasswords(input)(hostWith({ kind: 'file', path })))?.reveal();
+  };
+  const wide = ['\uFEFFpä\r\n', 'pä'].flatMap((text) => [Buffer.from(text, 'utf16le'), Buffer.from(text, 'utf16le').swap16()]);
+  for (const bytes of ['\uFEFFpä', 'pä\r', 'pä\n\n', ...wide]) expect(await read(bytes)).toBe('pä');
+  await expect(read(Buffer.from('pä', 'latin1'))).rejects.toThrow('neither UTF-8');
+});

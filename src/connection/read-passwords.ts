@@ -5,6 +5,7 @@ import { Failure } from '../model/failure.ts';
 import { fileProblem } from '../model/file-problem.ts';
 import type { Host, PasswordSource } from '../model/host.ts';
 import { Secret } from '../model/secret.ts';
+import { decodeText } from '../model/text.ts';
 
 export interface PasswordInput {
   readonly environment: Readonly<Record<string, string | undefined>>;
@@ -58,13 +59,15 @@ async function fetchPassword(source: PasswordSource, { environment, ask, warn }:
 async function fromFile(path: string, warn: (message: string) => void): Promise<Secret> {
   let text: string;
   try {
-    text = await readFile(path, 'utf8');
+    text = decodeText(await readFile(path));
     const { mode } = await stat(path);
     if ((mode & 0o077) !== 0) warn(`the password file ${path} is readable by other users: chmod 600 ${path}`);
   } catch (error) {
     throw new Failure('PASSWORD_MISSING', `the password file ${path} ${fileProblem(error)}`, { cause: error, remedy: `ls -l ${path}` });
   }
-  return oneLine(text.replace(/\r?\n$/, ''), `the password file ${path}`);
+  if (text.includes('\uFFFD'))
+    throw new Failure('PASSWORD_MISSING', `the password file ${path} is neither UTF-8 nor UTF-16`, { remedy: 'save it as UTF-8' });
+  return oneLine(text.replace(/[\r\n]+$/, ''), `the password file ${path}`);
 }
 
 function oneLine(value: string, where: string): Secret {

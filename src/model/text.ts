@@ -17,9 +17,10 @@ export function lastLine(text: string): string {
   return text.trim().split('\n').at(-1)?.trim() ?? '';
 }
 
-/** Decodes a file that a person has saved: UTF-8, or UTF-16 with a byte order mark, as PowerShell writes it. A lone CR becomes LF. */
+/** Decodes a file that a person has saved: UTF-8, or UTF-16, as PowerShell writes it. A lone CR becomes LF. */
 export function decodeText(bytes: Uint8Array): string {
-  const mark = ((bytes[0] ?? 0) << 8) | (bytes[1] ?? 0);
-  const encoding = mark === 0xfffe ? 'utf-16le' : mark === 0xfeff ? 'utf-16be' : 'utf-8';
+  // A byte order mark, or a first character of ASCII.
+  const starts = (low = 0, high?: number): boolean => (low === 0xff && high === 0xfe) || (low > 0 && high === 0);
+  const encoding = starts(bytes[0], bytes[1]) ? 'utf-16le' : starts(bytes[1], bytes[0]) ? 'utf-16be' : 'utf-8';
   return new TextDecoder(encoding).decode(bytes).replaceAll(/\r(?!\n)/g, '\n');
 }

@@ -329,3 +329,7 @@ test('parseClusterFile: recognises an inventory of Ansible, and prints none of i
   expect(text).toContain('trivet init --from hosts');
   expect(text).not.toMatch(/hunter|two/);
 });
+
+test('parseClusterFile: empty documents do not count', () => {
+  expect(problems(`---\n# ours\n---\n${good}---\n`)).toEqual([]);
+});

@@ -32,8 +32,8 @@ export function parseClusterFile(text: string, options: ParseOptions): SpecResul
   if (isAnsibleInventory(text)) return ofOtherTool({ start: 0, end: 0 }, 'an inventory of Ansible, as kubespray and kubeasz use');
   const { documents, problems: yamlProblems } = readYaml(text);
   const problems = yamlProblems.map((problem) => toProblem(problem, '', problem.message, ''));
-  const [document, second] = documents;
-  if (document === undefined || document.value === null) {
+  const [document, second] = documents.filter(({ value }) => value !== null);
+  if (document === undefined) {
     if (problems.length === 0)
       problems.push(toProblem({ start: 0, end: 0 }, '', 'the file is empty', 'a cluster; trivet init creates one'));
     return { kind: 'problems', problems };
