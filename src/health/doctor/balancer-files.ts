@@ -73,15 +73,19 @@ function lvscarePool(manifest: string): ServerPool {
 /** The pools that balance over this cluster's apiservers, and their problems. The same program may serve an ingress or another cluster. */
 function ofApi<Pool extends ServerPool>(all: readonly Pool[], balancer: Balancer) {
   const { on, examined, program } = balancer;
+  const { endpoint } = examined.cluster;
   const isOwn = (server: HostPort) => !/^(127\.|localhost$)/.test(server.host) && typeof targetOf(server, balancer) === 'object';
-  const likely = all.filter(
-    ({ listens, servers }) =>
-      listens.some(({ port }) => port === examined.cluster.endpoint.port) || servers.some(({ port }) => port === 6443),
-  );
-  const usual = all.filter(({ servers }) => servers.some((server) => server.port === 6443 && isOwn(server)));
+  const hasPort = ({ listens }: Pool): boolean => listens.some(({ port }) => port === endpoint.port);
+  const likely = all.filter((pool) => hasPort(pool) || pool.servers.some(({ port }) => port === 6443));
+  const own = all.filter(({ servers }) => servers.some((server) => server.port === 6443 && isOwn(server)));
+  // Beside the endpoint, another port may lead to one node on purpose.
+  const usual = own.filter((pool) => hasPort(pool) || pool.servers.length > 1 || !own.some(hasPort));
   const isDoubtful = ({ servers, unclear }: Pool) =>
     unclear !== undefined || servers.some((server) => targetOf(server, balancer) === undefined);
-  const found = usual.length > 0 ? usual : likely.filter((pool) => pool.servers.some(isOwn) || isDoubtful(pool));
+  const isStale = ({ listens, servers }: Pool): boolean =>
+    servers.some(({ port }) => port === 6443) &&
+    listens.some(({ host, port }) => port === endpoint.port && ['', '*', '0.0.0.0', endpoint.address].includes(host));
+  const found = usual.length > 0 ? usual : likely.filter((pool) => pool.servers.some(isOwn) || isDoubtful(pool) || isStale(pool));
   const reasons = new Map(found.map((pool) => [pool, whyUnclear(pool, balancer)]));
   const problems = Array.from(reasons).flatMap(([pool, reason]) =>
     reason === undefined

@@ -116,7 +116,7 @@ function serversOf(lines: readonly Line[], usualPort: number): readonly HaproxyS
     const words = [...lines.slice(0, index).flatMap((line) => (line[0] === 'default-server' ? line : [])), ...own];
     const isOn = (on: string, off: string) => words.lastIndexOf(on) > words.lastIndexOf(off);
     const value = (name: string) => (words.includes(name) ? words[words.lastIndexOf(name) + 1] : undefined);
-    if (isOn('disabled', 'enabled')) return [];
+    if (isOn('disabled', 'enabled') || value('weight') === '0') return [];
     const { host, port } = hostPort(address);
     const inter = value('inter') ?? '2s';
     // After the first failure, fastinter applies.
