@@ -51,15 +51,16 @@ export interface Check {
 /** Finds the problems in gathered facts. Pure. */
 export type Judge<Seen> = (seen: Seen) => readonly Problem[];
 
-/** Creates checks that share their facts: `gather` runs once for each `read` function. */
+/** Creates checks that share their facts: `gather` runs once for each `read` function and cluster. */
 export function checksOf<Seen>(
   gather: (input: CheckInput) => Promise<Seen>,
   judges: Readonly<Record<string, Judge<Seen>>>,
 ): readonly Check[] {
-  const gathered = new WeakMap<ReadFact, Promise<Seen>>();
+  const gathered = new WeakMap<ReadFact, Map<Cluster, Promise<Seen>>>();
   const seen = (input: CheckInput): Promise<Seen> => {
-    const known = gathered.get(input.read) ?? gather(input);
-    gathered.set(input.read, known);
+    const byCluster = gathered.get(input.read) ?? new Map<Cluster, Promise<Seen>>();
+    const known = byCluster.get(input.cluster) ?? gather(input);
+    gathered.set(input.read, byCluster.set(input.cluster, known));
     return known;
   };
   return Object.entries(judges).map(([name, judge]) => ({ name, run: async (input) => judge(await seen(input)) }));

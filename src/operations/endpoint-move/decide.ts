@@ -48,7 +48,8 @@ export const decideMove = guarded(proposeMove, { preflight: true });
 
 export async function proposeMove(site: Site, request: MoveRequest, read: ReadFact): Promise<Guarded<MoveOutcome>> {
   const goal: Cluster = { ...site.cluster, movesEndpoint: true };
-  const preflight = (cluster: Cluster) => runPreflight({ ...site, cluster }, { name: 'endpoint move', needs: 'every-host' }, read);
+  // Each reads the hosts itself: the clocks that an earlier preflight has read would seem slow.
+  const preflight = (cluster: Cluster) => runPreflight({ ...site, cluster }, { name: 'endpoint move', needs: 'every-host' });
   const atGoal = await preflight(goal);
   const record = await recordedMove(goal, read);
   const wasKept = record?.keepsFormer === true;

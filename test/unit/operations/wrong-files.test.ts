@@ -182,3 +182,8 @@ test('the table has every decision', async () => {
   const tried = Object.values(commands).map((command) => /decide\w+/.exec(String(command))?.[0]);
   expect(tried.toSorted()).toEqual(decisions.toSorted());
 });
+
+test('up moves the endpoint to that of the file, if it may', async () => {
+  const site = living.siteOfFile(files['another address'].replace('  hosts:', '  scheme: external\n  hosts:'));
+  expect((await decideUp(site, { drainSeconds, mayMoveEndpoint: true })).outcome).toMatchObject({ kind: 'move', leg: { back: false } });
+});
