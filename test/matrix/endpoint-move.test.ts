@@ -43,9 +43,10 @@ beforeAll(async () => {
   await fill(name);
   // Writes go to the control-plane nodes themselves, so they are measured through all moves.
   const endpoints = masters.map((machine) => ({ address: requireHost(lab, machine).address, port: 6443 }));
-  steady = await startSteadyClients(lab, variant, { endpoints, namespace });
+  steady = await startSteadyClients(lab, variant, { endpoints, namespace, pace: { everyMs: 1000, othersEveryMs: 400 } });
   const nodeOfPod = `kubectl --kubeconfig /etc/kubernetes/admin.conf -n ${namespace} get pods -o 'jsonpath={.items[0].spec.nodeName}'`;
-  clients = [kubeletOn('w1'), adminOn('m1'), podOn(await outputOf(name, 'm1', nodeOfPod))];
+  // Each request starts curl. More of them starve the apiservers on two cores, and care then cuts their connections.
+  clients = [kubeletOn('w1'), adminOn('m1'), podOn(await outputOf(name, 'm1', nodeOfPod))].map((one) => ({ ...one, pauseSeconds: 0.4 }));
 });
 
 endLabAfterAll(name, file);

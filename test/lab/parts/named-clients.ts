@@ -9,6 +9,8 @@ export interface NamedClient {
   readonly host: string;
   /** A shell command that prints the HTTP status. `service`: the address of the Service kubernetes. */
   readonly request: (service: string) => string;
+  /** Between two requests. Default: 0.1. */
+  readonly pauseSeconds?: number;
 }
 
 export interface NamedClients {
@@ -20,14 +22,14 @@ export interface NamedClients {
 const directory = '/run/named-clients';
 const pem = '/var/lib/kubelet/pki/kubelet-client-current.pem';
 
-/** A new connection every 100 ms. Each line of the log: when it began, how many milliseconds it took, curl's exit code, the status. */
-function loop(name: string, request: string): string {
+/** A new connection for each request. Each line of the log: when it began, how many milliseconds it took, curl's exit code, the status. */
+function loop(name: string, request: string, pauseSeconds = 0.1): string {
   return `mkdir -p ${directory}
 while :; do
   began=$(date +%s%3N)
   code=$(${request})
   echo "$began $(($(date +%s%3N) - began)) $code" >> ${directory}/${name}
-  sleep 0.1
+  sleep ${pauseSeconds}
 done`;
 }
 
@@ -54,7 +56,7 @@ export const podOn = (host: string): NamedClient => ({
   name: `pod-${host}`,
   host,
   request: (service) =>
-    `for p in /proc/[0-9]*; do read -r comm < $p/comm && [ "$comm" = pause ] && ! [ $p/ns/net -ef /proc/1/ns/net ] && break; done 2> /dev/null; nsenter --net=$p/ns/net ${curl} --connect-to kubernetes:443:${service}:443 https://kubernetes/version`,
+    `for p in /proc/[0-9]*; do read -r comm < $p/comm && [ "$comm" = pause ] && ! [ $p/ns/net -ef /proc/1/ns/net ] && [ -e $p/ns/net ] && break; done 2> /dev/null; nsenter --net=$p/ns/net ${curl} --connect-to kubernetes:443:${service}:443 https://kubernetes/version`,
 });
 
 /** With a fixed address, as in a kubeconfig that nobody changes. */
@@ -92,13 +94,13 @@ export async function startNamedClients(lab: Lab, clients: readonly NamedClient[
   );
   // systemd may still know the units of clients that have just ended.
   const run = Date.now();
-  for (const { name, host, request } of clients) {
+  for (const { name, host, request, pauseSeconds } of clients) {
     // From a file: systemd replaces variables in a command line.
     const file = `/run/named-client-${run}-${name}.sh`;
     await outputOf(
       lab.name,
       host,
-      `printf %s ${quote([loop(name, request(service))])} > ${file} && systemd-run --quiet --collect --property RuntimeMaxSec=2h --unit named-client-${run}-${name} sh ${file}`,
+      `printf %s ${quote([loop(name, request(service), pauseSeconds)])} > ${file} && systemd-run --quiet --collect --property RuntimeMaxSec=2h --unit named-client-${run}-${name} sh ${file}`,
     );
   }
   const take: NamedClients['take'] = async () =>
