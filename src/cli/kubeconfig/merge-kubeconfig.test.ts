@@ -132,7 +132,7 @@ test.each([
   ['a second document', `${users}---\nkind: [ignored\n`, '---\nkind: [ignored\n'],
   ['two files in one', `${users}${users.replace('do-not-lose', 'other')}`, 'do-not-lose'],
   ['merge keys', users.replace('- name: me', '- &me\n  name: me').replace('current-', '- {<<: *me, name: you}\ncurrent-'), '<<: *me'],
-  ...['1234e5678', '0123', '12345678901234567890123'].map((token) => [token, users.replace('do-not-lose', token), `: ${token}`] as const),
+  ...['1234e5678', '0123', '12345678901234567890123'].map((token) => [token, users.replace('do-not-lose', token), `: ${token}`]),
   ['JSON', JSON.stringify(parse(users), undefined, '\t'), 'do-not-lose'],
 ])('mergeKubeconfig: a file with %s gets the cluster where kubectl reads it, and loses nothing', (_, text, kept) => {
   const merged = mergeKubeconfig(text, make('prod'));

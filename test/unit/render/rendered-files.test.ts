@@ -9,9 +9,9 @@ import {
   discoveryKubeconfig,
   initDocuments,
   joinDocuments,
-  merge,
   uploadCertsDocuments,
 } from '../../../src/components/kubeadm/kubeadm-config.ts';
+import { merge } from '../../../src/components/kubeadm/merge.ts';
 import { kubeletDropIn, kubeletUnit } from '../../../src/components/kubelet/kubelet-unit.ts';
 import { cniConfig, podRoutes, podRoutesProgram, podRoutesUnit } from '../../../src/components/pod-network/pod-routes.ts';
 import { type Cluster, masters, workers } from '../../../src/model/cluster.ts';
