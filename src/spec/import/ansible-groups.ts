@@ -106,11 +106,11 @@ function hostRange(pattern: string): readonly string[] | undefined {
   });
 }
 
-/** Splits a line as a shell does, up to a comment. */
+/** Splits a line as a shell does, up to a comment. An unquoted {{ expression }} stays in one word. */
 function words(line: string): readonly string[] {
   const found: string[] = [];
   let word: string | undefined;
-  for (const [token] of line.matchAll(/\\.|'[^']*'|"(?:\\.|[^"\\])*"|\s+|./gs)) {
+  for (const [token] of line.matchAll(/\{\{[^{}]*\}\}|\\.|'[^']*'|"(?:\\.|[^"\\])*"|\s+|./gs)) {
     if (/^\s/.test(token)) {
       if (word !== undefined) found.push(word);
       word = undefined;
@@ -123,8 +123,9 @@ function words(line: string): readonly string[] {
 
 /** Ansible reads the values of INI files as Python literals, if they are any. */
 function literal(text: string): unknown {
-  const plain = text.trim();
-  if (!/^["'[{]/.test(plain)) return plain;
+  // A comment ends a literal; after other text, it is part of the value.
+  const plain = text.trim().replace(/^(\d+(?:\.\d+)?|True|False|"[^"]*"|'[^']*')\s*#.*$/, '$1');
+  if (!/^["'[{]/.test(plain) || plain.startsWith('{{')) return plain;
   const { documents, problems } = readYaml(plain);
   return problems.length > 0 || documents.length !== 1 ? plain : documents[0]?.value;
 }

@@ -91,7 +91,7 @@ export function withEtcd(hosts: readonly ForeignHost[]): { readonly hosts: reado
 export interface UnreadOptions {
   /** Variables that have been carried over. */
   readonly read: ReadonlySet<string>;
-  /** Default values, which the user did not set. */
+  /** Default values, which the user did not set. Where the default is 'true', switching it off gets a note. */
   readonly usual: Readonly<Record<string, string>>;
   /** Prefixes of names. metallb_enabled or prom_install decides whether the other settings of the application matter. */
   readonly applications: readonly string[];
@@ -105,7 +105,8 @@ export function unreadNotes(inventory: Inventory, hosts: readonly string[], opti
   for (const host of hosts) {
     const variables = inventory.variablesOf(host);
     for (const [name, value] of Object.entries(variables)) {
-      if (read.has(name) || isEmpty(value) || isOff(value) || (Object.hasOwn(usual, name) && usual[name] === String(value))) continue;
+      if (read.has(name) || isEmpty(value) || (Object.hasOwn(usual, name) && usual[name] === String(value))) continue;
+      if (usual[name] === 'true' ? isTrue(value) : isOff(value)) continue;
       const application = applications.find((each) => name.startsWith(`${each}_`));
       if (application === undefined) left.add(name);
       else if (isTrue(variables[`${application}_enabled`]) || isTrue(variables[`${application}_install`])) installed.add(application);

@@ -45,9 +45,15 @@ export function readInventory(
     for (const child of children) if (groups.has(child)) group.children.add(child);
     groups.set(name, group);
   }
-  const files = variableFiles(source, problems);
   const depths = depthsOf(groups);
   const all = new Set(Array.from(groups.values()).flatMap(({ hosts }) => Array.from(hosts.keys())));
+  const owners = new Set([
+    ...['all', ...groups.keys()].map((name) => `group_vars/${name}`),
+    ...Array.from(all, (host) => `host_vars/${host}`),
+  ]);
+  const usable = source.files.filter(({ path }) => isVariableFile(path)).toSorted((a, b) => (a.path < b.path ? -1 : 1));
+  const files = new Map(Array.from(owners, (owner) => [owner, variablesAt(owner, usable, problems)]));
+  const priority = (name: string) => Number(groups.get(name)?.variables.ansible_group_priority ?? 1);
 
   const hostsOf = (...names: readonly string[]) => {
     const found = new Set<string>();
@@ -67,7 +73,10 @@ export function readInventory(
 
   const givenOf = (host: string): Variables => {
     const own = Array.from(groups.keys()).filter((name) => name !== 'all' && members.get(name)?.has(host) === true);
-    const ordered = ['all', ...own.toSorted((a, b) => (depths.get(a) ?? 0) - (depths.get(b) ?? 0))];
+    const ordered = [
+      'all',
+      ...own.toSorted((a, b) => (depths.get(a) ?? 0) - (depths.get(b) ?? 0) || priority(a) - priority(b) || (a < b ? -1 : 1)),
+    ];
     const sources = [
       ...ordered.map((name) => groups.get(name)?.variables),
       ...ordered.map((name) => files.get(`group_vars/${name}`)),
@@ -100,20 +109,22 @@ function depthsOf(groups: ReadonlyMap<string, Group>): ReadonlyMap<string, numbe
     depths.set(name, depth);
     for (const child of groups.get(name)?.children ?? []) visit(child, depth + 1);
   };
-  for (const name of groups.keys()) visit(name, 0);
+  for (const name of groups.keys()) visit(name, name === 'all' ? 0 : 1);
   return depths;
 }
 
-/** `group_vars/all` → the variables of all its files. */
-function variableFiles({ files }: Source, problems: string[]): ReadonlyMap<string, Variables> {
-  const found = new Map<string, Variables>();
-  for (const file of files.toSorted((a, b) => (a.path < b.path ? -1 : 1))) {
-    const [, folder, name = ''] = /^(group_vars|host_vars)\/([^/]+)/.exec(file.path) ?? [];
-    if (folder === undefined) continue;
-    const key = `${folder}/${name === file.path.slice(folder.length + 1) ? name.replace(/\.(ya?ml|json)$/, '') : name}`;
-    found.set(key, { ...found.get(key), ...readVariables(file, problems) });
-  }
-  return found;
+/** Ansible skips hidden files, backups and, in the folder of a group or host, other extensions (DataLoader.find_vars_files). */
+export function isVariableFile(path: string): boolean {
+  return /^(group|host)_vars\/[^./][^/]*((\/[^./]+)*\/([^./]+|[^./][^/]*\.(ya?ml|json)))?$/.test(path) && !/~(\/|$)/.test(path);
+}
+
+/** `group_vars/all` → its variables. Ansible reads only the first of all, all.yml, all.yaml and all.json. */
+function variablesAt(owner: string, files: readonly SourceFile[], problems: string[]): Variables {
+  const [first = [], ...others] = ['', '.yml', '.yaml', '.json']
+    .map((extension) => files.filter(({ path }) => `${path}/`.startsWith(`${owner}${extension}/`)))
+    .filter((found) => found.length > 0);
+  problems.push(...others.flat().map(({ path }) => `${path} is not read: Ansible reads ${first[0]?.path} instead`));
+  return Object.fromEntries(first.flatMap((file) => Object.entries(readVariables(file, problems))));
 }
 
 /** A file with variables. Throws CLUSTER_FILE if it is not valid YAML. */
@@ -160,12 +171,12 @@ function expanded(variables: Variables, host: string): Variables {
   return Object.fromEntries(Object.keys(variables).map((name) => [name, lookUp(name)]));
 }
 
-/** Removes values with an expression from the variables in `read`. Passwords stay: only their presence matters. */
+/** Removes expressions and encrypted values from the variables in `read`. Passwords stay: only their presence matters. */
 function withoutComputed(
   all: Variables,
   read: ReadonlySet<string>,
 ): { readonly variables: Variables; readonly computed: readonly string[] } {
-  const isComputed = (value: unknown) => typeof value === 'string' && /\{[{%]/.test(value);
+  const isComputed = (value: unknown) => typeof value === 'string' && /\{[{%]|\$ANSIBLE_VAULT/.test(value);
   const computed = Object.keys(all).filter(
     (name) =>
       read.has(name) &&

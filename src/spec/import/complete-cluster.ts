@@ -51,6 +51,8 @@ export function completeCluster(foreign: ForeignCluster, path: string, options: 
       text: `not named for all hosts in ${path}, so trivet logs in as root there. For another one: trivet init --user NAME …`,
     });
   }
+  const portless = hosts.filter(({ ssh }) => Number.isNaN(ssh.port)).map((host) => host.name);
+  if (portless.length > 0) notes.push({ settings: [`the SSH port of ${portless.join(', ')}`], text: 'not a number: set ssh.port by hand' });
   const name = nameOf(foreign.name ?? '') ?? 'kubernetes';
   if (foreign.name !== undefined && foreign.name !== name) {
     notes.push({
@@ -149,6 +151,8 @@ function withNames(hosts: readonly ForeignHost[], notes: Note[]): readonly Named
     const letter = host.roles.includes('master') ? 'm' : host.roles.includes('worker') ? 'w' : host.roles.includes('lb') ? 'l' : 'e';
     const own = wanted[index];
     const name = own === undefined || used.has(own) ? numbered(letter) : own;
+    // The second control-plane node is m2, also if the first has a name.
+    if (index === 0 && name === own) numbers.set(letter, 1);
     used.add(name);
     return { ...host, name };
   });
@@ -223,7 +227,7 @@ function sshData({ user, port, keyFile }: ForeignSsh, { findKey }: CompleteOptio
       text: 'not on this computer, so trivet uses the keys of OpenSSH and the SSH agent. To use another one, set ssh.keyFile',
     });
   }
-  return { user, port, keyFile: found };
+  return { user, port: Number.isNaN(port) ? undefined : port, keyFile: found };
 }
 
 function networkOf({ network = {} }: ForeignCluster, notes: Note[]) {

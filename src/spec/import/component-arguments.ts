@@ -2,6 +2,7 @@
 
 import { record } from '../record.ts';
 import type { Note } from './foreign-cluster.ts';
+import { hasPlaceholder } from './settings.ts';
 
 interface Argument {
   readonly name: string;
@@ -20,7 +21,7 @@ const riskyPlugins =
   /\b(PodSecurityPolicy|PodPreset|Initializers|SecurityContextDeny|PersistentVolumeLabel|ImagePolicyWebhook|EventRateLimit)\b/;
 
 /** Why an argument is left out; the first reason that fits counts. PLACE stands for its list in the cluster file. */
-const reasons: readonly (readonly [applies: (argument: Argument) => boolean, text: string])[] = [
+const reasons: readonly (readonly [applies: (argument: Argument, all: readonly Argument[]) => boolean, text: string])[] = [
   [({ name }) => removedFlags.includes(name), 'left out: Kubernetes no longer has it'],
   [
     ({ name, value }) =>
@@ -55,13 +56,18 @@ const reasons: readonly (readonly [applies: (argument: Argument) => boolean, tex
     'left out: trivet sets the addresses and ports of each host itself',
   ],
   [({ name }) => name.startsWith('cloud-'), 'left out: trivet sets up no cloud provider'],
+  [
+    // The apiserver does not start with only a part of the OIDC arguments.
+    ({ name, value }, all) => hasPlaceholder(name.startsWith('oidc-') ? all.filter((each) => each.name.startsWith('oidc-')) : value),
+    'left out: replace the placeholders, then add them to PLACE',
+  ],
 ];
 
 /** Returns the items ({name, value}) that stay, and adds a note for the others. Secrets go too, as others can read the new file. */
 export function safeArguments(component: string, items: readonly unknown[], notes: Note[]): readonly unknown[] {
   const parts = items.map((item) => ({ name: String(record(item).name).replace(/^--/, ''), value: String(record(item).value ?? '') }));
   const given = parts.filter(({ name, value }) => name !== 'feature-gates' || value !== '');
-  const groups = Map.groupBy(given, (part) => reasons.find(([applies]) => applies(part))?.[1]);
+  const groups = Map.groupBy(given, (part) => reasons.find(([applies]) => applies(part, given))?.[1]);
   const place = `spec.kubernetes.kubeadm.clusterConfiguration.${component}.extraArgs`;
   for (const [text, group] of groups) {
     if (text !== undefined) notes.push({ settings: group.map(({ name }) => `${component} ${name}`), text: text.replace('PLACE', place) });

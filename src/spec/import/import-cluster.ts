@@ -6,7 +6,7 @@ import { mostHosts } from '../../model/host.ts';
 import { parseIpv4 } from '../ipv4.ts';
 import { record } from '../record.ts';
 import { type CompletedCluster, type CompleteOptions, completeCluster, type ResolvedName } from './complete-cluster.ts';
-import type { ForeignCluster, ForeignHost, ParsedFile, Tool } from './foreign-cluster.ts';
+import type { ForeignCluster, ForeignHost, Note, ParsedFile, Tool } from './foreign-cluster.ts';
 import { k0sctl } from './k0sctl.ts';
 import { kubeadm } from './kubeadm.ts';
 import { kubeasz } from './kubeasz.ts';
@@ -62,7 +62,7 @@ export async function importCluster({ source, candidates, below }: ReadSource, o
   if (foreign.hosts.length > 0 && options.hosts.length > 0 && tool !== kubeadm) {
     throw new Failure('USAGE', `the hosts are in ${source.path}`, { remedy: 'leave out the addresses, and add hosts to the new file' });
   }
-  const cluster = withOverrides({ ...foreign, hosts: options.hosts.length > 0 ? options.hosts : foreign.hosts }, options.overrides);
+  const cluster = withOverrides(withHosts(foreign, options.hosts), options.overrides);
   if (cluster.hosts.length > mostHosts) {
     throw new Failure('CLUSTER_FILE', `${source.path} has ${cluster.hosts.length} hosts, and a cluster has at most ${mostHosts}`, {
       remedy: 'divide them among several clusters',
@@ -78,6 +78,19 @@ export async function importCluster({ source, candidates, below }: ReadSource, o
   }
   const repeated = file.repeated.map((text) => ({ settings: [], text }));
   return { ...completed, tool, notes: [...notes, ...completed.notes, ...repeated] };
+}
+
+/** The hosts of the command line replace those of the file, and keep the name, labels and taints of the same address. */
+function withHosts(cluster: ForeignCluster, given: readonly ForeignHost[]): ForeignCluster {
+  if (given.length === 0) return cluster;
+  const hosts = given.map((host) => {
+    const known = cluster.hosts.find(({ address }) => address === host.address);
+    return { ...known, ...host, name: host.name ?? known?.name };
+  });
+  const notes = cluster.hosts
+    .filter(({ name, address }) => !hosts.some((host) => host.address === address && host.name === (name ?? host.name)))
+    .map(({ name, address }): Note => ({ settings: [`the host ${name ?? address}`], text: 'replaced by the hosts of the command line' }));
+  return { ...cluster, hosts, notes: [...notes, ...cluster.notes] };
 }
 
 function withOverrides(cluster: ForeignCluster, { name, version, scheme, vip, user }: ImportOptions['overrides']): ForeignCluster {
@@ -121,6 +134,10 @@ function unrecognised(path: string, files: readonly ParsedFile[], below: readonl
   if (String(apiVersion).startsWith('trivet.dev/')) return fail(`${path} is a cluster file of trivet already`, `trivet plan -f ${path}`);
   if (kind === 'Config' && document !== undefined && 'clusters' in document) {
     return fail(`${path} is a kubeconfig: it names no hosts`, 'for a running kubeadm cluster: trivet adopt root@HOST');
+  }
+  if (kind === 'ConfigMap' && 'ClusterConfiguration' in record(document?.data)) {
+    const remedy = 'to manage that cluster: trivet adopt root@HOST. For a new one, name a file with the text of data.ClusterConfiguration';
+    return fail(`${path} is the kubeadm-config ConfigMap of a cluster`, remedy);
   }
   const isConfig = files.some(({ text }) => /^(K8S_VER|kube_network_plugin|kube_version|KUBE_RESERVED_ENABLED)\s*[:=]/m.test(text));
   if (isConfig) return fail(`${path} has settings, but no hosts`, 'name the folder with the inventory');

@@ -112,7 +112,11 @@ function readHost(host: Settings, notes: Note[], left: Set<string>): ForeignHost
     port: host.port('ssh', 'port') ?? host.port('openSSH', 'port'),
     keyFile: host.text('ssh', 'keyPath') ?? host.text('openSSH', 'keyPath'),
   };
-  const [name, windows, carrier] = [host.text('hostname'), host.text('winrm', 'address'), host.text('privateInterface')];
+  const [name, windows, carrier] = [
+    host.text('hostname'),
+    host.text('winRM', 'address') ?? host.text('winrm', 'address'),
+    host.text('privateInterface'),
+  ];
   const leave = (text: string) => {
     notes.push({ settings: [`the host ${name ?? address ?? windows ?? 'localhost'}`], text: `left out: ${text}` });
     return undefined;

@@ -9,16 +9,16 @@ import { parseIpv4 } from '../ipv4.ts';
 import { record } from '../record.ts';
 import { safeArguments } from './component-arguments.ts';
 import type { ForeignCluster, ForeignHost, Note, Tool } from './foreign-cluster.ts';
-import { explain, type Hints, isEmpty, isTrue, notNeeded, type Settings, settings, textOf } from './settings.ts';
+import { explain, type Hints, hasPlaceholder, isEmpty, isTrue, notNeeded, type Settings, settings, textOf } from './settings.ts';
 import { isControlPlaneTaint, labelsOf } from './taint-text.ts';
 
 const kinds = ['ClusterConfiguration', 'InitConfiguration', 'JoinConfiguration', 'KubeletConfiguration', 'KubeProxyConfiguration'];
 
-export const isKubeadmDocument = (document: unknown) => {
-  const { apiVersion, kind } = record(document);
-  return (
-    /^(kubeadm\.k8s\.io|kubelet\.config\.k8s\.io|kubeproxy\.config\.k8s\.io)\//.test(String(apiVersion)) && kinds.includes(String(kind))
-  );
+export const hasKubeadmKind = (document: unknown) => kinds.includes(String(record(document).kind));
+
+const isKubeadmDocument = (document: unknown) => {
+  const { apiVersion } = record(document);
+  return /^(kubeadm\.k8s\.io|kubelet\.config\.k8s\.io|kubeproxy\.config\.k8s\.io)\//.test(String(apiVersion)) && hasKubeadmKind(document);
 };
 
 export const kubeadm: Tool = {
@@ -63,7 +63,7 @@ export function kubeadmSettings(documents: readonly unknown[]): KubeadmSettings 
   const endpoint = splitEndpoint(cluster.text('controlPlaneEndpoint'));
   const port = init.port('localAPIEndpoint', 'bindPort');
   if (port !== undefined && port !== 6443) {
-    notes.push({ settings: [`localAPIEndpoint.bindPort ${port}`], text: 'the apiservers of trivet listen on port 6443' });
+    notes.push({ settings: [`localAPIEndpoint.bindPort ${port || ''}`.trim()], text: 'the apiservers of trivet listen on port 6443' });
   }
   const etcd = settings(cluster.take('etcd', 'external'));
   const endpoints = etcd.list('endpoints');
@@ -78,7 +78,11 @@ export function kubeadmSettings(documents: readonly unknown[]): KubeadmSettings 
   const result = {
     name: name === 'kubernetes' ? undefined : name,
     version: cluster.text('kubernetesVersion'),
-    endpoint: { ...endpoint, port: endpoint.port ?? port, extraSANs: cluster.list('apiServer', 'certSANs').map(String) },
+    endpoint: {
+      ...endpoint,
+      port: endpoint.address === undefined ? undefined : (endpoint.port ?? port),
+      extraSANs: cluster.list('apiServer', 'certSANs').map(String),
+    },
     // Something keeps that address available; trivet cannot know what.
     scheme: endpoint.address === undefined ? undefined : 'external',
     network: {
@@ -122,6 +126,9 @@ function readInit(init: Settings, notes: Note[]) {
   // kubeadm config print init-defaults writes both.
   const isExample = address === '1.2.3.4';
   const ipv4 = address !== undefined && parseIpv4(address) !== undefined && !isExample && !address.startsWith('0.');
+  if (!ipv4 && name !== undefined && name !== 'node') {
+    notes.push({ settings: [`nodeRegistration.name ${name}`], text: 'the file has no address for this host: set its name in spec.hosts' });
+  }
   const first: ForeignHost | undefined = ipv4
     ? {
         name: name === 'node' ? undefined : name,
@@ -169,31 +176,46 @@ const ownOfProxy = ['clusterCIDR', 'clientConnection', 'hostnameOverride', 'bind
 
 /** The part of the file for one section of spec.kubernetes.kubeadm, without what could keep the component from starting. */
 function section(key: string, kind: string, content: unknown, own: readonly string[], notes: Note[]): Readonly<Record<string, unknown>> {
-  const values = Object.entries(record(withoutZeros(content))).filter(([, value]) => !isEmpty(value));
-  const isOwn = ([name]: readonly [string, unknown]) => own.includes(name);
-  const isRisky = ([name, value]: readonly [string, unknown]) =>
-    name === 'featureGates' || (typeof value === 'string' && value.startsWith('/'));
-  const settingsOf = (found: typeof values) => found.map(([name]) => `${kind}.${name}`);
-  const risky = values.filter((value) => !isOwn(value) && isRisky(value));
-  if (values.some(isOwn)) notes.push({ settings: settingsOf(values.filter(isOwn)), text: notNeeded });
-  if (risky.length > 0) {
-    const text = `check that the hosts have the files, and this version of Kubernetes the feature gates; then add it to spec.kubernetes.kubeadm.${key}`;
-    notes.push({ settings: settingsOf(risky), text });
+  const place = `spec.kubernetes.kubeadm.${key}`;
+  const groups = Map.groupBy(Object.entries(record(withoutZeros(content))), ([name, value]) => {
+    if (own.includes(name)) return notNeeded;
+    if (isOfOneHost(name, value)) return 'left out: it belongs to one host, and this configuration applies to all nodes';
+    if (hasPlaceholder(value)) return `left out: replace the placeholders, then add it to ${place}`;
+    if (name !== 'featureGates' && !(typeof value === 'string' && value.startsWith('/'))) return undefined;
+    return `check that the hosts have the files, and this version of Kubernetes the feature gates; then add it to ${place}`;
+  });
+  for (const [text, group] of groups) {
+    if (text !== undefined) notes.push({ settings: group.map(([name]) => `${kind}.${name}`), text });
   }
-  const kept = values.filter((value) => !isOwn(value) && !isRisky(value));
-  return kept.length === 0 ? {} : { [key]: Object.fromEntries(kept) };
+  const kept = groups.get(undefined);
+  return kept === undefined ? {} : { [key]: Object.fromEntries(kept) };
 }
 
-/** `kubeadm config print` writes 0s, 0 and null for values that were not set. In the listed fields, 0 is a choice. */
+/** Every host can listen on the wildcard and loopback addresses. */
+function isOfOneHost(name: string, value: unknown): boolean {
+  if (!/^address$|BindAddress$/.test(name)) return name === 'providerID' || name === 'podCIDR';
+  return !/^(0\.0\.0\.0|127\.[\d.]+|localhost|\[?::1?\]?)?(:\d+)?$/.test(String(value));
+}
+
+/** Fields that get their default only if they are absent (defaults.go of the kubelet and kube-proxy): 0 and [] are choices. */
+const zeroIsChoice = [
+  ...['registryPullQPS', 'eventRecordQPS', 'kubeAPIQPS', 'imageGCHighThresholdPercent', 'imageGCLowThresholdPercent', 'healthzPort'],
+  ...['oomScoreAdj', 'podPidsLimit', 'nodeStatusMaxImages', 'enforceNodeAllocatable', 'iptablesMasqueradeBit', 'iptablesDropBit'],
+  ...['maxPerCore', 'min', 'masqueradeBit', 'tcpEstablishedTimeout', 'tcpCloseWaitTimeout'],
+];
+
+/** `kubeadm config print` writes 0s, 0 and null for values that were not set. */
 function withoutZeros(value: unknown, name = ''): unknown {
-  if (value === '0s' || value === 0) return /^(maxPerCore|min|oomScoreAdj|healthzPort)$/.test(name) ? value : undefined;
+  // Names with a dot are eviction signals, such as memory.available.
+  if (zeroIsChoice.includes(name) || name.includes('.')) return value ?? undefined;
+  if (value === '0s' || value === 0) return undefined;
   // Booleans in YAML 1.1.
   if (typeof value === 'string' && /^(yes|no|on|off)$/i.test(value)) return isTrue(value);
   if (typeof value !== 'object' || value === null || Array.isArray(value)) return value;
   return Object.fromEntries(
     Object.entries(value)
       .map(([key, inner]) => [key, withoutZeros(inner, key)] as const)
-      .filter(([, inner]) => !isEmpty(inner)),
+      .filter(([key, inner]) => !isEmpty(inner) || (zeroIsChoice.includes(key) && Array.isArray(inner))),
   );
 }
 

@@ -51,13 +51,14 @@ export const kubespray: Tool = {
     const [first = ''] = inventory.hostsOf(...masterGroups);
     const variables = inventory.variablesOf(first);
     const text = (...keys: readonly string[]) => variable(variables, ...keys);
+    const reached = endpoint(variables);
     return {
       name: folderName(source.folder),
       version: text('kube_version'),
       hosts,
       usesOwnUser: true,
       etcd,
-      ...endpoint(variables),
+      ...reached,
       network: {
         podSubnet: text('kube_pods_subnet'),
         serviceSubnet: text('kube_service_addresses'),
@@ -68,6 +69,7 @@ export const kubespray: Tool = {
         ...passwordNotes(inventory, names),
         ...accessNotes(names.filter((name) => differs(inventory.variablesOf(name)))),
         ...computedNotes(inventory, names),
+        ...endpointNotes(variables, reached.endpoint?.address),
         ...networkNotes(variables),
         ...groupNotes(inventory.groups),
         ...otherHostNotes(inventory, [...masterGroups, ...workerGroups, 'etcd', 'bastion', 'calico_rr']),
@@ -121,7 +123,16 @@ function endpoint(variables: Variables): Pick<ForeignCluster, 'endpoint' | 'sche
   if (address !== undefined) return { endpoint: { domain, address, port: portOf(balancer.port), extraSANs }, scheme: 'external' };
   const proxy = textOf(variables.loadbalancer_apiserver_type);
   const scheme = proxy === 'nginx' || proxy === 'haproxy' ? `local-proxy/${proxy}` : undefined;
-  return { endpoint: { extraSANs }, scheme };
+  return { endpoint: { extraSANs: domain === undefined ? extraSANs : [...extraSANs, domain] }, scheme };
+}
+
+/** Addresses that did not become the endpoint. */
+function endpointNotes(variables: Variables, chosen: string | undefined): readonly Note[] {
+  const given = { kube_vip_address: variables.kube_vip_address, loadbalancer_apiserver: record(variables.loadbalancer_apiserver).address };
+  const settings = Object.entries(given).flatMap(([name, address]) => ([undefined, chosen].includes(textOf(address)) ? [] : [name]));
+  const text =
+    'left out: the endpoint is kube_vip_address only with kube_vip_enabled and kube_vip_controlplane_enabled. For another one, set controlPlaneEndpoint.address';
+  return settings.length === 0 ? [] : [{ settings, text }];
 }
 
 const readNames: ReadonlySet<string> = new Set([
@@ -174,6 +185,9 @@ const unread: UnreadOptions = {
     kube_proxy_mode: 'nftables',
     kube_apiserver_port: '6443',
     kube_network_node_prefix: '24',
+    kube_api_anonymous_auth: 'true',
+    kubelet_fail_swap_on: 'true',
+    kubelet_rotate_certificates: 'true',
     kube_log_level: '2',
     event_ttl_duration: '1h0m0s',
   },
@@ -212,6 +226,7 @@ const hints: Hints = {
   ipv6_stack: ipv4,
   enable_dual_stack_networks: ipv4,
   '*_ipv6': notNeeded,
+  kube_api_anonymous_auth: 'left out: the health checks of the apiservers need anonymous requests',
   'kubeadm_*': kubeadm,
   'kube_kubeadm_*': kubeadm,
   'kubelet_*': kubeadm,
@@ -241,7 +256,7 @@ const hints: Hints = {
   ...Object.fromEntries(
     [
       ...['auto_renew_certificates*', 'coredns_*', 'dns_mode', 'docker_*', 'download_*', 'etcd_deployment_type', 'etcd_member_name'],
-      ...['k8s_image_pull_policy', 'kube_api_anonymous_auth', 'kube_cert_group', 'kube_owner', 'kube_proxy_nodeport_addresses'],
+      ...['k8s_image_pull_policy', 'kube_cert_group', 'kube_owner', 'kube_proxy_nodeport_addresses'],
       ...['loadbalancer_apiserver_*', 'ndots', 'nodelocaldns_*', 'resolvconf_mode', 'retry_stagger', 'skydns_*'],
     ].map((name) => [name, notNeeded]),
   ),

@@ -5,6 +5,7 @@ import { basename, dirname, join, resolve } from 'node:path';
 import { Failure } from '../../model/failure.ts';
 import { fileProblem } from '../../model/file-problem.ts';
 import { decodeText } from '../../model/text.ts';
+import { isVariableFile } from './ansible-inventory.ts';
 import type { Source, SourceFile } from './foreign-cluster.ts';
 import { isIni, parseFile } from './parse-file.ts';
 
@@ -86,10 +87,13 @@ async function variableFiles(folder: string, path: string): Promise<readonly Sou
     );
     // A symbolic link to a folder, as in kubespray's inventory/local, is read too.
     for (const name of names.toSorted()) {
-      if (/(^|\/)\.|~$|\.(bak|orig|retry|pyc)$/.test(name)) continue;
+      if (!isVariableFile(`${kind}/${name}`)) continue;
       if (found.length >= mostFiles) throw refusal(`${path} has more than ${mostFiles} files with variables`);
       const file = join(folder, kind, name);
-      if (await isFile(file)) found.push({ path: join(kind, name), text: await readText(file, join(kind, name)) });
+      if (!(await isFile(file))) continue;
+      // Another extension may be the end of a host name, or that of an archive.
+      const text = /\.(?!(ya?ml|json)$)\w+$/.test(name) ? await readSmallText(file) : await readText(file, join(kind, name));
+      if (text !== undefined) found.push({ path: join(kind, name), text });
     }
   }
   return found;

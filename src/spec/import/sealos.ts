@@ -9,7 +9,7 @@ import { Secret } from '../../model/secret.ts';
 import { hostAddresses } from '../host-addresses.ts';
 import { record } from '../record.ts';
 import type { ForeignCluster, ForeignHost, ForeignSsh, Note, Tool } from './foreign-cluster.ts';
-import { isKubeadmDocument, kubeadmSettings } from './kubeadm.ts';
+import { hasKubeadmKind, kubeadmSettings } from './kubeadm.ts';
 import { podNetworkNote } from './kubespray.ts';
 import { explain, type Hints, notNeeded, type Settings, settings } from './settings.ts';
 
@@ -71,8 +71,13 @@ function readCluster(file: Settings, documents: readonly unknown[]): ForeignClus
     version,
     name: ___,
     ...kubeadm
-  } = kubeadmSettings(documents.filter((document) => isKubeadmDocument(document) && !isGenerated(document)));
-  const configs = documents.filter((document) => !isCluster(document) && !isKubeadmDocument(document));
+  } = kubeadmSettings(documents.filter((document) => hasKubeadmKind(document) && !isGenerated(document)));
+  if (![endpoint?.domain, localVip].includes(endpoint?.address) || (endpoint?.port ?? 6443) !== 6443) {
+    const text =
+      'its address and port are left out: every node gets a load balancer of its own. For yours, set scheme: external and controlPlaneEndpoint';
+    notes.push({ settings: ['ClusterConfiguration.controlPlaneEndpoint'], text });
+  }
+  const configs = documents.filter((document) => !isCluster(document) && !hasKubeadmKind(document));
   const name = file.text('metadata', 'name');
   for (const key of ['apiVersion', 'kind', 'metadata', 'status']) file.take(key);
   const untainted = taints?.length === 0;

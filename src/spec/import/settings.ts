@@ -36,9 +36,16 @@ export function textOf(value: unknown): string | undefined {
   return text === '' ? undefined : text;
 }
 
+/** NaN for a value that is not a number: completeCluster leaves it out with a note. */
 export function portOf(value: unknown): number | undefined {
-  const text = textOf(value) ?? '';
-  return /^\d{1,5}$/.test(text) ? Number(text) : undefined;
+  if (isEmpty(value)) return undefined;
+  return /^\d{1,5}$/.test(textOf(value) ?? '') ? Number(value) : Number.NaN;
+}
+
+/** Whether a string, at any depth, has a placeholder of Jinja, Go's templates or envsubst. */
+export function hasPlaceholder(value: unknown): boolean {
+  if (typeof value === 'object' && value !== null) return Object.values(value).some(hasPlaceholder);
+  return typeof value === 'string' && /\{[{%]|\$[{(]?[a-z_]/i.test(value);
 }
 
 /** A boolean as YAML 1.1, Ansible and Go write it. */
