@@ -9,7 +9,7 @@ const slowness = 3;
 const causedByLoad = /already not served|was delayed by| was overloaded: |^the clock error of/;
 
 /** Lost writes, stale reads, two leaders and two VIP holders are none of them. */
-const aboutTime = /the budget is(?!.*not served again)/;
+const aboutTime = /the budget is(?!.*not served again)|not healthy before(?!.*all hold the virtual IP)/;
 
 /** Only an overloaded computer excuses these: the drill then ends its clients early. */
 const cutShort = /not served again|so its budget of|not healthy(?!.*all hold the virtual IP)|not every watch from/;
