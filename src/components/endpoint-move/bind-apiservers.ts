@@ -18,7 +18,7 @@ const manifest: Fact<string> = { name: 'apiserver-manifest', argv: ['cat', path]
 export const bindApiservers: Phase = {
   name: 'apiserver-address',
   summary: 'change the address that apiservers listen on',
-  usualSeconds: 1,
+  usualSeconds: 90,
   hosts: masters,
   adopted: true,
   plan: async ({ cluster, host, read }) => {
