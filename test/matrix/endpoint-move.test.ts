@@ -1,5 +1,5 @@
 /**
- * Moves the endpoint of a running cluster from scheme to scheme, in both directions, while clients use it: about 30 minutes. Some moves are
+ * Moves the endpoint of a running cluster from scheme to scheme, in both directions, while clients use it: about 45 minutes. Some moves are
  * killed on the way. TRIVET_SEED: repeats a run.
  */
 
@@ -47,8 +47,12 @@ beforeAll(async () => {
   const endpoints = masters.map((machine) => ({ address: requireHost(lab, machine).address, port: 6443 }));
   steady = await startSteadyClients(lab, variant, { endpoints, namespace, pace: { everyMs: 1000, othersEveryMs: 400 } });
   const nodeOfPod = `kubectl --kubeconfig /etc/kubernetes/admin.conf -n ${namespace} get pods -o 'jsonpath={.items[0].spec.nodeName}'`;
-  // Each request starts curl. More of them starve the apiservers on two cores, and care then cuts their connections.
-  clients = [kubeletOn('w1'), adminOn('m1'), podOn(await outputOf(name, 'm1', nodeOfPod))].map((one) => ({ ...one, pauseSeconds: 0.4 }));
+  // Each request starts curl. On two cores an apiserver may starve for seconds, and load balancers then cut its connections.
+  clients = [kubeletOn('w1'), adminOn('m1'), podOn(await outputOf(name, 'm1', nodeOfPod))].map((one) => ({
+    ...one,
+    pauseSeconds: 0.4,
+    resends: true,
+  }));
 });
 
 endLabAfterAll(name, file);

@@ -11,11 +11,15 @@ export interface NamedClient {
   readonly request: (service: string) => string;
   /** Between two requests. Default: 0.1. */
   readonly pauseSeconds?: number;
+  /** Sends a request once more, at once, if its connection was cut, as client-go does with a GET. Not after a refusal or a timeout. */
+  readonly resends?: boolean;
 }
 
 export interface NamedClients {
   /** Returns the number of requests and the failed ones since the last call, by client. */
-  readonly take: () => Promise<Readonly<Record<string, { readonly requests: number; readonly failed: readonly string[] }>>>;
+  readonly take: () => Promise<
+    Readonly<Record<string, { readonly requests: number; readonly cut: number; readonly failed: readonly string[] }>>
+  >;
   readonly stop: () => Promise<void>;
 }
 
@@ -23,11 +27,13 @@ const directory = '/run/named-clients';
 const pem = '/var/lib/kubelet/pki/kubelet-client-current.pem';
 
 /** A new connection for each request. Each line of the log: when it began, how many milliseconds it took, curl's exit code, the status. */
-function loop(name: string, request: string, pauseSeconds = 0.1): string {
+function loop({ name, pauseSeconds = 0.1, resends }: NamedClient, request: string): string {
+  const again = `case $code in '16 '* | '35 '* | 5[256]' '*) code="cut $(${request})" ;; esac`;
   return `mkdir -p ${directory}
 while :; do
   began=$(date +%s%3N)
   code=$(${request})
+  ${resends ? again : ''}
   echo "$began $(($(date +%s%3N) - began)) $code" >> ${directory}/${name}
   sleep ${pauseSeconds}
 done`;
@@ -77,10 +83,11 @@ export async function failuresDuring(
   try {
     await work();
     const taken = Object.entries(await named.take());
-    const counts = taken.map(([client, { requests, failed }]) => `${client} ${failed.length} of ${requests}`);
+    const counts = taken.map(([client, { requests, cut, failed }]) => `${client} ${failed.length} of ${requests} (${cut} sent again)`);
     const failures = taken.flatMap(([client, { failed }]) => failed.map((line) => `${client}: ${line}`));
     console.log([`${what}: failed requests: ${counts.join(', ')}`, ...failures.slice(0, 10)].join('\n  '));
-    return failures;
+    const often = taken.filter(([, { requests, cut }]) => cut > requests / 100);
+    return [...failures, ...often.map(([client, { cut }]) => `${client}: ${cut} connections were cut, more than 1 %`)];
   } finally {
     await named.stop();
   }
@@ -94,13 +101,14 @@ export async function startNamedClients(lab: Lab, clients: readonly NamedClient[
   );
   // systemd may still know the units of clients that have just ended.
   const run = Date.now();
-  for (const { name, host, request, pauseSeconds } of clients) {
+  for (const client of clients) {
+    const { name, host, request } = client;
     // From a file: systemd replaces variables in a command line.
     const file = `/run/named-client-${run}-${name}.sh`;
     await outputOf(
       lab.name,
       host,
-      `printf %s ${quote([loop(name, request(service), pauseSeconds)])} > ${file} && systemd-run --quiet --collect --property RuntimeMaxSec=2h --unit named-client-${run}-${name} sh ${file}`,
+      `printf %s ${quote([loop(client, request(service))])} > ${file} && systemd-run --quiet --collect --property RuntimeMaxSec=2h --unit named-client-${run}-${name} sh ${file}`,
     );
   }
   const take: NamedClients['take'] = async () =>
@@ -110,7 +118,8 @@ export async function startNamedClients(lab: Lab, clients: readonly NamedClient[
           // Without a request since the last time, there is no file.
           const text = await outputOf(lab.name, host, `cd ${directory} && touch ${name} && mv ${name} ${name}.taken && cat ${name}.taken`);
           const requests = text.split('\n').filter((line) => line !== '');
-          return [name, { requests: requests.length, failed: requests.filter((line) => !/ 200$/.test(line)) }] as const;
+          const cut = requests.filter((line) => line.includes(' cut ')).length;
+          return [name, { requests: requests.length, cut, failed: requests.filter((line) => !/ 200$/.test(line)) }] as const;
         }),
       ),
     );
