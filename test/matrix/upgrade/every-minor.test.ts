@@ -18,7 +18,8 @@ const { name, file, unnoticed, testOutcome } = upgradeSuite({
   workers: 2,
   kubeadm: {
     clusterConfiguration: { apiServer: { extraArgs: [{ name: 'profiling', value: 'false' }] } },
-    kubeletConfiguration: { maxPods: 77 },
+    // Four versions on five hosts take 14 GB of one disk, which each host believes to be its own.
+    kubeletConfiguration: { maxPods: 77, imageGCHighThresholdPercent: 100, evictionHard: { 'nodefs.available': '1Gi' } },
   },
 });
 const manifests = '/etc/kubernetes/manifests';
