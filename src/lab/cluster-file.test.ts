@@ -37,7 +37,7 @@ test('clusterFile: quotes paths with special characters of YAML', () => {
 });
 
 test.each([
-  [160, undefined],
+  [170, undefined],
   [155, '1Gi'],
   [40, '1Gi'],
 ])('clusterFile: with %i of 1000 GB free, the kubelet evicts below %s', (bavail, threshold) => {

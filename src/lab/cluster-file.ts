@@ -31,8 +31,8 @@ export function clusterFile({
   /** Of this computer, as statfs has it. */
   readonly disk?: { readonly bavail: number; readonly blocks: number; readonly bsize: number };
 }): string {
-  // The kubelet evicts all pods below 15 %, and a host takes up to 2 GB.
-  const isFull = disk !== undefined && (disk.bavail - 0.15 * disk.blocks) * disk.bsize < machines.length * 2e9;
+  // The kubelet evicts all pods below 15 %, and a host takes up to 4 GB, with add-ons and upgrades.
+  const isFull = disk !== undefined && (disk.bavail - 0.15 * disk.blocks) * disk.bsize < machines.length * 4e9;
   const hosts = machines.map(({ name, address, role }) => `    - {name: ${name}, address: ${address}, roles: [${role}]}`);
   return `# Written by: trivet lab up --name ${lab}
 apiVersion: trivet.dev/v1alpha1

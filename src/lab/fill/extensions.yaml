@@ -26,19 +26,19 @@
 # An aggregated API whose Service has no pods.
 - apiVersion: v1
   kind: Service
-  metadata: { name: metrics-server, namespace: kube-system }
-  spec: { selector: { app: metrics-server }, ports: [{ port: 443 }] }
+  metadata: { name: metrics-adapter, namespace: kube-system }
+  spec: { selector: { app: metrics-adapter }, ports: [{ port: 443 }] }
 
 - apiVersion: apiregistration.k8s.io/v1
   kind: APIService
-  metadata: { name: v1beta1.metrics.k8s.io }
+  metadata: { name: v1beta1.custom.metrics.k8s.io }
   spec:
-    group: metrics.k8s.io
+    group: custom.metrics.k8s.io
     version: v1beta1
     groupPriorityMinimum: 100
     versionPriority: 100
     insecureSkipTLSVerify: true
-    service: { name: metrics-server, namespace: kube-system }
+    service: { name: metrics-adapter, namespace: kube-system }
 
 # A Node that no cluster file lists. It has no kubelet, so it is never Ready.
 - apiVersion: v1
