@@ -13,7 +13,7 @@ export const filesAtRunTime = [
   'package.json',
   'LICENSE',
   'src/bundle/modules',
-  ...globSync(['src/versions/*/go.{mod,sum}', 'src/**/*.sh', 'src/lab/fill/*.yaml'], { cwd: root }),
+  ...globSync(['src/versions/*/go.{mod,sum}', 'src/**/*.sh', 'src/lab/fill/*.yaml', 'src/addons/*/*.{yaml,json}'], { cwd: root }),
 ];
 
 /** Wraps a part in a function expression with the arguments that CommonJS expects. */

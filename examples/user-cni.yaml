@@ -1,6 +1,5 @@
 # yaml-language-server: $schema=../schema/cluster.v1alpha1.json
-# Your own pod network (Calico, Cilium, flannel, …). Necessary if the hosts are on different networks: the built-in one
-# works on a single network only.
+# Your own pod network (Calico, Cilium, flannel, …). The built-in one does not enforce NetworkPolicies.
 apiVersion: trivet.dev/v1alpha1
 kind: Cluster
 metadata:

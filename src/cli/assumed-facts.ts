@@ -40,6 +40,7 @@ export function assumeResult(cluster: ClusterSpec, host: Host, factName: string,
     case 'etcd-member-state':
       return output('\n==section data\nmember\n');
     case 'cluster-nodes':
+    case 'api-list':
       return output('==list listed\n');
     case 'join-token':
       return output(`${token}\n`);

@@ -34,6 +34,7 @@ export async function planFileChange(
   path: string,
   what: string,
   edit: (text: string) => string | undefined,
+  remedy = `change ${path} first, and apply it with trivet up`,
 ): Promise<FileChange | undefined> {
   const absolute = resolve(path);
   const before = decodeText(await readFile(absolute));
@@ -43,7 +44,7 @@ export async function planFileChange(
   if (result.kind === 'ok') return { path, before, after };
   throw new Failure('CLUSTER_FILE', `${what}, ${path} would not describe a valid cluster; nothing was changed`, {
     findings: result.problems.map(formatProblem),
-    remedy: `change ${path} first, and apply it with trivet up`,
+    remedy,
   });
 }
 

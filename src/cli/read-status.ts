@@ -1,6 +1,7 @@
 /** Reads the status of a cluster over connections. */
 
 import { batchingFactReader } from '../engine/fact-reader.ts';
+import { addonStatus } from '../health/addon-status.ts';
 import { clusterFacts } from '../health/cluster-facts.ts';
 import { type ClusterStatus, clusterStatus } from '../health/cluster-status.ts';
 import { notCreated } from '../health/not-created.ts';
@@ -12,8 +13,8 @@ import type { Connect } from '../model/connection.ts';
 export async function readStatus(cluster: Cluster, connect: Connect, signal = new AbortController().signal): Promise<ClusterStatus> {
   const read = batchingFactReader({ connect, signal });
   const input = { cluster, hosts: cluster.hosts, read };
-  const [facts, refusing] = await Promise.all([clusterFacts(input), webhooks.run(input)]);
-  const status = clusterStatus(cluster, facts, refusing);
+  const [facts, refusing, { problems, ...addons }] = await Promise.all([clusterFacts(input), webhooks.run(input), addonStatus(input)]);
+  const status = { ...clusterStatus(cluster, facts, [...refusing, ...problems]), ...addons };
   const missing = await notCreated(cluster, facts, read);
   if (missing !== undefined) return { ...status, problems: [missing.message], findings: [missing] };
   return { ...status, findings: [...(status.findings ?? []), ...outOfSupport(cluster.kubernetes.version, Date.now())] };

@@ -18,7 +18,7 @@ export function statusText(
 
 endpoint  ${endpointLine(status)}
 etcd      ${etcdLine(status.etcd)}
-${certificatesLine(status)}${leadersLine(status)}${warnings.length === 0 ? '' : `warnings:\n${problemLines(warnings)}`}${healthy ? `${cluster} is healthy.\n` : `${cluster} is unhealthy:\n${problemLines(errors)}`}`;
+${certificatesLine(status)}${leadersLine(status)}${addonsLine(status)}${warnings.length === 0 ? '' : `warnings:\n${problemLines(warnings)}`}${healthy ? `${cluster} is healthy.\n` : `${cluster} is unhealthy:\n${problemLines(errors)}`}`;
 }
 
 /** Two lines each: the problem with its hosts, and what to do. */
@@ -140,4 +140,11 @@ function leadersLine({ leaders }: ClusterStatus): string {
   if (leaders.length === 0) return '';
   const named = leaders.map(({ of, holder, current }) => `${of.replace('kube-', '')} ${current ? (holder ?? 'none') : 'none'}`);
   return `leaders   ${named.join(', ')}\n`;
+}
+
+function addonsLine({ addons = [] }: ClusterStatus): string {
+  const groups = [...Map.groupBy(addons, ({ state }) => state)].map(
+    ([state, some]) => `${state}: ${some.map(({ name }) => name).join(', ')}`,
+  );
+  return groups.length === 0 ? '' : `add-ons   ${groups.join('; ')}\n`;
 }

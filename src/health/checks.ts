@@ -19,6 +19,7 @@ import { evictingTaints } from '../components/settings/evicting-taints.ts';
 import { fixedSettings } from '../components/settings/fixed-settings.ts';
 import { kubeletRoom } from '../components/settings/kubelet-room.ts';
 import { type Check, checksOf, type Judge } from '../model/check.ts';
+import { addonCheck } from './addon-status.ts';
 import { clusterFacts } from './cluster-facts.ts';
 import { clusterJudges } from './cluster-judges.ts';
 import { examine } from './doctor/examine.ts';
@@ -77,6 +78,7 @@ export const settledChecks: readonly Check[] = clusterChecks.filter(({ name }) =
 export const doctorChecks: readonly Check[] = [
   ...clusterChecks,
   webhooks,
+  addonCheck,
   podTraffic,
   ...checksOf(
     (input) => examine(input, Object.assign({}, ...Object.values(subjects).map(({ reads }) => reads))),

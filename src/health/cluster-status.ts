@@ -7,6 +7,7 @@ import { type Cluster, nodes } from '../model/cluster.ts';
 import type { Host, Role } from '../model/host.ts';
 import { quorumOf } from '../model/quorum.ts';
 import { serves } from '../model/serves.ts';
+import type { AddonStatus } from './addon-status.ts';
 import { type ClusterFacts, hasBalancer } from './cluster-facts.ts';
 import { clusterJudges, healthOf } from './cluster-judges.ts';
 import { cpuTimeProblems } from './cpu-time.ts';
@@ -34,7 +35,7 @@ export interface HostStatus {
   readonly unreachable: string | undefined;
 }
 
-export interface ClusterStatus {
+export interface ClusterStatus extends AddonStatus {
   readonly cluster: string;
   readonly scheme: string;
   readonly healthy: boolean;

@@ -72,3 +72,7 @@ export interface Bundle {
   /** Created from the manifest's packages when the bundle is opened. */
   readonly packageArchives: readonly PackageArchive[];
 }
+
+export function isHelm({ names }: BundleFile): boolean {
+  return names?.includes('trivet-helm') === true;
+}

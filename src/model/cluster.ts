@@ -1,11 +1,13 @@
 /** The content of a cluster file with its defaults, and the scheme and etcd topology that it selects. */
 
+import type { Addon } from './addon.ts';
 import type { Bundle, BundleTrust } from './bundle.ts';
 import type { EtcdTopology } from './etcd-topology.ts';
 import type { Failure } from './failure.ts';
 import type { Host, PasswordSource, Role } from './host.ts';
 import type { Scheme, SchemeOptions } from './scheme.ts';
 import type { Secret } from './secret.ts';
+import type { ClusterStep } from './step.ts';
 
 export type Json = string | number | boolean | null | readonly Json[] | { readonly [key: string]: Json };
 export type JsonObject = { readonly [key: string]: Json };
@@ -95,7 +97,10 @@ export interface BackupOptions {
 }
 
 /** existing: the cluster has one that trivet did not install. */
-export type PodNetwork = { readonly kind: 'builtin' | 'existing' } | { readonly kind: 'manifest'; readonly path: string };
+export type PodNetwork =
+  | { readonly kind: 'builtin' | 'existing' }
+  | { readonly kind: 'manifest'; readonly path: string }
+  | { readonly kind: 'addon'; readonly name: string };
 
 /** From where nodes pull the images of a registry. */
 export interface RegistryOptions {
@@ -163,6 +168,8 @@ export interface ClusterSpec {
   readonly programs?: 'bundled' | 'host' | undefined;
   /** Private registries and mirrors. Absent: none. */
   readonly registryOptions?: readonly RegistryOptions[];
+  /** In the order of their installation. Absent: none. */
+  readonly addons?: readonly Addon[];
   /** Name of the lab that the hosts belong to; commands enter its network namespace. */
   readonly lab: string | undefined;
   /** The user's drill budgets by name (drill-budgets.ts): milliseconds, or a number of failed requests. The scheme sets the others. */
@@ -203,6 +210,9 @@ export interface ControlPlaneFile {
   readonly content: Secret;
 }
 
+/** `network`: before nodes are waited for. */
+export type AddonSteps = Partial<Record<'network' | 'install' | 'remove', readonly ClusterStep[]>>;
+
 export interface Cluster extends ClusterSpec {
   readonly scheme: Scheme;
   readonly etcd: EtcdTopology;
@@ -218,6 +228,8 @@ export interface Cluster extends ClusterSpec {
   readonly registries?: readonly Registry[];
   /** The cluster file without credentials, which `up` keeps in the cluster. Absent: this run keeps none. */
   readonly keptFile?: string;
+  /** Absent: this run applies and removes no add-on. */
+  readonly addonSteps?: AddonSteps;
   /** Unreachable hosts that this run does not change. They remain members: the others keep them as peers. Absent: none. */
   readonly skipped?: readonly Host[];
   /** True: this run moves the endpoint, so the hosts may still have another scheme than the cluster file. */

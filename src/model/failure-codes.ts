@@ -33,6 +33,7 @@ export const failureCodes = {
   LAB: 'A lab could not be created, changed or deleted.',
   LAB_MISSING: 'There is no lab with this name.',
   TOOL_MISSING: 'A required program is not installed on this computer.',
+  ADDON: 'The files of an add-on cannot be read or rendered, or it cannot be removed safely; nothing was changed.',
   BACKUP: 'A backup cannot be made or read, or belongs to another cluster.',
   RESTORE_REFUSED: 'The restore did not start; nothing was changed.',
   DRILL_RECORDING: 'The recording of a drill cannot be read or written.',

@@ -119,3 +119,6 @@ export interface Step {
   /** Hosts with a problem that does not concern this run. The run warns of them, and does not wait for their health in the end. */
   readonly leavesOut?: readonly { readonly host: string; readonly warning: string }[];
 }
+
+/** A step for whichever control-plane node acts for the cluster. */
+export type ClusterStep = Omit<Step, 'host'>;

@@ -22,3 +22,13 @@ export const yamlStyle = { compat: [goBoolean, goNumber], lineWidth: 0 };
 
 /** For reading a file that is written again: an unquoted `yes` stays a boolean. */
 export const asGoReads = { customTags: [goBoolean] };
+
+const goOctal = { tag: 'tag:yaml.org,2002:int', default: true, test: /^0[0-7]+$/, resolve: (text: string) => Number.parseInt(text, 8) };
+
+/** For manifests and values: also modes such as 0644, merge keys and repeated keys. */
+export const asKubectlReads = {
+  customTags: <Tag>(tags: Tag[]) => [goBoolean, goOctal, ...tags],
+  merge: true,
+  uniqueKeys: false,
+  logLevel: 'error',
+} as const;

@@ -13,6 +13,7 @@ import type { Decision, Proposal, Site } from './decision.ts';
 import { writeProblems } from './guard/can-finish.ts';
 import { refuseLivingNodes } from './guard/dead-hosts.ts';
 import { type FileCheck, fileChecks, fileProblems, refuseOtherCluster } from './guard/file-fits.ts';
+import { withUnlistedAddons } from './guard/unlisted-addons.ts';
 import { refuse, warn } from './preflight/run-preflight.ts';
 
 /** For each check that is left out, the reason. `writes` includes `alarms`. */
@@ -24,6 +25,8 @@ export interface Guarded<Outcome> extends Proposal<Outcome> {
   readonly destroys?: readonly string[];
   /** Hosts that leave in the next run of the same command. The operator is asked only once. */
   readonly leavingNext?: readonly LeavingHost[];
+  /** Names. Other add-ons that the cluster file lacks stay. */
+  readonly removedAddons?: readonly string[];
 }
 
 export interface GuardOptions {
@@ -46,7 +49,7 @@ export function guarded<Request, Outcome>(
     const read = batchingFactReader(site);
     // Where a wrong file looks for etcd, a healthy cluster has no members and no data.
     if (!preflight) await refuseOtherCluster(site.cluster, read, { anyTopology });
-    const { exempt = {}, leavingNext = [], destroys = [], ...proposal } = await propose(site, request, read);
+    const { exempt = {}, leavingNext = [], destroys = [], removedAddons, ...proposal } = await propose(site, request, read);
     const { cluster } = proposal;
     const leaving = [...(cluster.leaving ?? []), ...leavingNext];
     // 1. Does the file fit this cluster?
@@ -57,15 +60,16 @@ export function guarded<Request, Outcome>(
     // 3. Will the cluster let us finish? 4. What is destroyed?
     const joinedBefore = leavingNext.length === 0 ? [] : await joiningNodes(cluster, read);
     const needsWrites = !('writes' in exempt) && proposal.operation !== undefined;
-    const [alarms, writes, drain, labels] = await Promise.all([
+    const [alarms, writes, drain, labels, whole] = await Promise.all([
       // A dry run never reaches etcd.
       needsWrites && !('alarms' in exempt) ? etcdAlarms.run({ cluster, hosts: [], read }) : [],
       needsWrites ? writeProblems(cluster, leaving, read) : [],
       removalEffects(cluster, leaving, read, joinedBefore),
       lostLabels(cluster, leaving, read),
+      withUnlistedAddons(cluster, read, site.emit, removedAddons),
     ]);
     report(site, [...alarms, ...writes, ...drain.problems], 'the cluster would not let this operation finish');
-    return { ...proposal, destroys: [...destroys, ...drain.destroys, ...labels] };
+    return { ...proposal, cluster: whole, destroys: [...destroys, ...drain.destroys, ...labels] };
   };
 }
 

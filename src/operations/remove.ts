@@ -1,6 +1,7 @@
 /** trivet remove and trivet replace: hosts leave a running cluster, and others may take their place. */
 
-import { addons } from '../components/addons/addons.ts';
+import { approver } from '../addons/metrics-server/approver.ts';
+import { metrics, monitoringNodes } from '../addons/monitoring/phases.ts';
 import { backups } from '../components/backup/backups.ts';
 import { binaries } from '../components/binaries/binaries.ts';
 import { certificateRenewal } from '../components/certificates/certificate-renewal.ts';
@@ -20,6 +21,7 @@ import { releaseVip } from '../components/keepalived/release-vip.ts';
 import { keepLabels } from '../components/kept-labels/kept-labels.ts';
 import { kernelState, restoredKernelState } from '../components/kernel-state/kernel-state.ts';
 import { kubeadmReset } from '../components/kubeadm/kubeadm-reset.ts';
+import { addons } from '../components/kubeadm-addons/addons.ts';
 import { acceptsWrites } from '../components/nodes/accepts-writes.ts';
 import { finishRemoval } from '../components/nodes/finish.ts';
 import { leaveEtcd } from '../components/nodes/leave-etcd.ts';
@@ -64,7 +66,7 @@ export const remove: Operation = {
   stages: [
     ...leave,
     forget,
-    parallel(machine),
+    parallel(machine, approver),
     // The host that has left may have issued the apiservers' certificate for an external etcd.
     parallel(endpoint, etcdCertificates),
     rolling([etcdMembers], [etcdRedundancy]),
@@ -73,7 +75,8 @@ export const remove: Operation = {
     ...settings,
     parallel(podNetwork, fencing, certificateRenewal, backups),
     parallel(restoredKernelState, fencedBalancers),
-    parallel(finishRemoval, clusterFile),
+    parallel(finishRemoval, clusterFile, monitoringNodes),
+    parallel(metrics),
   ],
 };
 

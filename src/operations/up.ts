@@ -1,6 +1,8 @@
 /** trivet up: creates a highly available cluster, or brings an existing one to the state in the cluster file. */
 
-import { addons } from '../components/addons/addons.ts';
+import { installAddons, networkAddons } from '../addons/install/phases.ts';
+import { approver } from '../addons/metrics-server/approver.ts';
+import { metrics, monitoringNodes } from '../addons/monitoring/phases.ts';
 import { backups } from '../components/backup/backups.ts';
 import { binaries } from '../components/binaries/binaries.ts';
 import { certificateRenewal } from '../components/certificates/certificate-renewal.ts';
@@ -18,6 +20,7 @@ import { kernelState, restoredKernelState } from '../components/kernel-state/ker
 import { firstMaster } from '../components/kubeadm/first-master.ts';
 import { joinMasters } from '../components/kubeadm/join-masters.ts';
 import { joinWorkers } from '../components/kubeadm/join-workers.ts';
+import { addons } from '../components/kubeadm-addons/addons.ts';
 import { finish } from '../components/nodes/finish.ts';
 import { staleLearners } from '../components/nodes/leave-etcd.ts';
 import { registeredNodes } from '../components/nodes/registered-nodes.ts';
@@ -53,7 +56,7 @@ export const up: Operation = {
     parallel(runtime, etcdAuthority, kernelState),
     parallel(foundersImages, endpoint, etcdCertificates),
     rolling([etcdMembers, etcdQuota], [etcdRedundancy]),
-    parallel(etcdAccess),
+    parallel(etcdAccess, approver),
     parallel(clearAlarm),
     parallel(firstMaster, images, staleLearners),
     rolling([replacedRuntime, replacedTools], servingChecks),
@@ -61,7 +64,9 @@ export const up: Operation = {
     parallel(restoreLabels),
     parallel(joinersFencing, joinMasters, joinWorkers, registeredNodes, addons),
     parallel(podNetwork, fencing, certificateRenewal, backups),
-    parallel(restoredKernelState, fencedBalancers, movableVip),
-    parallel(finish, clusterFile),
+    parallel(restoredKernelState, fencedBalancers, movableVip, networkAddons),
+    parallel(finish, clusterFile, monitoringNodes),
+    parallel(metrics),
+    parallel(installAddons),
   ],
 };

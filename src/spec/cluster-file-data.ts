@@ -1,7 +1,7 @@
 /** A ClusterSpec → the data of a cluster file with the same meaning and every setting. */
 
 import { isDeepStrictEqual } from 'node:util';
-import type { ClusterSpec, RegistryOptions } from '../model/cluster.ts';
+import type { ClusterSpec, PodNetwork, RegistryOptions } from '../model/cluster.ts';
 import type { Host, PasswordSource, Ssh } from '../model/host.ts';
 
 /** `shared`: the SSH settings that hosts do not repeat; every host must have these keys. */
@@ -38,12 +38,18 @@ export function clusterFileData(spec: ClusterSpec, shared: Partial<Ssh> = common
         podSubnet: network.podSubnet,
         serviceSubnet: network.serviceSubnet,
         dnsDomain: network.dnsDomain,
-        cni: network.podNetwork.kind === 'manifest' ? { manifest: network.podNetwork.path } : network.podNetwork.kind,
+        cni: cni(network.podNetwork),
         ...(network.tunnel === undefined ? {} : { tunnel: network.tunnel }),
       },
       drill: { budgets: spec.drillBudgets },
+      addons: spec.addons,
     },
   };
+}
+
+function cni(network: PodNetwork): string | object {
+  if (network.kind === 'addon') return { addon: network.name };
+  return network.kind === 'manifest' ? { manifest: network.path } : network.kind;
 }
 
 function kubernetes(spec: ClusterSpec) {

@@ -3,6 +3,7 @@
 import * as z from 'zod';
 import { mostHosts } from '../model/host.ts';
 import { defaultKubernetesVersion } from '../versions/versions.ts';
+import { addons } from './addon-schema.ts';
 import { backup } from './backup-schema.ts';
 import { drill } from './drill-schema.ts';
 import { etcd } from './etcd-schema.ts';
@@ -43,13 +44,23 @@ const cni = z
   .union(
     [
       z.enum(['builtin', 'existing'], expects('builtin or existing')),
-      z.strictObject({ manifest: path().describe('File with the manifests to apply.') }),
+      z
+        .strictObject({
+          manifest: path().optional().describe('File with the manifests to apply.'),
+          addon: dnsLabel()
+            .optional()
+            .describe('An entry of spec.addons. It and those before it are installed before nodes are waited for.'),
+        })
+        .refine(({ manifest, addon }) => (manifest === undefined) !== (addon === undefined), {
+          ...expects('either manifest or addon'),
+          path: ['manifest'],
+        }),
     ],
-    expects('builtin, existing, or {manifest: PATH}'),
+    expects('builtin, existing, {manifest: PATH} or {addon: NAME}'),
   )
   .default('builtin')
   .describe(
-    'Pod network. builtin: plain routes, and a tunnel where they cannot work. existing: the one that an adopted cluster has. Or {manifest: PATH}, for example of Calico or Cilium.',
+    'Pod network. builtin: plain routes, and a tunnel where they cannot work. existing: the one that an adopted cluster has. Or {addon: NAME} or {manifest: PATH}, for example for Calico or Cilium.',
   );
 
 const filePathText = 'a path for the file, such as /etc/kubernetes/audit.yaml, but not below pki or manifests';
@@ -209,6 +220,7 @@ export const clusterSchema = z
               .prefault({})
               .describe('Networks of the cluster. They must not overlap each other or the network of the hosts.'),
             backup: backup.prefault({}).describe('Backups of etcd and of the keys of the cluster, on the control-plane nodes.'),
+            addons,
             drill: drill.prefault({}).describe('How drills of this cluster are judged.'),
           },
           map(),

@@ -1,6 +1,7 @@
 /** The cluster file's content → ClusterSpec: absolute paths, merged SSH settings, no short forms. */
 
 import { isAbsolute, join, resolve } from 'node:path';
+import { withPaths } from '../model/addon.ts';
 import type { ClusterSpec, EtcdOptions, PodNetwork, RegistryOptions } from '../model/cluster.ts';
 import { readBudgetValue } from '../model/drill-budgets.ts';
 import { Failure } from '../model/failure.ts';
@@ -74,6 +75,7 @@ export function toClusterSpec(file: ClusterFile, context: PathContext): ClusterS
     programs: spec.programs,
     directories: spec.directories,
     ...(spec.registries.length === 0 ? {} : { registryOptions: spec.registries.map((registry) => toRegistry(registry, path)) }),
+    ...(spec.addons?.length ? { addons: spec.addons.map((one) => withPaths(typeof one === 'string' ? { name: one } : one, path)) } : {}),
     lab: spec.lab,
     drillBudgets: toBudgets(spec.drill.budgets),
   };
@@ -180,5 +182,6 @@ function toBudgets(budgets: ClusterFile['spec']['drill']['budgets']): ClusterSpe
 }
 
 function toPodNetwork(cni: ClusterFile['spec']['network']['cni'], path: (text: string) => string): PodNetwork {
-  return typeof cni === 'string' ? { kind: cni } : { kind: 'manifest', path: path(cni.manifest) };
+  if (typeof cni === 'string') return { kind: cni };
+  return cni.addon === undefined ? { kind: 'manifest', path: path(cni.manifest ?? '') } : { kind: 'addon', name: cni.addon };
 }

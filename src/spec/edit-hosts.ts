@@ -1,6 +1,6 @@
 /** Edits the hosts in the text of a cluster file. Comments, order and layout of everything else stay as they are. */
 
-import { isCollection, isMap, isScalar, isSeq, type Node, parseDocument, stringify, type YAMLSeq } from 'yaml';
+import { isCollection, isMap, isNode, isScalar, isSeq, type Node, parseDocument, stringify, type YAMLSeq } from 'yaml';
 import { yamlStyle } from '../model/yaml-style.ts';
 
 export interface HostAddress {
@@ -130,8 +130,10 @@ function linesOf(text: string, item: Node): { readonly start: number; readonly e
 
 /** The offset after the last value: the range of a block includes comments that may belong to the next item. */
 export function endOf(node: Node): number {
+  // The range of a text after | or > includes its last line break.
+  if (isScalar(node) && node.type?.startsWith('BLOCK')) return (node.range?.[1] ?? 1) - 1;
   if (!isCollection(node) || node.flow === true) return node.range?.[1] ?? 0;
   const last = node.items.at(-1);
   const value = isMap(node) && last !== undefined && typeof last === 'object' && last !== null && 'value' in last ? last.value : last;
-  return isScalar(value) || isCollection(value) ? endOf(value) : (node.range?.[1] ?? 0);
+  return isNode(value) ? endOf(value) : (node.range?.[1] ?? 0);
 }

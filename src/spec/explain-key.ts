@@ -66,7 +66,7 @@ function typeOf(schema: JsonObject): string {
   const names: Readonly<Record<string, string>> = { string: 'text', integer: 'number', object: 'map', boolean: 'true or false' };
   if (schema.type === 'array') return `list of ${typeOf(objectOf(schema.items))}`;
   if (typeof schema.type === 'string') return names[schema.type] ?? schema.type;
-  return [...new Set(variants(schema).map(typeOf))].filter((name) => name !== '').join(' or ');
+  return [...new Set(variants(schema).map(typeOf))].filter((name) => name !== '' && name !== 'null').join(' or ');
 }
 
 function choicesOf(schema: JsonObject): readonly string[] {

@@ -50,7 +50,12 @@ function keysOf(schemas: readonly z.core.$ZodType[]): readonly string[] {
 }
 
 function unwrap(schema: z.core.$ZodType, value: unknown): readonly z.core.$ZodType[] {
-  if (schema instanceof z.ZodOptional || schema instanceof z.ZodDefault || schema instanceof z.ZodPrefault) {
+  if (
+    schema instanceof z.ZodOptional ||
+    schema instanceof z.ZodNullable ||
+    schema instanceof z.ZodDefault ||
+    schema instanceof z.ZodPrefault
+  ) {
     return unwrap(schema.unwrap(), value);
   }
   if (schema instanceof z.ZodDiscriminatedUnion) return ofKind(schema, value);

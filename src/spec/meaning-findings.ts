@@ -1,5 +1,6 @@
 /** Contradictions in a cluster file whose values are valid by themselves. */
 
+import { addonFindings } from './check-addons.ts';
 import { endpointFindings } from './check-endpoint.ts';
 import { etcdFindings } from './check-etcd.ts';
 import { hostFindings } from './check-hosts.ts';
@@ -24,6 +25,7 @@ export function meaningFindings(data: unknown, allowEven: boolean): Meaning {
       ...endpointFindings(draft),
       ...networkFindings(draft),
       ...kubeadm.findings,
+      ...addonFindings(data, draft),
     ],
     warnings: [...masters.warnings, ...etcd.warnings, ...kubeadm.warnings],
   };

@@ -1,7 +1,9 @@
 /** The text of a cluster file → ClusterSpec, or all problems with line and column. */
 
 import { homedir } from 'node:os';
-import { LineCounter } from 'yaml';
+import { LineCounter, parseAllDocuments } from 'yaml';
+import type { ClusterSpec } from '../model/cluster.ts';
+import { asKubectlReads } from '../model/yaml-style.ts';
 import type { SshDefaults } from './cluster-spec.ts';
 import { formatPath } from './finding.ts';
 import { type Problem, type SpecResult, withoutPasswords } from './problem.ts';
@@ -55,11 +57,31 @@ export function parseClusterFile(text: string, options: ParseOptions): SpecResul
   const context = { directory, home, allowEven, sshDefaults };
   const { spec, findings, warnings } = validate(document.value, context);
   for (const { path, at, message, expected, suggestion, code } of findings) {
-    const problem = toProblem(document.locate(path, at), formatPath(path), message, expected);
-    problems.push({ ...problem, ...(suggestion === undefined ? {} : { suggestion }), ...(code === undefined ? {} : { code }) });
+    const { source, ...problem } = toProblem(document.locate(path, at), formatPath(path), message, expected);
+    const isShown = source !== undefined && !path.includes('receivers') && !source.text.includes('receivers:');
+    problems.push({
+      ...problem,
+      ...(isShown && { source }),
+      ...(suggestion === undefined ? {} : { suggestion }),
+      ...(code === undefined ? {} : { code }),
+    });
   }
-  if (spec !== undefined && problems.length === 0) return { kind: 'ok', spec, warnings };
+  if (spec !== undefined && problems.length === 0) return { kind: 'ok', spec: withHelmValues(spec, text), warnings };
   return { kind: 'problems', problems: problems.toSorted((a, b) => a.line - b.line || a.column - b.column) };
+}
+
+/** Values are pasted from files for Helm, to which `no` is false and 0644 is octal. */
+function withHelmValues(spec: ClusterSpec, text: string): ClusterSpec {
+  if (!spec.addons?.some(({ values }) => values)) return spec;
+  const data = parseAllDocuments(text, asKubectlReads)
+    .map((document) => document.toJS({ maxAliasCount: -1 }))
+    .find(Boolean);
+  return {
+    ...spec,
+    addons: spec.addons.map((addon, index) =>
+      addon.values ? { ...addon, values: data?.spec?.addons?.[index]?.values ?? addon.values } : addon,
+    ),
+  };
 }
 
 /** Converts offsets into problems with line, column and the text of the line. */

@@ -2,6 +2,8 @@
 
 import { basename } from 'node:path';
 import { stringify } from 'yaml';
+import { definitionOf } from '../addons/named-addons.ts';
+import { type Addon, withPaths } from '../model/addon.ts';
 import type { ClusterSpec, EtcdOptions, Json, JsonObject } from '../model/cluster.ts';
 import { isObject } from '../model/json.ts';
 import { yamlStyle } from '../model/yaml-style.ts';
@@ -22,9 +24,17 @@ export function portableClusterFile(spec: ClusterSpec): string {
     bundle: undefined,
     registryOptions: (spec.registryOptions ?? []).map((registry) => ({ ...registry, login: undefined, caFile: undefined })),
     lab: undefined,
+    ...(spec.addons && { addons: spec.addons.map(portableAddon) }),
   };
   // JSON drops the keys without a value.
   return `# Kept by trivet up, for trivet status, doctor and kubeconfig --master IP.\n${stringify(record(JSON.parse(JSON.stringify(clusterFileData(portable)))), yamlStyle)}`;
+}
+
+/** Values may be passwords. The name of a file takes their place, so that `up` with this copy refuses to go on without them. */
+function portableAddon(addon: Addon): Addon {
+  const secret = ['values', ...(definitionOf(addon)?.secret ?? [])].filter((key) => key in addon);
+  const valuesFiles = secret.length === 0 ? addon.valuesFiles : [...(addon.valuesFiles ?? []), `${addon.name}-values.yaml`];
+  return withPaths({ ...addon, ...Object.fromEntries(secret.map((key) => [key, undefined])), valuesFiles }, basename);
 }
 
 /** The names of the files remain, so that the file is valid; only `up` reads them. */

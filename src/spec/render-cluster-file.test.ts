@@ -157,6 +157,7 @@ const spec: fc.Arbitrary<ClusterSpec> = fc
       }),
       bundle: maybe(path),
       lab: maybe(labelText),
+      addons: word.map((text) => [{ name: 'local-path' }, { name: 'no', chart: '/chart', values: { text } }]),
       drillBudgets: fc.dictionary(fc.constantFrom('new-connections', 'recover', 'dns-failures'), fc.nat(1e9), { noNullPrototype: true }),
     }),
   );

@@ -66,6 +66,8 @@ function wrongValue(path: Path, value: unknown, expected: string): Finding {
   if (unsupported !== undefined) return { path, at: 'value', message: unsupported, expected: '' };
   if (path.some((part) => /^pass/i.test(String(part))) && (typeof value === 'string' || typeof value === 'number'))
     return { path, at: 'value', message: 'a password does not belong in this file', expected };
+  // The URL of a chat is its password.
+  if (path.includes('receivers')) return { path, at: 'value', message: 'not valid', expected };
   if (expected.startsWith('a version') && (typeof value === 'string' || typeof value === 'number')) {
     const minor = /^v?(\d+\.\d+)$/i.exec(`${value}`)?.[1];
     const versions = minor === undefined ? undefined : versionsOfMinor(minor);

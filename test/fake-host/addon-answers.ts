@@ -1,8 +1,8 @@
 /** Simulates CoreDNS and kube-proxy in a fake cluster, and trivet's commands that read and change them. */
 
-import { addonWorkloads } from '../../src/components/addons/addon-workloads.ts';
-import { isPatched, patchedObject } from '../../src/components/addons/strategic-patch.ts';
 import { asObject } from '../../src/components/apply-difference.ts';
+import { addonWorkloads } from '../../src/components/kubeadm-addons/addon-workloads.ts';
+import { isPatched, patchedObject } from '../../src/components/kubeadm-addons/strategic-patch.ts';
 import type { JsonObject } from '../../src/model/cluster.ts';
 import type { RunResult } from '../../src/model/connection.ts';
 import { appliedManifest, type FakeCluster, readyNodes, serves } from './fake-cluster.ts';

@@ -20,6 +20,7 @@ import { kubeadmAnswers } from './kubeadm-answers.ts';
 import { kubectlAnswers } from './kubectl-answers.ts';
 import { leaveAnswers } from './leave-answers.ts';
 import { digest, pathsUnder } from './machine-state.ts';
+import { monitoringAnswers } from './monitoring-answers.ts';
 import { moveAnswers } from './move-answers.ts';
 import { settingsAnswers } from './settings-answers.ts';
 import { shellCondition } from './shell-condition.ts';
@@ -58,6 +59,7 @@ export function kubernetesMachine({
       leaveAnswers(cluster),
       etcdAnswers(cluster),
       balancerAnswers,
+      monitoringAnswers(cluster),
       smallScripts,
       network(cluster),
       debian,

@@ -4,6 +4,7 @@ import { phaseNames, type RunOperationResult, refuseUnknownPhases } from '../../
 import { type Cluster, isNodeLocal, reachableHosts } from '../../model/cluster.ts';
 import { Failure } from '../../model/failure.ts';
 import { replace, withBackup } from '../../operations/remove.ts';
+import type { AddonRequest } from '../../operations/up/addons.ts';
 import { decideUp, type UpOutcome } from '../../operations/up/decide.ts';
 import { up as operation } from '../../operations/up.ts';
 import { changeCluster, type Presentation, type Report, type RunOptions } from '../change-cluster.ts';
@@ -24,6 +25,7 @@ export interface UpOptions extends RunOptions {
   readonly joining?: readonly string[];
   /** Adds the cluster to the kubeconfig on this computer. Default false. */
   readonly kubeconfig?: boolean;
+  readonly addons?: AddonRequest;
 }
 
 export async function up(options: UpOptions): Promise<void> {
@@ -75,12 +77,12 @@ export async function renumberOthers(options: UpOptions, hosts: number): Promise
 
 /** Returns the number of hosts whose new addresses the next runs must apply. */
 export async function upOnce(options: UpOptions): Promise<number> {
-  const { drainTimeout: drainSeconds = 300, mayMoveEndpoint, joining } = options;
+  const { drainTimeout: drainSeconds = 300, mayMoveEndpoint, joining, addons } = options;
   const done = await changeCluster(options, {
     command: options.dryRun ? 'plan' : 'up',
     bundle: true,
     everyHost: true,
-    decide: (session) => decideUp(session, { drainSeconds, mayMoveEndpoint, joining }),
+    decide: (session) => decideUp(session, { drainSeconds, mayMoveEndpoint, joining, addons }),
     present: ({ outcome, ...decision }) =>
       outcome.kind === 'move' ? presentMove({ ...decision, outcome }, options) : present(decision.cluster, outcome),
     report: async ({ outcome, ...decision }, result, session) => {
@@ -129,9 +131,10 @@ function report(
   const idle = cluster.hosts.some(({ roles, adopted }) => adopted || roles.includes('worker'))
     ? []
     : ['no host has the role worker, so your pods cannot run yet: trivet join --worker IP, or write roles: [master, worker]'];
+  const addons = cluster.addonSteps?.install?.length ? ['the changed add-ons are ready; trivet addon list shows all'] : [];
   const summary = `${cluster.name}: ${changed === 0 ? 'nothing to change' : count(changed, 'change')} in ${seconds.toFixed(1)} s; ${where}`;
   return {
-    text: `${summary}\n${[...how, ...idle, ...left, ...former].map((line) => `  ${line}\n`).join('')}`,
+    text: `${summary}\n${[...addons, ...how, ...idle, ...left, ...former].map((line) => `  ${line}\n`).join('')}`,
     json: { cluster: cluster.name, changed, seconds, skipped, endpoint, ...direct, kubeconfig: kubectl?.kubeconfig, log },
   };
 }

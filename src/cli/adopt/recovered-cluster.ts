@@ -70,11 +70,16 @@ function movingNotes(record: MoveRecord): readonly string[] {
 }
 
 /** The kept file has their names only. */
-function missingFiles({ network: { podNetwork }, etcdOptions: etcd, kubernetes }: ClusterSpec): readonly string[] {
+function missingFiles({ network: { podNetwork }, etcdOptions: etcd, kubernetes, addons = [] }: ClusterSpec): readonly string[] {
   const files = [
     ...(podNetwork.kind === 'manifest' ? [podNetwork.path] : []),
     ...(etcd.kind === 'foreign' ? [etcd.caFile, etcd.certFile, etcd.keyFile] : []),
     ...kubernetes.files.map(({ source }) => source),
+    ...addons.flatMap(({ manifests = [], valuesFiles = [], chart, repository }) => [
+      ...manifests,
+      ...valuesFiles,
+      ...(chart && !repository ? [chart] : []),
+    ]),
   ];
   return files.length === 0 ? [] : [`it needs these files from the computer where it was written: ${files.join(', ')}`];
 }

@@ -34,10 +34,13 @@ export async function backupNow(options: BackupNowOptions): Promise<void> {
       screen.close();
       const { revision, keys, disk } = manifest;
       const from = disk === undefined ? '' : ` from the disk of ${disk.host}`;
+      const addons = cluster.addons
+        ? '  it has the objects of the add-ons, but not the contents of volumes or the measurements of Prometheus\n'
+        : '';
       await printResult(options.output, {
         data: { name, host: host.name, path, revision, keys, bytes: fileBytes, ...(disk && { disk: disk.host }) },
         text: () =>
-          `${name}: ${keys} objects${from}, rehearsed in a scratch etcd; ${size(fileBytes)}\n  on ${host.name}, and ${path}\n  it contains the keys of the cluster: keep it as safe as them\n`,
+          `${name}: ${keys} objects${from}, rehearsed in a scratch etcd; ${size(fileBytes)}\n  on ${host.name}, and ${path}\n  it contains the keys of the cluster: keep it as safe as them\n${addons}`,
       });
     });
   } finally {

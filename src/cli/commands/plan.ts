@@ -13,6 +13,6 @@ export const plan: Subcommand = {
       .addOption(flags.output())
       .action(async (options) => {
         const { up } = await import('../actions/up.ts');
-        await up({ ...options, dryRun: true, mayMoveEndpoint: true });
+        await up({ ...options, dryRun: true, addons: {}, mayMoveEndpoint: true });
       }),
 };

@@ -1,5 +1,6 @@
 /** Every subcommand of trivet, by the groups of `trivet --help` and in the order of a cluster's life. */
 
+import { addon } from './addon.ts';
 import { adopt } from './adopt.ts';
 import { backup } from './backup.ts';
 import { bundle } from './bundle.ts';
@@ -33,7 +34,7 @@ import { versions } from './versions.ts';
 
 export const subcommandGroups: Readonly<Record<string, readonly Subcommand[]>> = {
   Start: [init, adopt, up, status, kubeconfig],
-  Change: [plan, join, remove, replace, renumber, upgrade, endpoint, reset],
+  Change: [plan, addon, join, remove, replace, renumber, upgrade, endpoint, reset],
   'Keep safe': [doctor, certs, backup, restore],
   'Prove it': [drill, dashboard, lab],
   More: [schemes, explain, versions, support, render, bundle, care, completion],

@@ -16,6 +16,11 @@ export const up: Subcommand = {
       .action(async (options) => {
         const { upWithBundle } = await import('../actions/up.ts');
         const allPhases = options.from === undefined && options.only === undefined;
-        await upWithBundle({ ...options, mayMoveEndpoint: allPhases, kubeconfig: options.kubeconfig && options.only === undefined });
+        await upWithBundle({
+          ...options,
+          addons: {},
+          mayMoveEndpoint: allPhases,
+          kubeconfig: options.kubeconfig && options.only === undefined,
+        });
       }),
 };

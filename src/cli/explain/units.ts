@@ -21,6 +21,11 @@ export const units: Readonly<Record<string, UnitExplanation>> = {
     hosts: 'control-plane nodes with an etcd member, if there are several',
     stopped: 'If the etcd member of this host fails, clients stay connected to its apiserver, and get errors or no answer.',
   },
+  'trivet-approver.service': {
+    does: 'approves the serving certificates of known kubelets',
+    hosts: 'control-plane nodes, with the add-on metrics-server',
+    stopped: 'The other control-plane nodes approve them. Without any, a new kubelet serves no logs and no metrics.',
+  },
   'trivet-backup.service': {
     does: 'backs up etcd and the keys of the cluster',
     hosts: 'control-plane nodes, unless etcd is your own',
@@ -72,6 +77,11 @@ export const units: Readonly<Record<string, UnitExplanation>> = {
     does: 'prepares the kernel for the virtual server of the VIP',
     hosts: 'load balancers with LVS',
     stopped: 'Connections through this host fail while it holds the virtual IP.',
+  },
+  'trivet-metrics.service': {
+    does: 'serves the metrics of this host to Prometheus',
+    hosts: 'all hosts, with the add-on monitoring',
+    stopped: 'Prometheus takes this host and its components for dead, and sends alerts.',
   },
   'trivet-pod-routes.service': {
     does: 'routes to the pods of other nodes',

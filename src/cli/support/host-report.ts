@@ -76,6 +76,7 @@ export async function kubernetesReport(hosts: readonly Host[], connect: Connect,
   const argv = sections({
     events: `${kubectl} get events --all-namespaces --sort-by=.lastTimestamp | tail -n 1000`,
     objects: `${kubectl} get nodes --output=wide && ${kubectl} get pods --all-namespaces --output=wide`,
+    addons: `${kubectl} -n kube-system get configmaps -l trivet.dev/addon-record -o 'jsonpath={.items[*].data.record}'`,
   });
   for (const host of hosts) {
     const result = await connect(host, signal)
@@ -89,6 +90,9 @@ export async function kubernetesReport(hosts: readonly Host[], connect: Connect,
     return [
       { path: 'kubernetes/events.txt', about: 'events of all namespaces', text: `${read('events')}\n` },
       { path: 'kubernetes/objects.txt', about: 'nodes, and pods of all namespaces', text: `${read('objects')}\n` },
+      ...(read('addons') === ''
+        ? []
+        : [{ path: 'kubernetes/addons.txt', about: 'add-ons and their objects, without values', text: `${read('addons')}\n` }]),
     ];
   }
   return [];

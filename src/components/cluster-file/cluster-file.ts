@@ -28,9 +28,11 @@ export const clusterFile: Phase = {
   plan: async ({ cluster, host, read }) => {
     const { keptFile } = cluster;
     if (keptFile === undefined) return [];
-    // An adopted cluster keeps the file as soon as trivet has joined a control-plane node, or keeps its endpoint.
+    // An adopted cluster keeps the file as soon as trivet has joined a control-plane node, or keeps its endpoint or add-ons.
     const control = reachableHosts(cluster, masters(cluster));
-    const keeps = await Promise.all(control.map(async (one) => hasOwnRecords(cluster, one) || (await read(one, isKept))));
+    const keeps = await Promise.all(
+      control.map(async (one) => hasOwnRecords(cluster, one) || cluster.addons !== undefined || (await read(one, isKept))),
+    );
     const own = { ...cluster, hosts: control.filter((_, index) => keeps[index]) };
     if (!own.hosts.includes(host)) return [];
     const first = (await completedMaster(own, read)) ?? (await founder(own, read));

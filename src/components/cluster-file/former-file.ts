@@ -1,6 +1,7 @@
 /** The cluster file of the last complete run. It tells what was applied to objects that earlier releases have left without a record. */
 
 import { parse } from 'yaml';
+import type { Addon } from '../../model/addon.ts';
 import type { Cluster, DnsOptions } from '../../model/cluster.ts';
 import { type Fact, parseOnce, type ReadFact } from '../../model/fact.ts';
 import type { Host } from '../../model/host.ts';
@@ -16,16 +17,17 @@ export async function formerFile(cluster: Cluster, master: Host, read: ReadFact)
   const spec = await read(master, keptSpec);
   if (spec?.hosts === undefined) return undefined;
   const hosts = spec.hosts.map(({ name, roles, labels = {}, taints = [] }) => ({ ...master, name, roles, labels, taints }));
-  return { ...cluster, hosts, dns: spec.dns ?? cluster.dns, hadManifest: typeof spec.network?.cni === 'object' };
+  return { ...cluster, hosts, dns: spec.dns ?? cluster.dns, hadManifest: 'manifest' in Object(spec.network?.cni) };
 }
 
 interface KeptSpec {
   readonly hosts?: readonly (Pick<Host, 'name' | 'roles'> & Partial<Host>)[];
+  readonly addons?: readonly Addon[];
   readonly dns?: DnsOptions;
   readonly network?: { readonly cni?: unknown };
 }
 
-const keptSpec: Fact<KeptSpec | undefined> = {
+export const keptSpec: Fact<KeptSpec | undefined> = {
   name: 'former-file',
   lasting: true,
   argv: ['cat', clusterFilePath],

@@ -110,6 +110,7 @@ function isForMasters(file: BundleFile): boolean {
   const references = file.images ?? [];
   return (
     references.length > 0 &&
+    !file.path.includes('/addon-') &&
     references.every((reference) => /\/(kube-apiserver|kube-controller-manager|kube-scheduler|etcd):/.test(reference))
   );
 }

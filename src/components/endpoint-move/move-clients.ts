@@ -4,12 +4,12 @@ import { type Cluster, type JsonObject, masters, nodes } from '../../model/clust
 import type { Host } from '../../model/host.ts';
 import type { Phase } from '../../model/phase.ts';
 import type { Step } from '../../model/step.ts';
-import { addonWorkloads } from '../addons/addon-workloads.ts';
-import { restartSteps } from '../addons/restart-kube-proxy.ts';
 import { clusterTraces } from '../host/cluster-traces.ts';
 import { hostsBlock } from '../host/host.ts';
 import { hostsSteps } from '../host/hosts-steps.ts';
 import { completedMaster } from '../kubeadm/joining.ts';
+import { addonWorkloads } from '../kubeadm-addons/addon-workloads.ts';
+import { restartSteps } from '../kubeadm-addons/restart-kube-proxy.ts';
 import { type ShellParameters, shellProgram } from '../shell-program.ts';
 import { between, type EndpointMove, nameIn, portsLeft } from './endpoint-move.ts';
 

@@ -25,7 +25,7 @@ export interface HostIdentity {
 
 const programs = [
   ...['containerd', 'runc', 'kubelet', 'kubeadm', 'kubectl', 'etcd', 'etcdctl', 'ip', 'conntrack', 'iptables'],
-  ...['keepalived', 'haproxy', 'nginx', 'ipvsadm', 'nft', 'curl', 'socat'],
+  ...['keepalived', 'haproxy', 'nginx', 'ipvsadm', 'nft', 'curl', 'socat', 'openssl'],
 ];
 
 export const hostIdentity: Fact<HostIdentity> = {

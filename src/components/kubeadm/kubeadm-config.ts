@@ -1,5 +1,6 @@
 /** kubeadm's v1beta4 documents, as YAML. The user's configuration is merged over trivet's. */
 
+import { hasAddon } from '../../model/addon.ts';
 import type { Cluster, JsonObject } from '../../model/cluster.ts';
 import { masters } from '../../model/cluster.ts';
 import type { Host } from '../../model/host.ts';
@@ -199,6 +200,7 @@ function kubeletConfiguration(cluster: Cluster, { cgroupV1 }: KubeadmEnvironment
       kind: 'KubeletConfiguration',
       cgroupDriver: 'systemd',
       ...(cgroupV1 ? { failCgroupV1: false } : {}),
+      ...(hasAddon(cluster, 'metrics-server') ? { serverTLSBootstrap: true } : {}),
     },
     cluster.kubernetes.kubeadm.kubelet,
   );

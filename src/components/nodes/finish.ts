@@ -3,9 +3,9 @@
 import { isAdopted, masters } from '../../model/cluster.ts';
 import type { Phase } from '../../model/phase.ts';
 import type { Step } from '../../model/step.ts';
-import { dnsHandover } from '../addons/addons.ts';
 import { founder } from '../kubeadm/first-master.ts';
 import { completedMaster } from '../kubeadm/joining.ts';
+import { dnsHandover } from '../kubeadm-addons/addons.ts';
 import { readySteps } from './awaited-nodes.ts';
 import { dnsServes, joinedNodes } from './cluster-nodes.ts';
 import { labelsAndTaints } from './removed-labels.ts';

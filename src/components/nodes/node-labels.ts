@@ -4,8 +4,8 @@ import { chunks } from '../../model/chunks.ts';
 import { type Cluster, nodes, reachableHosts } from '../../model/cluster.ts';
 import type { Host, Taint } from '../../model/host.ts';
 import type { Step } from '../../model/step.ts';
-import { workerLabel } from '../addons/dns.ts';
 import { kubectl, kubectlArgv } from '../kubeadm/kubectl.ts';
+import { workerLabel } from '../kubeadm-addons/dns.ts';
 import { controlPlaneLabel } from './cluster-members.ts';
 import type { ClusterNode } from './cluster-nodes.ts';
 

@@ -1,7 +1,9 @@
 /** Phase: install the bundle's private root, or those of its Debian packages that a host lacks, without a network. */
 
+import { hasAddon } from '../../model/addon.ts';
 import type { BundledPackage, BundleFile } from '../../model/bundle.ts';
-import { nodes } from '../../model/cluster.ts';
+import { type Cluster, nodes } from '../../model/cluster.ts';
+import type { Host } from '../../model/host.ts';
 import type { Phase, PlanInput } from '../../model/phase.ts';
 import type { Step } from '../../model/step.ts';
 import { bundledPlugins } from '../binaries/bundled-plugins.ts';
@@ -35,13 +37,20 @@ export const packages: Phase = {
   },
 };
 
+/** Those that depend on the cluster file: of the scheme, and of add-ons. */
+export function optionalPackages(cluster: Cluster, host: Host): readonly string[] {
+  const monitoring = hasAddon(cluster, 'monitoring') ? ['nginx', 'curl', 'openssl'] : [];
+  const approver = hasAddon(cluster, 'metrics-server') && host.roles.includes('master') ? ['openssl'] : [];
+  return [...new Set([...cluster.scheme.packages(cluster, host), ...monitoring, ...approver])];
+}
+
 async function packageSteps(input: PlanInput): Promise<readonly Step[]> {
   const { cluster, host, read } = input;
   const bundle = cluster.openBundle;
   const byHand = cluster.network.podNetwork.kind === 'builtin' ? ofPodNetwork : [];
   const isNode = host.adopted !== true && nodes(cluster).includes(host);
   const ofKubernetes = host.adopted ? byHand : isNode ? everyNode : everyHost;
-  const always = [...ofKubernetes, ...cluster.scheme.packages(cluster, host)];
+  const always = [...ofKubernetes, ...optionalPackages(cluster, host)];
   // An adopted host may have another package manager.
   if (bundle === undefined || always.length === 0) return [];
   const [{ kind }, installed, runtime] = await Promise.all([

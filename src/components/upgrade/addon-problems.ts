@@ -5,7 +5,7 @@ import type { Cluster } from '../../model/cluster.ts';
 import type { ReadFact } from '../../model/fact.ts';
 import type { Host } from '../../model/host.ts';
 import { minorOf, versionsOfMinor } from '../../versions/versions.ts';
-import { addonWorkloads } from '../addons/addon-workloads.ts';
+import { addonWorkloads } from '../kubeadm-addons/addon-workloads.ts';
 import { addonImage } from './upgrade-addons.ts';
 
 /** `goal`: the last version of the upgrade. An image of the user stays: a warning, or an error if kube-proxy would be too old. */

@@ -3,12 +3,12 @@
 import type { Bundle } from '../../model/bundle.ts';
 import { hasHostedMember, type JsonObject, masters, nodes } from '../../model/cluster.ts';
 import type { Phase, PlanInput } from '../../model/phase.ts';
-import { addonWorkloads } from '../addons/addon-workloads.ts';
 import { asList, asObject } from '../apply-difference.ts';
 import { etcdUnit } from '../etcd/etcd-paths.ts';
 import { lines } from '../host/sections.ts';
 import { completedMaster } from '../kubeadm/joining.ts';
 import { upgradeRecord } from '../kubeadm/upgrade-record.ts';
+import { addonWorkloads } from '../kubeadm-addons/addon-workloads.ts';
 import { storedSettings } from '../settings/cluster-settings.ts';
 import { shellProgram } from '../shell-program.ts';
 import { storedPrereleases } from './cluster-use.ts';

@@ -1,7 +1,7 @@
 #!/bin/sh
 # Gives an addon the image of the next version, and waits until its pods run with it. If they do not, restores the former image and fails.
 # Arguments: --check, or nothing.
-# uses: addons/rollout.sh
+# uses: kubeadm-addons/rollout.sh
 set -u
 : "${target:?daemonset/kube-proxy}" "${container:?}" "${image:?}" "${former:?image of the former version}"
 

@@ -5,10 +5,10 @@ import type { Phase, PlanInput } from '../../model/phase.ts';
 import type { Step } from '../../model/step.ts';
 import { isOlder } from '../../versions/upgrade-path.ts';
 import { versionsOfMinor } from '../../versions/versions.ts';
-import { type AddonWorkload, addonWorkloads } from '../addons/addon-workloads.ts';
-import { rolloutSeconds, stall } from '../addons/restart-kube-proxy.ts';
 import { asList, asObject } from '../apply-difference.ts';
 import { completedMaster } from '../kubeadm/joining.ts';
+import { type AddonWorkload, addonWorkloads } from '../kubeadm-addons/addon-workloads.ts';
+import { rolloutSeconds, stall } from '../kubeadm-addons/restart-kube-proxy.ts';
 import { shellProgram } from '../shell-program.ts';
 
 /** After the apiservers, which it must not be newer than. */

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { dnsPatch } from '../../components/addons/dns.ts';
-import { patchedObject } from '../../components/addons/strategic-patch.ts';
+import { dnsPatch } from '../../components/kubeadm-addons/dns.ts';
+import { patchedObject } from '../../components/kubeadm-addons/strategic-patch.ts';
 import type { JsonObject } from '../../model/cluster.ts';
 import { drift } from './drift.ts';
 import { examinedCluster, found } from './examined.ts';

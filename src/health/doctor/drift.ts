@@ -1,11 +1,11 @@
 /** Subject: what was changed in the cluster by hand, and differs from the cluster file. trivet leaves it alone. */
 
 import { parse } from 'yaml';
-import { parseWorkloads } from '../../components/addons/addon-workloads.ts';
-import { dnsDrift, dnsRecord, kubeProxyPatch } from '../../components/addons/dns.ts';
-import { isPatched } from '../../components/addons/strategic-patch.ts';
 import { jsonLines, ownApiCurl, ownApiserver } from '../../components/kubeadm/api-curl.ts';
 import { kubectl } from '../../components/kubeadm/kubectl.ts';
+import { parseWorkloads } from '../../components/kubeadm-addons/addon-workloads.ts';
+import { dnsDrift, dnsRecord, kubeProxyPatch } from '../../components/kubeadm-addons/dns.ts';
+import { isPatched } from '../../components/kubeadm-addons/strategic-patch.ts';
 import { taintText } from '../../components/nodes/node-labels.ts';
 import { manifestPath } from '../../components/pod-network/network-manifest.ts';
 import type { Problem } from '../../model/check.ts';

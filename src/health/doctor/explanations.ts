@@ -11,6 +11,11 @@ export interface Explanation {
 
 /** Of the checks that status runs too. */
 const ofStatus: Readonly<Record<string, Explanation>> = {
+  'add-ons': {
+    means: 'An add-on cannot be applied, or does not work fully. The control plane does not depend on it.',
+    see: 'trivet addon list',
+  },
+  alerts: { means: 'Prometheus has sent this to the receivers of the cluster file.', see: 'trivet dashboard' },
   reachable: {
     means: 'The host is off or cut off, or SSH refuses the login. Nothing else there was examined.',
     see: 'ping -c 3 HOST; ssh HOST',

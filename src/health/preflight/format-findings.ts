@@ -13,7 +13,12 @@ export function formatFindings(findings: readonly Problem[]): readonly string[] 
 }
 
 function grouped(findings: readonly Problem[]): readonly (readonly Problem[])[] {
-  return [...Map.groupBy(findings, ({ check, message, remedy }) => `${check}\n${check === 'reachable' ? message : remedy}`).values()];
+  return [
+    ...Map.groupBy(
+      findings,
+      ({ check, message, remedy }) => `${check}\n${['reachable', 'add-ons'].includes(check) ? message : remedy}`,
+    ).values(),
+  ];
 }
 
 function line(group: readonly Problem[]): string {

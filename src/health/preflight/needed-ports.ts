@@ -1,5 +1,7 @@
 /** The TCP ports of other hosts that a host connects to. */
 
+import { gatePort } from '../../addons/monitoring/targets.ts';
+import { hasAddon } from '../../model/addon.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import type { Host } from '../../model/host.ts';
 import { isMaster, isNode } from './survey.ts';
@@ -31,5 +33,8 @@ function portsOf(cluster: Cluster, from: Host, to: Host): readonly number[] {
     ...(hasMember(to) && (isMaster(from) || hasMember(from)) ? [2379] : []),
     ...(hasMember(to) && hasMember(from) ? [2380] : []),
     ...(to.roles.includes('lb') && isNode(from) ? [cluster.endpoint.port] : []),
+    ...(isNode(from) && hasAddon(cluster, 'monitoring') ? [gatePort, ...(isNode(to) ? [19094] : [])] : []),
+    ...(isNode(from) && isNode(to) && hasAddon(cluster, 'metallb') ? [7946] : []),
+    ...(isNode(from) && !isMaster(from) && isNode(to) && hasAddon(cluster, 'metrics-server') ? [10250] : []),
   ];
 }

@@ -17,6 +17,7 @@ import { renumberedHosts } from '../renumbered-hosts.ts';
 import { type ReturningHost, returningHosts } from '../returning-hosts.ts';
 import { membershipAfterUp } from '../safe-membership.ts';
 import { up } from '../up.ts';
+import { type AddonRequest, withAddons } from './addons.ts';
 
 export interface UpRequest {
   /** How long evicting the pods of a host with a new address may take. */
@@ -25,6 +26,8 @@ export interface UpRequest {
   readonly mayMoveEndpoint?: boolean | undefined;
   /** Names of new hosts: they are not skipped if they cannot be reached. Default: none. */
   readonly joining?: readonly string[] | undefined;
+  /** Absent: the add-ons of a running cluster stay as they are, so that none of them can hold up a repair. */
+  readonly addons?: AddonRequest | undefined;
 }
 
 export interface UpOutcome {
@@ -38,7 +41,15 @@ export interface UpOutcome {
   readonly twofold: readonly string[];
 }
 
-export const decideUp = guarded(proposeUp, { preflight: true });
+export const decideUp = guarded(
+  async (site, request: UpRequest, read) => {
+    const proposal = await proposeUp(site, request, read);
+    return proposal.outcome.kind === 'up' && proposal.outcome.later.length === 0
+      ? withAddons(site, proposal, request.addons, read)
+      : proposal;
+  },
+  { preflight: true },
+);
 
 export async function proposeUp(given: Site, request: UpRequest, read: ReadFact): Promise<Guarded<UpOutcome | MoveOutcome>> {
   await refuseUnreachable(given, given.cluster.hosts, request.joining);

@@ -3,12 +3,15 @@
 import { runOperation } from '../../engine/run-operation.ts';
 import type { Bundle } from '../../model/bundle.ts';
 import type { Cluster, ClusterSpec } from '../../model/cluster.ts';
+import type { ReadFact } from '../../model/fact.ts';
 import { Failure } from '../../model/failure.ts';
 import type { Site } from '../decision.ts';
+import { withUnlistedAddons } from '../guard/unlisted-addons.ts';
 import { everyCheck, type Guarded, guarded } from '../guard.ts';
 import { refuse, runPreflight, warn } from '../preflight/run-preflight.ts';
 import { up } from '../up.ts';
 import { prepareUpgrade, rollback, rollbackParts, type UpgradeOptions, type UpgradePart, upgrade, upgradeParts } from '../upgrade.ts';
+import { addonProblems } from './addon-problems.ts';
 import { drainsOf } from './drains.ts';
 import { type PlannedUpgrade, planRollback, planUpgrade } from './plan-upgrade.ts';
 import { upgradeProblems } from './upgrade-problems.ts';
@@ -62,10 +65,13 @@ export const decideUpgrade = guarded(async (site, request: UpgradeRequest, read)
   const how = { bundles, drainSeconds, atOnce, backup: continues ? undefined : backupBefore('upgrading to', next) };
   const checked = await runPreflight({ ...site, cluster }, everyHost, read);
   if (!continues) {
-    const problems = await upgradeProblems({ cluster, bundles, allowRemovedApis }, read);
+    const problems = [
+      ...(await upgradeProblems({ cluster, bundles, allowRemovedApis }, read)),
+      ...(await addonProblems(cluster, bundles.at(-1), read)),
+    ];
     warn(site.emit, problems);
     refuse(problems);
-    if (run === 'first') await refusePendingChanges(site, given, from);
+    if (run === 'first') await refusePendingChanges(site, given, from, read);
   }
   const destroys = await drainsOf(
     { ...site, cluster: checked.cluster },
@@ -141,13 +147,18 @@ function backupBefore(what: string, version: string): UpgradeOptions['backup'] {
 }
 
 /** An upgrade would apply a part of them, and it would not be clear which change a component does not start with. */
-async function refusePendingChanges({ connect, signal, files }: Site, given: ClusterSpec, version: string): Promise<void> {
+async function refusePendingChanges(
+  { connect, signal, files, emit }: Site,
+  given: ClusterSpec,
+  version: string,
+  read: ReadFact,
+): Promise<void> {
   const bundle = await files.findBundle(version, given.bundle).catch(() => undefined);
   // Without it, up cannot run either.
   if (bundle === undefined) return;
   // Its content is only compared with the hosts.
   const spec = { ...given, kubernetes: { ...given.kubernetes, version }, bundle, bundleTrust: undefined };
-  const cluster = await files.bind(spec);
+  const cluster = await withUnlistedAddons(await files.bind(spec), read, emit);
   const { planned } = await runOperation({
     operation: up,
     cluster,

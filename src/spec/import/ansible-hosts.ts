@@ -112,7 +112,7 @@ export function unreadNotes(inventory: Inventory, hosts: readonly string[], opti
       else if (isTrue(variables[`${application}_enabled`]) || isTrue(variables[`${application}_install`])) installed.add(application);
     }
   }
-  const text = 'trivet installs no applications: install it with kubectl or helm once the cluster runs';
+  const text = 'add it to spec.addons, by name or as a chart: trivet explain spec.addons';
   return [...(installed.size === 0 ? [] : [{ settings: Array.from(installed), text }]), ...explain(Array.from(left), hints)];
 }
 

@@ -92,7 +92,7 @@ function readCluster(file: Settings, documents: readonly unknown[]): ForeignClus
       ...(plugin === undefined ? [] : [podNetworkNote('image', plugin)]),
       ...(others.length === 0
         ? []
-        : [{ settings: others, text: 'trivet installs no applications: install it with kubectl or helm once the cluster runs' }]),
+        : [{ settings: others, text: 'add it to spec.addons, by name or as a chart: trivet explain spec.addons' }]),
       ...kubeadm.notes,
       ...generated.map((document): Note => {
         const kind = String(record(document).kind);

@@ -5,7 +5,7 @@
 # - the SSH password: not stored here. Before trivet plan: read -rs TRIVET_PASSWD && export TRIVET_PASSWD
 # - CLUSTER_NETWORK calico: trivet brings its own pod network, for hosts on one network. To use calico, name a
 #   file with its manifests in spec.network.cni.manifest
-# - metricsserver: trivet installs no applications: install it with kubectl or helm once the cluster runs
+# - metricsserver: add it to spec.addons, by name or as a chart: trivet explain spec.addons
 # - PROXY_MODE: for another mode than nftables, add spec.kubernetes.kubeadm.kubeProxyConfiguration: {mode: …}
 # - MAX_PODS: add spec.kubernetes.kubeadm.kubeletConfiguration: {maxPods: …}
 # - ENABLE_CLUSTER_AUDIT: examples/audit-and-encryption.yaml shows how to do it

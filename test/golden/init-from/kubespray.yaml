@@ -12,7 +12,7 @@
 #   file with its manifests in spec.network.cni.manifest
 # - group bastion: trivet connects with OpenSSH: write a ProxyJump through this host into ~/.ssh/config
 # - node_taints: not all taints of gpu_1.rack1.example are KEY=VALUE:EFFECT: the others are left out
-# - metallb: trivet installs no applications: install it with kubectl or helm once the cluster runs
+# - metallb: add it to spec.addons, by name or as a chart: trivet explain spec.addons
 # - http_proxy: trivet does not configure proxies: set them on the hosts, for apt and containerd
 # - kube_proxy_mode: for another mode than nftables, add spec.kubernetes.kubeadm.kubeProxyConfiguration: {mode: …}
 # - kubelet_max_pods: raw kubeadm configuration belongs in spec.kubernetes.kubeadm: trivet explain

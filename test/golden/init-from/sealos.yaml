@@ -13,7 +13,7 @@
 # - the host 192.0.2.31:22: left out: its roles are registry, amd64, and trivet needs master or node
 # - image calico: trivet brings its own pod network, for hosts on one network. To use calico, name a file with its
 #   manifests in spec.network.cni.manifest
-# - labring/helm:v3.8.2: trivet installs no applications: install it with kubectl or helm once the cluster runs
+# - labring/helm:v3.8.2: add it to spec.addons, by name or as a chart: trivet explain spec.addons
 # - apiServer audit-policy-file: needs files on the hosts: name them in spec.kubernetes.files, and the arguments
 #   in spec.kubernetes.kubeadm.clusterConfiguration.apiServer.extraArgs, as in examples/audit-and-encryption.yaml
 # - spec.env: variables for the images of sealos: they have no meaning for trivet

@@ -4,7 +4,7 @@ import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { patchedObject } from '../../../src/components/addons/strategic-patch.ts';
+import { patchedObject } from '../../../src/components/kubeadm-addons/strategic-patch.ts';
 import type { Bundle } from '../../../src/model/bundle.ts';
 import type { Cluster, JsonObject } from '../../../src/model/cluster.ts';
 import { up } from '../../../src/operations/up.ts';

@@ -2,9 +2,9 @@
 
 import { describe, expect, test } from 'vitest';
 import { parseAllDocuments, stringify } from 'yaml';
-import { dnsObject, dnsPatch, dnsReplicas } from '../../../src/components/addons/dns.ts';
-import { isPatched } from '../../../src/components/addons/strategic-patch.ts';
 import { initDocuments } from '../../../src/components/kubeadm/kubeadm-config.ts';
+import { dnsObject, dnsPatch, dnsReplicas } from '../../../src/components/kubeadm-addons/dns.ts';
+import { isPatched } from '../../../src/components/kubeadm-addons/strategic-patch.ts';
 import type { DnsOptions } from '../../../src/model/cluster.ts';
 import { masters } from '../../../src/model/cluster.ts';
 import { expectGolden } from '../../contract/golden-file.ts';

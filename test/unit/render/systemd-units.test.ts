@@ -7,6 +7,7 @@ import { basename, dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { units as explanations, temporaryUnits, type UnitExplanation } from '../../../src/cli/explain/units.ts';
 import { containerdUnit } from '../../../src/components/containerd/containerd-unit.ts';
+import { hasAddon } from '../../../src/model/addon.ts';
 import { type Cluster, masters } from '../../../src/model/cluster.ts';
 import type { Host } from '../../../src/model/host.ts';
 import { reveal } from '../../../src/model/secret.ts';
@@ -67,6 +68,8 @@ describe('trivet explain and docs/reference/units.md', () => {
   /** The wording for hosts, and what it means. */
   const runsOn: Readonly<Record<string, (host: Host, cluster: Cluster) => boolean>> = {
     'control-plane nodes': isMaster,
+    'control-plane nodes, with the add-on metrics-server': (host, cluster) => isMaster(host) && hasAddon(cluster, 'metrics-server'),
+    'all hosts, with the add-on monitoring': (_, cluster) => hasAddon(cluster, 'monitoring'),
     'control-plane nodes, if there are several': (host, cluster) => isMaster(host) && masters(cluster).length > 1,
     'control-plane nodes and workers, with the built-in pod network': (host, { network }) =>
       isNode(host) && network.podNetwork.kind === 'builtin',

@@ -1,7 +1,7 @@
 /** Preflight check: DNS can start: CoreDNS forwards to the name servers of its host. */
 
-import { dnsHosts } from '../../../components/addons/dns.ts';
 import { isOwnServer } from '../../../components/host/name-servers.ts';
+import { dnsHosts } from '../../../components/kubeadm-addons/dns.ts';
 import type { Judge, Problem } from '../../../model/check.ts';
 import { isNode, type Survey } from '../survey.ts';
 

@@ -2,6 +2,7 @@
 
 import { pluginFiles } from '../../../components/binaries/bundled-plugins.ts';
 import { getsBundled } from '../../../components/containerd/bundled-containerd.ts';
+import { optionalPackages } from '../../../components/packages/packages.ts';
 import { getsTools } from '../../../components/tools/installed-tools.ts';
 import type { Judge, Problem } from '../../../model/check.ts';
 import { type Cluster, masters, nodes } from '../../../model/cluster.ts';
@@ -108,11 +109,11 @@ export function installCommand({ id: distribution, version }: SurveyedHost['iden
   return `apt-get install ${packages.join(' ')}`;
 }
 
-/** The packages of the scheme whose program is not installed. */
+/** The packages of the scheme and of add-ons whose program is not installed. */
 function missingPackages(cluster: Cluster, { host, identity, tools }: SurveyedHost): readonly string[] {
   if (getsTools(cluster, host, tools)) return [];
   const ofRuntime = needsRuntime(cluster, { host }) ? Object.keys(ofNodes) : [];
-  return cluster.scheme.packages(cluster, host).filter((name) => {
+  return optionalPackages(cluster, host).filter((name) => {
     if (ofRuntime.includes(name)) return false;
     const program = programOf[name];
     return program !== undefined && !identity.programs.has(program);
@@ -129,4 +130,5 @@ const programOf: Readonly<Record<string, string>> = {
   nftables: 'nft',
   curl: 'curl',
   socat: 'socat',
+  openssl: 'openssl',
 };

@@ -1,7 +1,7 @@
 #!/bin/sh
 # Waits for the pods of a changed addon, and then removes the marker of its restart. With "check": exits 0 if it has no marker.
 # Standard input: nothing, or two patches that restore the former settings, for the addon's ConfigMap and for the addon.
-# uses: addons/rollout.sh
+# uses: kubeadm-addons/rollout.sh
 set -u
 : "${target:?}" "${marker:?key of an annotation}"
 

@@ -30,7 +30,7 @@ function run(resolvConf: string, stored: string, ...args: readonly string[]) {
   writeFileSync(resolv ?? '', resolvConf);
   writeFileSync(have ?? '', stored);
   writeFileSync(written ?? '', '');
-  const program = shellProgram('components/addons/corefile.sh', { resolv_conf: resolvConfPath(resolv ?? '') });
+  const program = shellProgram('components/kubeadm-addons/corefile.sh', { resolv_conf: resolvConfPath(resolv ?? '') });
   const { status, stderr } = runProgram(program, args, {
     kubectl: `case " $*" in *' get '*) cat ${have} ;; *' create '*) cat > ${written} ;; *) cat > /dev/null ;; esac`,
   });

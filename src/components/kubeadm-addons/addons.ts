@@ -77,7 +77,7 @@ function schemeSteps({ scheme: { name, manifests = [] } }: Cluster, host: Host):
 /** Offline clusters often have no name server. kubeadm's Corefile forwards to one, and CoreDNS would not start. */
 function corefileStep({ kubernetes: { kubeadm } }: Cluster, host: Host): Step {
   const { resolvConf } = kubeadm.kubelet;
-  const program = shellProgram('components/addons/corefile.sh', {
+  const program = shellProgram('components/kubeadm-addons/corefile.sh', {
     resolv_conf: resolvConfPath(typeof resolvConf === 'string' ? resolvConf : ''),
   });
   return {

@@ -29,7 +29,7 @@ export function restartSteps(
 ): readonly Step[] {
   if (kubeProxy === undefined || (isPatched({ spec: kubeProxy.spec }, version) && !(marker in kubeProxy.annotations))) return [];
   const target = 'daemonset/kube-proxy';
-  const argv = ['sh', '-c', shellProgram('components/addons/restart-pods.sh', { target, marker, stall }), 'restart-pods'];
+  const argv = ['sh', '-c', shellProgram('components/kubeadm-addons/restart-pods.sh', { target, marker, stall }), 'restart-pods'];
   const patch = { metadata: { annotations: { [marker]: 'true' } }, ...version };
   return [
     patchStep(host, `${phase}/kube-proxy-pods`, 'restart kube-proxy, one node after another', target, patch),

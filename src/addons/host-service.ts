@@ -1,0 +1,63 @@
+/** A shell program that an add-on runs on hosts, as a unit with its files in a directory of its own. */
+
+import type { Host } from '../model/host.ts';
+import type { Secret } from '../model/secret.ts';
+import type { Step } from '../model/step.ts';
+
+export interface HostService {
+  /** Of its phase; the unit is trivet-NAME.service. */
+  readonly name: string;
+  readonly description: string;
+  readonly program: string;
+  /** By their names in /etc/trivet/NAME. Only root reads them. */
+  readonly files: Readonly<Record<string, string | Secret>>;
+}
+
+export function serviceSteps(host: Host, { name, description, program, files }: HostService): readonly Step[] {
+  const unit = `trivet-${name}.service`;
+  const directory = `/etc/trivet/${name}`;
+  const file = (id: string, path: string, content: string | Secret, mode: number): Step => ({
+    id: `${name}/${id}`,
+    host: host.name,
+    title: `write ${path}`,
+    action: { kind: 'file', path, content, mode, owner: 'root:root', restarts: unit },
+  });
+  const text = `# Written by trivet.
+[Unit]
+Description=trivet: ${description}
+After=network.target
+StartLimitIntervalSec=0
+
+[Service]
+ExecStart=/bin/sh ${directory}/run.sh
+WorkingDirectory=${directory}
+RuntimeDirectory=trivet-${name}
+Environment=HOME=/run/trivet-${name}
+Restart=always
+RestartSec=2
+NoNewPrivileges=yes
+ProtectSystem=full
+ProtectHome=yes
+PrivateTmp=yes
+
+[Install]
+WantedBy=multi-user.target
+`;
+  return [
+    ...Object.entries({ ...files, 'run.sh': program }).map(([id, content]) => file(id, `${directory}/${id}`, content, 0o600)),
+    file('unit', `/etc/systemd/system/${unit}`, text, 0o644),
+    { id: `${name}/service`, host: host.name, title: `run ${unit}`, action: { kind: 'service', unit, enabled: true, active: true } },
+  ];
+}
+
+/** For the phase remove-NAME. */
+export function serviceRemoval({ name: host }: Host, name: string, further: readonly string[]): readonly Step[] {
+  const unit = `trivet-${name}.service`;
+  const paths = [`/etc/systemd/system/${unit}`, `/etc/trivet/${name}`, ...further];
+  return [
+    { id: `remove-${name}/stop`, host, title: `stop ${unit}`, action: { kind: 'service', unit, enabled: false, active: false } },
+    ...paths.map(
+      (path, index): Step => ({ id: `remove-${name}/${index}`, host, title: `remove ${path}`, action: { kind: 'remove', path } }),
+    ),
+  ];
+}

@@ -1,0 +1,95 @@
+/** Asks the cluster about the objects of an add-on, with kubectl, which knows the URL of every kind. */
+
+import { hash } from 'node:crypto';
+import { gunzipSync } from 'node:zlib';
+import { kubectlArgv } from '../../components/kubeadm/kubectl.ts';
+import type { RunResult } from '../../model/connection.ts';
+import { Failure } from '../../model/failure.ts';
+import { fieldsOf } from '../../model/json.ts';
+import { Secret } from '../../model/secret.ts';
+import type { AddonInput } from '../named-addon.ts';
+import { type KubeObject, ownerKey, readObjects, referenceTo } from '../objects.ts';
+import type { AddonRecord } from '../records.ts';
+
+/** In a new cluster, every answer is empty. */
+export async function askKubectl(
+  { master, read }: AddonInput,
+  args: readonly string[],
+  objects: readonly KubeObject[] = [],
+): Promise<RunResult> {
+  if (master === undefined) return { code: 0, stdout: '', stderr: '' };
+  const stdin = objectsText(objects);
+  const name = `kubectl ${args.join(' ')} ${hash('sha256', stdin)}`;
+  return read(master, {
+    name,
+    argv: [...kubectlArgv, ...args],
+    stdin: new Secret(stdin),
+    secret: true,
+    timeoutSeconds: 180,
+    parse: (result) => result,
+  });
+}
+
+/** One after another: in a List, one unknown kind would hide the others. */
+export function objectsText(objects: readonly KubeObject[]): string {
+  return objects.map((object) => `${JSON.stringify(object)}\n`).join('');
+}
+
+/** `args`: of kubectl get. A kind that the cluster lacks has no objects. Throws KUBERNETES for any other error. */
+export async function getObjects(
+  input: AddonInput,
+  args: readonly string[],
+  objects?: readonly KubeObject[],
+): Promise<readonly KubeObject[]> {
+  const { code, stdout, stderr } = await askKubectl(input, ['get', '--ignore-not-found', '-o', 'json', ...args], objects);
+  const [error] = stderr.split('\n').filter((line) => !/no matches for kind|ensure CRDs are|^Warning|^[EW]\d{4} |^$/.test(line));
+  if (code !== 0 && (error !== undefined || stderr === ''))
+    throw new Failure('KUBERNETES', `the objects of an add-on cannot be read: ${error ?? `exit status ${code}`}`, {
+      remedy: 'trivet status',
+    });
+  if (stdout.trim() === '') return [];
+  const answer = JSON.parse(stdout);
+  return answer.kind === 'List' ? answer.items : [answer];
+}
+
+/** Those that exist, as the cluster has them. */
+export async function liveObjects(input: AddonInput, objects: readonly KubeObject[]): Promise<readonly KubeObject[]> {
+  return objects.length === 0 ? [] : getObjects(input, ['-f', '-'], objects.map(referenceTo));
+}
+
+/** As a chart sees them: GROUP/VERSION, and GROUP/VERSION/KIND. */
+export async function servedApis(input: AddonInput): Promise<readonly string[]> {
+  const [versions, kinds] = await Promise.all([askKubectl(input, ['api-versions']), askKubectl(input, ['api-resources', '--no-headers'])]);
+  const withKinds = [...kinds.stdout.matchAll(/(\S+) +(?:true|false) +(\w+)$/gm)].map(([, version, kind]) => `${version}/${kind}`);
+  return [...versions.stdout.split('\n').filter(Boolean), ...withKinds];
+}
+
+export function belongsTo({ name, kind, namespace }: Pick<AddonRecord, 'name' | 'kind' | 'namespace'>, live: KubeObject): boolean {
+  const marks = live.metadata.annotations ?? {};
+  if (kind !== 'chart') return marks[ownerKey] === name;
+  return marks['meta.helm.sh/release-name'] === name && marks['meta.helm.sh/release-namespace'] === namespace;
+}
+
+type Release = Pick<AddonRecord, 'name' | 'namespace'>;
+
+function revisionsOf(input: AddonInput, { name, namespace }: Release): Promise<readonly KubeObject[]> {
+  return getObjects(input, ['secrets', '-n', namespace, '-l', `owner=helm,name=${name},status!=superseded`]);
+}
+
+/** Whether Helm has a release of this name that is somebody else's. Helm passes the labels of a revision on to the next. */
+export async function isForeignRelease(input: AddonInput, release: Release): Promise<boolean> {
+  const revisions = await revisionsOf(input, release);
+  return revisions.length > 0 && revisions.every(({ metadata }) => metadata.labels?.[ownerKey] !== release.name);
+}
+
+/** What Helm counts to a release: the objects of its deployed revision, and of failed ones since. */
+export async function releasedObjects(input: AddonInput, release: Release): Promise<readonly KubeObject[]> {
+  const number = ({ metadata }: KubeObject) => Number(metadata.labels?.version);
+  const all = (await revisionsOf(input, release)).toSorted((one, other) => number(one) - number(other));
+  const deployed = all.findLastIndex(({ metadata }) => metadata.labels?.status === 'deployed');
+  const objects = all.slice(Math.max(0, deployed)).flatMap(({ data }) => {
+    const { manifest = '' } = JSON.parse(gunzipSync(Buffer.from(atob(String(fieldsOf(data).release)), 'base64')).toString());
+    return readObjects(manifest, `the release ${release.name}`, release.namespace);
+  });
+  return [...new Map(objects.map((object) => [JSON.stringify(referenceTo(object)), object])).values()];
+}

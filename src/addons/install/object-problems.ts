@@ -1,0 +1,58 @@
+/** Checks that the objects of an add-on are nobody else's, and that the cluster would accept them. */
+
+import type { Problem } from '../../model/check.ts';
+import { quote } from '../../model/quote.ts';
+import { type AddonInput, addonProblem } from '../named-addon.ts';
+import { definedApis, groupOf, type KubeObject, ownerKey, titleOf } from '../objects.ts';
+import type { AddonRecord } from '../records.ts';
+import { askKubectl, belongsTo, isForeignRelease } from './live-objects.ts';
+
+export async function ownerProblems(input: AddonInput, record: AddonRecord, live: readonly KubeObject[]): Promise<readonly Problem[]> {
+  const { name, kind, namespace } = record;
+  if (kind === 'chart' && (await isForeignRelease(input, record))) {
+    const remedy = `choose another name; or hand it over: kubectl -n ${namespace} label secret -l owner=helm,name=${name} ${ownerKey}=${name}`;
+    return [addonProblem('error', name, `Helm has a release ${namespace}/${name} that trivet did not install`, remedy)];
+  }
+  return live
+    .filter((object) => !belongsTo(record, object))
+    .map((object) => {
+      const { annotations, namespace: place, name: own } = object.metadata;
+      const [addon, release] = [annotations?.[ownerKey], annotations?.['meta.helm.sh/release-name']];
+      const owner = addon ? `the add-on ${addon}` : release ? `the Helm release ${release}` : 'someone else';
+      const type = [object.kind.toLowerCase(), groupOf(object)].filter(Boolean).join('.');
+      const annotate = quote(['kubectl', ...(place ? ['-n', place] : []), 'annotate', '--overwrite', type, own, `${ownerKey}=${name}`]);
+      const remedy =
+        kind === 'chart' ? 'remove it first, or change the values of the chart' : `remove it first, or hand it over: ${annotate}`;
+      return addonProblem('error', name, `${titleOf(object)} exists, and belongs to ${owner}`, remedy);
+    });
+}
+
+/**
+ * A dry run. It cannot try objects whose namespace or kind is still to come. `follows`: an earlier add-on of this run may define further
+ * kinds when it starts.
+ */
+export async function refusals(
+  input: AddonInput,
+  name: string,
+  objects: readonly KubeObject[],
+  follows: boolean,
+): Promise<readonly Problem[]> {
+  const args = ['apply', '--server-side', '--force-conflicts', '--field-manager=trivet', '--dry-run=server', '-o', 'name', '-f', '-'];
+  const { stderr } = await askKubectl(input, args, objects);
+  const defined = definedApis(objects);
+  return stderr.split(/\n(?![* ])/).flatMap((line) => {
+    const [, kind, version = ''] = /no matches for kind "(\w+)" in version "([^"]+)"/.exec(line) ?? [];
+    if (kind !== undefined) {
+      if (defined.includes(`${version}/${kind}`) || (follows && version.includes('.'))) return [];
+      const remedy = 'correct apiVersion or kind (kubectl api-resources), or list the add-on that defines it before this one';
+      return [addonProblem('error', name, `the cluster has no kind ${kind} in ${version}`, remedy)];
+    }
+    const absent = /namespaces "([^"]+)" not found/.exec(line)?.[1];
+    if (absent !== undefined && !follows && !objects.some((one) => one.kind === 'Namespace' && one.metadata.name === absent))
+      return [addonProblem('error', name, `there is no namespace ${absent}`, 'define it in the manifests, or name it as namespace')];
+    if (!/is invalid|typed patch object|denied (the )?request|too large|illegal base64/.test(line)) return [];
+    // The value may be a password.
+    const reason = line.replaceAll(/^Error from server[^:]*: |, got &.*/g, '').replaceAll(/\s+/g, ' ');
+    return [addonProblem('error', name, `the cluster refuses an object: ${reason.slice(0, 400)}`, 'correct its manifest')];
+  });
+}

@@ -1,0 +1,181 @@
+/** Decides which add-ons a run applies, and finds what would stop them. Changes nothing. */
+
+import { hash } from 'node:crypto';
+import { hostListeners } from '../../components/host/listeners.ts';
+import { type Addon, kindOf } from '../../model/addon.ts';
+import type { Problem } from '../../model/check.ts';
+import { reachableHosts } from '../../model/cluster.ts';
+import type { Emit } from '../../model/event.ts';
+import { Failure } from '../../model/failure.ts';
+import { fieldsOf, recordsOf } from '../../model/json.ts';
+import { plural } from '../../model/text.ts';
+import { findHelm } from '../helm.ts';
+import { type AddonInput, addonProblem } from '../named-addon.ts';
+import { definitionOf } from '../named-addons.ts';
+import { isSame, type KubeObject, ownerKey, referenceTo, titleOf } from '../objects.ts';
+import { openAddon } from '../open-addon.ts';
+import type { AddonRecord } from '../records.ts';
+import { heldData, isKeptByHelm, listed } from './held-data.ts';
+import { bundledImages, imageProblems } from './image-problems.ts';
+import { belongsTo, liveObjects, releasedObjects, servedApis } from './live-objects.ts';
+import { ownerProblems, refusals } from './object-problems.ts';
+import { type Installation, isHook } from './steps.ts';
+
+type PlanningInput = AddonInput & { readonly emit: Emit };
+
+export interface InstallPlan {
+  readonly installations: Installation[];
+  readonly problems: Problem[];
+  readonly destroys: string[];
+}
+
+/** `again`: add-ons that are applied although they have not changed. */
+export async function planInstall(input: PlanningInput, records: readonly AddonRecord[], again: readonly string[]): Promise<InstallPlan> {
+  const plan: InstallPlan = { installations: [], problems: [], destroys: [] };
+  for (const addon of input.cluster.addons ?? []) {
+    const former = records.find(({ name }) => name === addon.name);
+    await addTo(plan, input, { addon, former, isForced: again.includes(addon.name) }).catch((error: unknown) => {
+      if (!(error instanceof Failure) || error.code !== 'ADDON') throw error;
+      plan.problems.push(addonProblem('error', addon.name, error.message, error.remedy ?? ''));
+    });
+  }
+  return plan;
+}
+
+interface Wanted {
+  readonly addon: Addon;
+  readonly former: AddonRecord | undefined;
+  readonly isForced: boolean;
+}
+
+async function addTo(plan: InstallPlan, input: PlanningInput, { addon, former, isForced }: Wanted): Promise<void> {
+  const { openBundle, kubernetes } = input.cluster;
+  const { namespace, digest, render } = await openAddon(addon, () => findHelm(openBundle));
+  const [name, kind, inBundle] = [addon.name, kindOf(addon), bundledImages(openBundle)];
+  if (former?.applied === digest && !isForced) {
+    const lost = former.bundled.filter((image) => !inBundle.has(image));
+    const message = `the bundle no longer has ${listed(lost, 2)}, which new nodes need: trivet bundle create -f FILE`;
+    if (lost.length > 0) plan.problems.push(addonProblem('warning', name, message, ''));
+    return;
+  }
+  if (former !== undefined && (former.kind !== kind || former.namespace !== namespace)) {
+    throw new Failure(
+      'ADDON',
+      `it is installed (${former.kind}, in the namespace ${former.namespace}), and cannot change its kind or namespace`,
+      {
+        remedy: `give the new entry another name; or first: trivet addon remove ${name}`,
+      },
+    );
+  }
+  input.emit({ kind: 'progress', task: 'add-ons', message: `checking the add-on ${name}`, usualSeconds: 2 });
+  const earlier = plan.installations.flatMap(({ objects }) => objects);
+  const served = kind === 'chart' ? await servedApis(input) : [];
+  const {
+    images,
+    chart,
+    apis,
+    objects: rendered,
+  } = await render(kubernetes.version, [...served, ...plan.installations.flatMap((one) => one.apis)]);
+  const wanted = kind === 'chart' ? rendered : withNamespace(rendered, namespace).map((object) => marked(object, name));
+  const owner = { name, kind, namespace };
+  const before = kind === 'chart' ? await releasedObjects(input, owner) : (former?.objects ?? []);
+  const gone = before.filter((object) => !among(wanted, object));
+  const existing = await liveObjects(input, [...wanted, ...gone]);
+  // Add-ons may share a namespace, which stays as its owner has made it.
+  const foreign = [...existing.filter((object) => !belongsTo(owner, object)), ...earlier];
+  const objects = wanted.filter((object) => kind === 'chart' || object.kind !== 'Namespace' || !among(foreign, object));
+  const live = existing.filter((object) => among(objects, object));
+  const dropped = existing.filter((object) => among(gone, object) && (kind === 'chart' || belongsTo(owner, object)));
+  const record: AddonRecord = {
+    ...owner,
+    objects: [...objects.map(recorded), ...dropped.map((object) => ({ ...referenceTo(object), dropped: true }))],
+    bundled: [...new Set(images.map(({ image }) => image))].filter((image) => inBundle.has(image)),
+    worked: former?.worked ?? live.some(isHook),
+  };
+  // A Job may have completed a webhook that the failed attempt has deleted.
+  const lostHooks = former?.worked === false && objects.some(isHook);
+  const repeated = live.filter(
+    (object) => object.kind === 'Job' && (lostHooks || recordsOf(fieldsOf(object.status).conditions).some(({ type }) => type === 'Failed')),
+  );
+  const found = await Promise.all([
+    ownerProblems(input, record, [...live, ...dropped.filter((object) => !isKeptByHelm(object))]),
+    imageProblems(input, addon, images),
+    kind === 'chart'
+      ? []
+      : refusals(
+          input,
+          name,
+          objects.filter((object) => !among(repeated, object)),
+          earlier.length > 0,
+        ),
+    former === undefined ? portProblems(input, addon) : [],
+    definitionOf(addon)?.problems?.(addon, input) ?? [],
+  ]);
+  const twice = objects.filter(
+    (object, index) => among(earlier, object) || (object.kind !== 'Namespace' && among(objects.slice(0, index), object)),
+  );
+  plan.problems.push(
+    ...found.flat(),
+    ...twice.map((object) => addonProblem('error', name, `${titleOf(object)} is defined twice`, 'keep one of them')),
+  );
+  await noteDropped(plan, input, record, dropped);
+  const summary = former === undefined ? plural(objects.length, 'object') : changesSince(former, record, live);
+  plan.installations.push({ record, digest, objects, chart, summary, former, live, repeated, apis, seconds: addon.timeoutSeconds ?? 300 });
+}
+
+const among = (objects: readonly KubeObject[], object: KubeObject): boolean => objects.some((other) => isSame(object, other));
+
+function withNamespace(objects: readonly KubeObject[], name: string): readonly KubeObject[] {
+  const own = { apiVersion: 'v1', kind: 'Namespace', metadata: { name } };
+  return /^(default|kube-(system|public))$/.test(name) || among(objects, own) ? objects : [own, ...objects];
+}
+
+/** Also drops what kubectl get has added to an exported object. */
+function marked(object: KubeObject, addon: string): KubeObject {
+  const { resourceVersion: _, uid: __, managedFields: ___, ...metadata } = object.metadata;
+  return { ...object, metadata: { ...metadata, annotations: { ...metadata.annotations, [ownerKey]: addon } } };
+}
+
+/** Short enough to tell nothing about a password. */
+function recorded(object: KubeObject): KubeObject {
+  return { ...referenceTo(object), digest: hash('sha256', JSON.stringify(object)).slice(0, object.kind === 'Secret' ? 2 : 8) };
+}
+
+function changesSince(former: AddonRecord, { objects }: AddonRecord, live: readonly KubeObject[]): string {
+  const changes = objects.flatMap((object) => {
+    if (object.dropped) return [];
+    const title = `${object.kind} ${object.metadata.name}`;
+    if (!among(live, object)) return [`create ${title}`];
+    return former.objects.find((other) => isSame(object, other))?.digest === object.digest ? [] : [`change ${title}`];
+  });
+  return listed(changes, 6) || 'apply its objects again';
+}
+
+/** Helm deletes what a chart no longer has; trivet does not. */
+async function noteDropped(
+  plan: InstallPlan,
+  input: AddonInput,
+  { name, kind }: AddonRecord,
+  dropped: readonly KubeObject[],
+): Promise<void> {
+  for (const object of dropped) {
+    const stays = `${titleOf(object)} is no longer in its files, and stays until you delete it with kubectl`;
+    if (kind !== 'chart' || isKeptByHelm(object)) plan.problems.push(addonProblem('warning', name, stays, ''));
+    else plan.destroys.push(`${(await heldData(input, object, dropped)) ?? titleOf(object)}: the chart of ${name} no longer has it`);
+  }
+}
+
+/** An interrupted run may have started the nginx of monitoring. */
+async function portProblems({ cluster, read }: AddonInput, addon: Addon): Promise<readonly Problem[]> {
+  const ports = definitionOf(addon)?.ports;
+  if (ports === undefined) return [];
+  const each = reachableHosts(cluster, cluster.hosts).map(async (host) =>
+    (await read(host, hostListeners(ports)))
+      .filter(({ process }) => process !== 'nginx')
+      .map(({ port, process = 'another program' }) => ({
+        ...addonProblem('error', addon.name, `it needs port ${port}, which ${process} uses`, 'stop that program, or give it another port'),
+        host: host.name,
+      })),
+  );
+  return (await Promise.all(each)).flat();
+}

@@ -1,0 +1,60 @@
+/** Decides what the removal of an add-on deletes, and what stays. Changes nothing. */
+
+import { Failure } from '../../model/failure.ts';
+import type { AddonInput } from '../named-addon.ts';
+import { definitionOf } from '../named-addons.ts';
+import { type KubeObject, titleOf } from '../objects.ts';
+import type { AddonRecord } from '../records.ts';
+import { heldData, isForData, isKeptByHelm, lastingClaims, listed } from './held-data.ts';
+import { belongsTo, isForeignRelease, liveObjects, releasedObjects } from './live-objects.ts';
+import type { Removal } from './steps.ts';
+
+export interface RemovalPlan extends Removal {
+  readonly destroys: readonly string[];
+  readonly stays: readonly string[];
+}
+
+/** Without `deleteData`, data stay. Throws ADDON where they cannot. */
+export async function planRemoval(input: AddonInput, record: AddonRecord, deleteData: boolean): Promise<RemovalPlan> {
+  const { name, kind } = record;
+  if (kind === 'chart' && (await isForeignRelease(input, record)))
+    return {
+      record,
+      byHelm: false,
+      objects: [],
+      destroys: [],
+      stays: [`the Helm release ${name}, which someone else has installed since`],
+    };
+  // The user may have upgraded the release by hand, and Helm goes by its own copy.
+  const known = kind === 'chart' ? await releasedObjects(input, record) : record.objects;
+  const found = (
+    await liveObjects(
+      input,
+      known.filter((object) => !isKeptByHelm(object)),
+    )
+  ).filter((object) => kind === 'chart' || belongsTo(record, object));
+  const claims = (await Promise.all(found.map((object) => lastingClaims(input, object)))).flat();
+  const own = [...claims, ...found];
+  const data = new Map<KubeObject, string>();
+  for (const object of own) {
+    const held = await heldData(input, object, own);
+    if (held !== undefined) data.set(object, held);
+  }
+  const canStay = (object: KubeObject) => (kind === 'chart' ? claims.includes(object) : isForData(object));
+  const lost = [...data].filter(([object]) => deleteData || !canStay(object)).map(([, held]) => held);
+  if (lost.length > 0 && !deleteData) {
+    throw new Failure('ADDON', `removing ${name} would delete data; nothing was changed`, {
+      findings: lost,
+      remedy: `to delete them: trivet addon remove ${name} --delete-data${kind === 'chart' ? '; to keep them, annotate them in the chart with helm.sh/resource-policy: keep, and run trivet up first' : ''}`,
+    });
+  }
+  const plain = own.filter((object) => !data.has(object));
+  const further = (kind === 'named' && (await definitionOf({ name })?.destroys?.(input))) || [];
+  return {
+    record,
+    byHelm: kind === 'chart',
+    objects: (deleteData ? own : plain).filter((object) => kind !== 'chart' || claims.includes(object)),
+    destroys: [...(plain.length === 0 ? [] : [`of ${name}: ${listed(plain.toReversed().map(titleOf), 8)}`]), ...lost, ...further],
+    stays: [...(deleteData ? [] : data.values()), ...known.filter(isKeptByHelm).map(titleOf)],
+  };
+}

@@ -1,0 +1,117 @@
+/** The steps that apply or remove an add-on. They run on one control-plane node. */
+
+import { hash, randomUUID } from 'node:crypto';
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { kubectl } from '../../components/kubeadm/kubectl.ts';
+import { shellProgram } from '../../components/shell-program.ts';
+import { type Bundle, isHelm } from '../../model/bundle.ts';
+import { Secret } from '../../model/secret.ts';
+import type { ClusterStep, CommandAction } from '../../model/step.ts';
+import { findHelm } from '../helm.ts';
+import { groupOf, isDefinition, isWorkload, type KubeObject, referenceTo } from '../objects.ts';
+import type { Rendered } from '../open-addon.ts';
+import { type AddonRecord, recordObject } from '../records.ts';
+import { isForData, isKeptByHelm } from './held-data.ts';
+import { objectsText } from './live-objects.ts';
+
+export interface Installation {
+  readonly record: AddonRecord;
+  readonly digest: string;
+  readonly objects: readonly KubeObject[];
+  readonly chart: Rendered['chart'];
+  /** What changes. */
+  readonly summary: string;
+  readonly former: AddonRecord | undefined;
+  /** Those of its objects that exist. */
+  readonly live: readonly KubeObject[];
+  /** Jobs that are deleted first, to run again. */
+  readonly repeated: readonly KubeObject[];
+  readonly apis: Rendered['apis'];
+  /** To become ready. */
+  readonly seconds: number;
+}
+
+export interface Removal {
+  readonly record: AddonRecord;
+  readonly byHelm: boolean;
+  readonly objects: readonly KubeObject[];
+}
+
+const helm = '/opt/trivet/bin/helm';
+
+/** Without their pods, these make requests of others fail. */
+export const isHook = ({ kind }: KubeObject): boolean => /^(APIService|(Mutating|Validating)WebhookConfiguration)$/.test(kind);
+const isBase = (object: KubeObject): boolean => object.kind === 'Namespace' || isDefinition(object);
+const isAwaited = (object: KubeObject): boolean =>
+  isWorkload(object) || /^(batch\/v1 Job|v1 Pod|\S+ APIService)$/.test(`${object.apiVersion} ${object.kind}`);
+const references = (objects: readonly KubeObject[]): string => objectsText(objects.map(referenceTo));
+
+export function installStep({ record, digest, objects, chart, summary, former, live, repeated, seconds }: Installation): ClusterStep {
+  const { name, namespace } = record;
+  // The digest would not tell a repeated application from the former one.
+  const run = randomUUID();
+  const ready = recordObject({ ...record, worked: true, applied: digest }, run);
+  const holders = live.filter((object) => isForData(object) && !isKeptByHelm(object)).length;
+  const files = {
+    pending: objectsText([recordObject(record, 'pending')]),
+    ready: objectsText([ready]),
+    ...(chart === undefined
+      ? { first: objectsText(objects.filter(isBase)), second: objectsText(objects.filter((object) => !isBase(object))) }
+      : { 'chart.tgz': chart.archive, values: chart.values }),
+    repeated: references(repeated),
+    awaited: references(objects.filter(isAwaited)),
+    hooks: record.worked ? '' : references(objects.filter(isHook)),
+  };
+  return {
+    id: name,
+    title: `${former === undefined ? 'install' : 'update'} the add-on ${name} (${summary}), and wait until it is ready`,
+    action: {
+      ...program('apply-addon', { name, namespace, seconds, holders, resumes: former && !former.applied ? 'yes' : '' }, files),
+      check: ['sh', '-c', `${kubectl} -n kube-system get configmap ${ready.metadata.name} --show-labels | grep -qF ${run}`],
+      timeoutSeconds: 3 * seconds + 180,
+      hint: `correct the cause and run trivet up again, with a larger timeoutSeconds if it is only slow; or: trivet addon remove ${name}`,
+    },
+  };
+}
+
+/** Custom resources go first, while their controller can still finalize them. */
+export function removalStep({ record, byHelm, objects }: Removal): ClusterStep {
+  const { name, namespace } = record;
+  const isFirst = (object: KubeObject) => isHook(object) || (groupOf(object).includes('.') && !groupOf(object).endsWith('.k8s.io'));
+  const files = {
+    release: byHelm ? name : '',
+    first: references(objects.filter(isFirst)),
+    second: references(objects.filter((object) => !isFirst(object)).toReversed()),
+  };
+  return {
+    id: name,
+    title: `remove the add-on ${name}`,
+    action: {
+      ...program('remove-addon', { name, namespace }, files),
+      check: ['sh', '-c', `left=$(${kubectl} -n kube-system get configmap trivet-addon-${name} --ignore-not-found) && [ -z "$left" ]`],
+      timeoutSeconds: 420,
+      hint: `a finalizer, or a pod that uses a volume, may hold an object back: kubectl describe shows it. Then: trivet addon remove ${name}`,
+    },
+  };
+}
+
+/** None if the operator's Helm is no program for Linux: the node needs its own then. */
+export async function helmSteps(bundle: Bundle | undefined): Promise<readonly ClusterStep[]> {
+  const file = bundle?.manifest.files.find(isHelm);
+  const source = bundle === undefined || file === undefined ? await findHelm(undefined) : join(bundle.directory, file.path);
+  const content = await readFile(source);
+  if (content.toString('latin1', 1, 4) !== 'ELF') return [];
+  const action = { kind: 'upload', source, path: helm, sha256: hash('sha256', content), bytes: content.length, mode: 0o755 } as const;
+  return [{ id: 'upload.helm', title: `upload helm (${Math.round(content.length / 1e6)} MB)`, action }];
+}
+
+function program(
+  name: string,
+  parameters: Record<string, string | number>,
+  files: Record<string, string | Buffer | undefined>,
+): Pick<CommandAction, 'kind' | 'argv' | 'stdin' | 'once'> {
+  const lines = Object.entries(files).map(([file, content = '']) => `${file} ${Buffer.from(content).toString('base64')}.\n`);
+  const argv = ['sh', '-c', shellProgram(`addons/install/${name}.sh`, { ...parameters, helm }), name];
+  return { kind: 'command', argv, stdin: new Secret(lines.join('')), once: true };
+}

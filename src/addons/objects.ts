@@ -1,0 +1,117 @@
+/** The Kubernetes objects of add-ons: read from YAML as kubectl would, identified, and searched for images. */
+
+import { isMap, LineCounter, parseAllDocuments } from 'yaml';
+import * as z from 'zod';
+import { fullImageName } from '../model/addon.ts';
+import { Failure, messageOf } from '../model/failure.ts';
+import { fieldsOf, listOf, recordsOf } from '../model/json.ts';
+import { asKubectlReads } from '../model/yaml-style.ts';
+
+const name = z.string().regex(/^\P{Cc}+$/u);
+const texts = z.record(z.string(), z.string().nullable()).nullish();
+const objectSchema = z.looseObject({
+  apiVersion: z.string().regex(/^([a-z0-9.-]+\/)?\w+$/),
+  kind: z.string().regex(/^\w+$/),
+  metadata: z.looseObject({ name, namespace: z.string().nullish(), labels: texts, annotations: texts }),
+});
+
+export type KubeObject = z.infer<typeof objectSchema>;
+
+/** On each object that trivet has applied: the name of its add-on. On a release of Helm, a label. */
+export const ownerKey = 'trivet.dev/addon';
+
+/** Throws ADDON with the line, but without its text, which may be secret. */
+export function readDocuments(text: string, source: string): readonly { readonly place: string; readonly value: unknown }[] {
+  const lineCounter = new LineCounter();
+  return parseAllDocuments(text, { ...asKubectlReads, lineCounter, prettyErrors: false }).flatMap((document) => {
+    const [error] = [...document.errors, ...document.warnings.filter(({ code }) => code === 'TAG_RESOLVE_FAILED')];
+    const place = `${source}:${lineCounter.linePos(error?.pos[0] ?? document.contents?.range[0] ?? 0).line}`;
+    try {
+      if (error !== undefined) throw error;
+      const keys = isMap(document.contents) ? document.contents.items.map(({ key }) => String(key)) : [];
+      if (keys.indexOf('kind') !== keys.lastIndexOf('kind')) throw new Error('two objects have no line --- between them');
+      const value: unknown = JSON.parse(JSON.stringify(document.toJS()));
+      return value === null ? [] : [{ place, value }];
+    } catch (cause) {
+      throw new Failure('ADDON', `${place}: not valid YAML: ${messageOf(cause).replace(/[:\n].*/s, '')}`, {
+        remedy: 'correct it there or below; a text that begins with a sign such as * or ! needs quotes',
+      });
+    }
+  });
+}
+
+/** Unpacks lists. Gives `namespace` to each object without one; kubectl ignores it where it does not apply. Throws ADDON. */
+export function objectsIn(value: unknown, place: string, namespace: string): readonly KubeObject[] {
+  const { kind, items } = fieldsOf(value);
+  if (String(kind).endsWith('List') && items !== undefined)
+    return listOf(items).flatMap((item, index) => objectsIn(item, `${place}, item ${index + 1}`, namespace));
+  const { data, error } = objectSchema.safeParse(value);
+  if (data !== undefined) return [{ ...data, metadata: { ...data.metadata, namespace: data.metadata.namespace || namespace } }];
+  const field = error?.issues[0]?.path.join('.') || 'apiVersion';
+  throw new Failure('ADDON', `${place}: not a Kubernetes object: ${field} is missing, or is no valid text`, {
+    remedy: /kustomization/i.test(place)
+      ? 'name the result instead: kubectl kustomize DIRECTORY > FILE'
+      : 'correct it, and put numbers in quotes; if the file is no manifest, name the others one by one',
+  });
+}
+
+/** Only what identifies it. */
+export function referenceTo({ apiVersion, kind, metadata }: KubeObject): KubeObject {
+  return { apiVersion, kind, metadata: { name: metadata.name, namespace: metadata.namespace } };
+}
+
+export function groupOf({ apiVersion }: KubeObject): string {
+  return apiVersion.replace(/\/?[^/]*$/, '');
+}
+
+/** The cluster returns its own objects, such as a ClusterRole, without a namespace. */
+export function isSame(one: KubeObject, other: KubeObject): boolean {
+  const [first, second] = [one.metadata, other.metadata];
+  const samePlace = !first.namespace || !second.namespace || first.namespace === second.namespace;
+  return first.name === second.name && one.kind === other.kind && samePlace && groupOf(one) === groupOf(other);
+}
+
+/** `Deployment shop/web` */
+export function titleOf({ kind, metadata }: KubeObject): string {
+  return `${kind} ${metadata.namespace ? `${metadata.namespace}/` : ''}${metadata.name}`;
+}
+
+export function isWorkload(object: KubeObject): boolean {
+  return groupOf(object) === 'apps' && ['Deployment', 'DaemonSet', 'StatefulSet'].includes(object.kind);
+}
+
+export function isDefinition({ kind }: KubeObject): boolean {
+  return kind === 'CustomResourceDefinition';
+}
+
+/** What the definitions among the objects add to the API: GROUP/VERSION and GROUP/VERSION/KIND. */
+export function definedApis(objects: readonly KubeObject[]): readonly string[] {
+  return objects.filter(isDefinition).flatMap(({ spec }) => {
+    const { group, versions, names } = fieldsOf(spec);
+    return recordsOf(versions).flatMap((version) => [`${group}/${version.name}`, `${group}/${version.name}/${fieldsOf(names).kind}`]);
+  });
+}
+
+export interface UsedImage {
+  readonly image: string;
+  /** The kubelet asks the registry even if the node has the image. */
+  readonly always: boolean;
+}
+
+/** Of all containers at any depth, so also in pod templates of custom resources. */
+export function imagesIn(value: unknown): readonly UsedImage[] {
+  if (fieldsOf(fieldsOf(value).nodeSelector)['kubernetes.io/os'] === 'windows') return [];
+  return Object.entries(fieldsOf(value)).flatMap(([key, inner]) => {
+    if (key !== 'containers' && key !== 'initContainers') return imagesIn(inner);
+    return recordsOf(inner).flatMap(({ image, imagePullPolicy: policy }) => {
+      // Istio's webhook replaces auto.
+      if (typeof image !== 'string' || image === 'auto') return [];
+      const full = fullImageName(image);
+      return [{ image: full, always: policy ? policy === 'Always' : full.endsWith(':latest') }];
+    });
+  });
+}
+
+export function readObjects(text: string, source: string, namespace: string): readonly KubeObject[] {
+  return readDocuments(text, source).flatMap(({ place, value }) => objectsIn(value, place, namespace));
+}

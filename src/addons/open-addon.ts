@@ -1,0 +1,116 @@
+/** An entry of spec.addons → a digest of all that defines it, and its objects. Only a changed add-on is rendered. */
+
+import { hash } from 'node:crypto';
+import { relative } from 'node:path';
+import * as z from 'zod';
+import { hostScript } from '../local/host-script.ts';
+import { type Addon, fullImageName } from '../model/addon.ts';
+import { Failure } from '../model/failure.ts';
+import { fieldsOf } from '../model/json.ts';
+import { readFiles, readValues, textOf } from './addon-files.ts';
+import { type FindHelm, localChart, packedChart, runHelm } from './helm.ts';
+import type { NamedAddon } from './named-addon.ts';
+import { definitionOf } from './named-addons.ts';
+import { definedApis, imagesIn, type KubeObject, objectsIn, readDocuments, readObjects, type UsedImage } from './objects.ts';
+
+export interface OpenAddon {
+  readonly namespace: string;
+  /** The same on every computer that has the same files. */
+  readonly digest: string;
+  /** `apis`: GROUP/VERSION that the cluster has, beside those of Kubernetes. Throws ADDON. */
+  readonly render: (kubernetesVersion: string, apis: readonly string[]) => Promise<Rendered>;
+}
+
+export interface Rendered {
+  /** Of a chart: without hooks and its folder crds, which Helm does not count to the release. */
+  readonly objects: readonly KubeObject[];
+  readonly images: readonly UsedImage[];
+  /** What its definitions add to the API. */
+  readonly apis: readonly string[];
+  readonly chart?: { readonly archive: Buffer; readonly values: string };
+}
+
+type Source = Pick<OpenAddon, 'render'> & { readonly inputs: unknown };
+
+/** Throws ADDON if a file cannot be read. */
+export async function openAddon(addon: Addon, helm: FindHelm): Promise<OpenAddon> {
+  const definition = definitionOf(addon);
+  const namespace = definition?.namespace ?? addon.namespace ?? 'default';
+  const own = addon.chart === undefined ? manifests : chart;
+  const { inputs, render } = await (definition === undefined ? own(addon, namespace, helm) : named(addon, definition));
+  const further = (addon.images ?? []).map((image) => ({ image: fullImageName(image), always: false }));
+  return {
+    namespace,
+    digest: hash('sha256', JSON.stringify([namespace, inputs, further])).slice(0, 16),
+    render: (version, apis) => render(version, apis).then((rendered) => ({ ...rendered, images: [...rendered.images, ...further] })),
+  };
+}
+
+async function named(addon: Addon, { name, namespace, images, options = {}, secret = [], parameters }: NamedAddon): Promise<Source> {
+  const allowed = z.strictObject(Object.fromEntries(Object.entries(options).filter(([key]) => secret.includes(key))));
+  const { data, error } = allowed.safeParse(await readValues(addon));
+  const [issue] = error?.issues ?? [];
+  if (issue !== undefined) {
+    const problem =
+      issue.path.length === 0 ? `it may only have ${secret.join(', ')}` : `${issue.path.join('.')}: expected ${issue.message}`;
+    throw new Failure('ADDON', `${addon.valuesFiles?.join(', ')}: ${problem}`, { remedy: `trivet explain spec.addons.${secret[0]}` });
+  }
+  const references = Object.entries(images).map(([key, { reference }]): [string, string] => [key, reference]);
+  const values = new Map([...references, ...Object.entries(parameters?.({ ...data, ...addon }) ?? {})]);
+  const text = hostScript(`addons/${name}/objects.yaml`).replaceAll(/<<(\w+)>>/g, (_, key) => JSON.stringify(values.get(key)));
+  return {
+    inputs: text,
+    render: async () => ({
+      apis: [],
+      objects: readObjects(text, name, namespace),
+      images: references.map(([, image]) => ({ image, always: false })),
+    }),
+  };
+}
+
+async function manifests({ manifests: paths = [] }: Addon, namespace: string): Promise<Source> {
+  const files = (await readFiles(paths, /\.(ya?ml|json)$/i)).map((file) => ({ path: file.path, text: textOf(file) }));
+  return {
+    inputs: files.map(({ text }) => text),
+    render: async () => {
+      const objects = files.flatMap(({ path, text }) => readObjects(text, path, namespace));
+      if (objects.length > 0) return { objects, images: imagesIn(objects), apis: definedApis(objects) };
+      throw new Failure('ADDON', `there is no object in ${paths.join(', ')}`, {
+        remedy: 'name files with manifests, or a directory with .yaml or .json files',
+      });
+    },
+  };
+}
+
+async function chart(addon: Addon, namespace: string, helm: FindHelm): Promise<Source> {
+  const { name, chart: given = '', repository, version } = addon;
+  const values = JSON.stringify(await readValues(addon));
+  const files = repository === undefined ? await readFiles([given]) : undefined;
+  return {
+    inputs: [values, files?.map(({ path, content }) => [relative(given, path), hash('sha256', content)]) ?? [repository, given, version]],
+    render: async (kubernetesVersion, apis) => {
+      const path = await localChart(addon, helm);
+      const cluster = [
+        '--kube-version',
+        kubernetesVersion,
+        ...[...apis, ...(addon.apiVersions ?? [])].flatMap((api) => ['--api-versions', api]),
+      ];
+      const text = await runHelm(helm, {
+        args: ['template', name, path, '--namespace', namespace, '--skip-tests', '--values', '-', ...cluster],
+        stdin: values,
+        failure: 'the chart does not render',
+        remedy: `correct the chart or its values; helm template --debug ${path} shows more`,
+      });
+      const documents = readDocuments(text, 'the rendered chart');
+      const lasting = documents.filter(({ value }) => !('helm.sh/hook' in fieldsOf(fieldsOf(fieldsOf(value).metadata).annotations)));
+      const objects = lasting.flatMap(({ place, value }) => objectsIn(value, place, namespace));
+      const crds = await runHelm(helm, {
+        args: ['show', 'crds', path],
+        failure: 'its folder crds cannot be read',
+        remedy: `helm lint ${path}`,
+      });
+      const defined = definedApis([...objects, ...readObjects(crds, 'the folder crds', namespace)]);
+      return { objects, apis: defined, images: imagesIn(documents), chart: { archive: await packedChart(path, helm), values } };
+    },
+  };
+}

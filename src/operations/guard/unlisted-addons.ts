@@ -1,0 +1,34 @@
+/** An add-on stays when its line is missing, and so does what it needs of the hosts and the kubelets. */
+
+import { parse, stringify } from 'yaml';
+import { keptSpec } from '../../components/cluster-file/former-file.ts';
+import type { Addon } from '../../model/addon.ts';
+import { type Cluster, masters, reachableHosts } from '../../model/cluster.ts';
+import type { Emit } from '../../model/event.ts';
+import type { ReadFact } from '../../model/fact.ts';
+import { unlessUnreadable } from '../../model/failure.ts';
+import { yamlStyle } from '../../model/yaml-style.ts';
+
+/** Those that the last run had, and the cluster file has not. A host that was off then may still name a removed one. */
+export async function unlistedAddons(cluster: Cluster, read: ReadFact): Promise<readonly Addon[]> {
+  const found = await Promise.all(reachableHosts(cluster, masters(cluster)).map((host) => unlessUnreadable(read(host, keptSpec))));
+  const [first = [], ...others] = found.filter((spec) => spec !== undefined).map(({ addons = [] }) => addons);
+  const has = (addons: readonly Addon[], { name }: Addon) => addons.some((one) => one.name === name);
+  return first.filter((addon) => others.every((addons) => has(addons, addon)) && !has(cluster.addons ?? [], addon));
+}
+
+/** For a run that applies the cluster file. */
+export async function withUnlistedAddons(cluster: Cluster, read: ReadFact, emit: Emit, removed: readonly string[] = []): Promise<Cluster> {
+  if (cluster.keptFile === undefined) return cluster;
+  const unlisted = (await unlistedAddons(cluster, read)).filter(({ name }) => !removed.includes(name));
+  if (unlisted.length === 0) return cluster;
+  for (const { name } of unlisted)
+    emit({
+      kind: 'warning',
+      message: `the add-on ${name} is no longer in the cluster file, and stays; to remove it: trivet addon remove ${name}`,
+    });
+  const kept = parse(cluster.keptFile);
+  const spec = { ...kept.spec, addons: [...(kept.spec.addons ?? []), ...unlisted] };
+  const keptFile = `${cluster.keptFile.split('\n', 1)[0]}\n${stringify({ ...kept, spec }, yamlStyle)}`;
+  return { ...cluster, addons: [...(cluster.addons ?? []), ...unlisted], keptFile };
+}

@@ -1,0 +1,106 @@
+/** Adds to the decision of `up` what it does with add-ons: apply the changed ones, or remove some. */
+
+import { deleteDirectories, removeAddons } from '../../addons/install/phases.ts';
+import { planInstall } from '../../addons/install/plan-install.ts';
+import { planRemoval } from '../../addons/install/plan-removal.ts';
+import { helmSteps, installStep, removalStep } from '../../addons/install/steps.ts';
+import type { AddonInput } from '../../addons/named-addon.ts';
+import { definitionOf } from '../../addons/named-addons.ts';
+import { type AddonRecord, addonRecords } from '../../addons/records.ts';
+import { clusterFile } from '../../components/cluster-file/cluster-file.ts';
+import { completedMaster } from '../../components/kubeadm/joining.ts';
+import type { ReadFact } from '../../model/fact.ts';
+import { Failure, messageOf } from '../../model/failure.ts';
+import { parallel } from '../../model/operation.ts';
+import type { Site } from '../decision.ts';
+import { unlistedAddons } from '../guard/unlisted-addons.ts';
+import type { Guarded } from '../guard.ts';
+import { refuse, warn } from '../preflight/run-preflight.ts';
+
+export interface AddonRequest {
+  /** Applied although they have not changed. */
+  readonly again?: readonly string[];
+  /** The cluster file no longer has them; `listed`: those that it had. Other add-ons stay as they are. */
+  readonly remove?: { readonly names: readonly string[]; readonly listed: readonly string[]; readonly deleteData: boolean };
+}
+
+export async function withAddons<Outcome>(
+  { emit }: Site,
+  proposal: Guarded<Outcome>,
+  request: AddonRequest | undefined,
+  read: ReadFact,
+): Promise<Guarded<Outcome>> {
+  const { cluster, destroys = [] } = proposal;
+  const { again = [], remove } = request ?? {};
+  if (cluster.addons === undefined && remove === undefined) return proposal;
+  const master = await completedMaster(cluster, read);
+  if (request === undefined && master !== undefined) return proposal;
+  const input = { cluster, master, read };
+  if (remove !== undefined) return withRemoval(proposal, input, remove, emit);
+  let records: readonly AddonRecord[] = [];
+  try {
+    if (master !== undefined) records = await read(master, addonRecords);
+  } catch (error) {
+    // This run may be the one that repairs the endpoint.
+    if (!(error instanceof Failure) || error.code !== 'KUBERNETES_UNREACHABLE') throw error;
+    emit({ kind: 'warning', message: `${messageOf(error)}; run trivet up once more to apply them` });
+    return proposal;
+  }
+  const plan = await planInstall({ ...input, emit }, records, again);
+  warn(emit, plan.problems);
+  refuse(plan.problems, 'the add-ons cannot be applied');
+  const { podNetwork } = cluster.network;
+  const names = cluster.addons?.map(({ name }) => name) ?? [];
+  const first = podNetwork.kind === 'addon' ? names.slice(0, names.indexOf(podNetwork.name) + 1) : [];
+  const steps = async (isFirst: boolean) => {
+    const some = plan.installations.filter(({ record }) => first.includes(record.name) === isFirst);
+    return [...(some.some(({ chart }) => chart) ? await helmSteps(cluster.openBundle) : []), ...some.map(installStep)];
+  };
+  const addonSteps = { network: await steps(true), install: await steps(false) };
+  return { ...proposal, cluster: { ...cluster, addonSteps }, destroys: [...destroys, ...plan.destroys] };
+}
+
+/** The objects go first. `up` then takes back their settings, and what they had on the hosts goes before the cluster forgets them. */
+async function withRemoval<Outcome>(
+  proposal: Guarded<Outcome>,
+  input: AddonInput,
+  { names, listed, deleteData }: NonNullable<AddonRequest['remove']>,
+  emit: Site['emit'],
+): Promise<Guarded<Outcome>> {
+  const { cluster, master, read } = input;
+  const { operation, destroys = [] } = proposal;
+  if (master === undefined || operation === undefined) return { ...proposal, operation: undefined };
+  const [records, unlisted] = await Promise.all([read(master, addonRecords), unlistedAddons(cluster, read)]);
+  const unknown = names.find((name) => !listed.includes(name) && ![...records, ...unlisted].some((one) => one.name === name));
+  if (unknown !== undefined) throw new Failure('USAGE', `${cluster.name} has no add-on ${unknown}`, { remedy: 'trivet addon list' });
+  const installed = names.flatMap((name) => records.filter((record) => record.name === name));
+  const definitions = names.flatMap((name) => definitionOf(unlisted.find((one) => one.name === name) ?? { name }) ?? []);
+  const onHosts = definitions.flatMap(({ removal }) => removal ?? []);
+  const stored = definitions.flatMap(({ data }) => data ?? []);
+  const named = stored.map(({ what, directory }) => `${what} in ${directory}`);
+  const [absent] = cluster.skipped ?? [];
+  if (absent !== undefined && onHosts.length > 0) {
+    throw new Failure('ADDON', `${absent.name} cannot be reached, and would keep a part of the add-on; nothing was changed`, {
+      remedy: `run the same command again when it is back, or first: trivet remove ${absent.name}`,
+    });
+  }
+  const plans = await Promise.all(installed.map((record) => planRemoval(input, record, deleteData)));
+  for (const what of [...plans.flatMap(({ stays }) => stays), ...(deleteData ? [] : named)])
+    emit({ kind: 'warning', message: `stays until you delete it yourself: ${what}` });
+  const remove = [...(plans.some(({ byHelm }) => byHelm) ? await helmSteps(cluster.openBundle) : []), ...plans.map(removalStep)];
+  const stages = [
+    parallel(removeAddons),
+    ...operation.stages.toSpliced(
+      operation.stages.findIndex(({ phases }) => phases.includes(clusterFile)),
+      0,
+      parallel(...onHosts, deleteDirectories(deleteData ? stored.map(({ directory }) => directory) : [])),
+    ),
+  ];
+  return {
+    ...proposal,
+    operation: { ...operation, stages },
+    cluster: { ...cluster, addonSteps: { remove } },
+    removedAddons: names,
+    destroys: [...destroys, ...plans.flatMap((plan) => plan.destroys), ...(deleteData ? named : [])],
+  };
+}
