@@ -48,7 +48,7 @@ async function originOf(path: string): Promise<Origin | undefined> {
   return files.some(({ names = [] }) => names.includes('kubelet') && names.includes('kubeadm')) ? 'source' : 'release';
 }
 
-async function filesAt(path: string): Promise<readonly BundleFile[] | undefined> {
+export async function filesAt(path: string): Promise<readonly BundleFile[] | undefined> {
   const reading = path.endsWith('.tar') ? manifestOf(path) : readFile(join(path, manifestName), 'utf8');
   const text = await reading.catch(() => undefined);
   const parsed = text === undefined ? undefined : parseManifest(text);

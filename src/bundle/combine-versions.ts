@@ -55,7 +55,7 @@ function written(manifest: BundleManifest | CombinedManifest): string {
 }
 
 /** binaries/v1.35.12/kube → binaries/kube: as in a bundle of only this version. */
-function withPlainPaths({ manifest, files }: VersionFiles): VersionFiles {
+export function withPlainPaths({ manifest, files }: VersionFiles): VersionFiles {
   const folder = `/${manifest.kubernetesVersion}/`;
   return { manifest, files: files.map(({ file, source }) => ({ source, file: { ...file, path: file.path.replace(folder, '/') } })) };
 }

@@ -2,27 +2,36 @@
 
 import { mkdir } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
-import type { BundleManifest } from '../model/bundle.ts';
+import type { BundleManifest, BundleTrust } from '../model/bundle.ts';
 import type { Emit } from '../model/event.ts';
 import { Failure } from '../model/failure.ts';
 import type { Versions } from '../versions/minor-versions.ts';
 import { isOlder } from '../versions/upgrade-path.ts';
 import { defaultKubernetesVersion, versionsToBuild } from '../versions/versions.ts';
+import { type AddonContents, isOfAddons, withAddonFiles } from './addon-files.ts';
 import type { BuildContext } from './build-context.ts';
 import { withBuildLock } from './build-lock.ts';
 import { pauseImage } from './bundle-images.ts';
 import { buildLogPath, defaultBundlePath, defaultRelease, hostArchitecture, partsDirectory } from './bundle-paths.ts';
 import type { Part } from './cached-part.ts';
-import { chooseSources, type OriginChoice } from './choose-sources.ts';
-import { combineVersions, type VersionFiles } from './combine-versions.ts';
+import { chooseSources, filesAt, type OriginChoice } from './choose-sources.ts';
+import { combineVersions, type VersionFiles, withPlainPaths } from './combine-versions.ts';
 import { compiledFiles } from './compiled-files.ts';
 import { type DebFile, debFile, debianPackages, neededAmong } from './debian-packages.ts';
 import { hostTools } from './host-tools.ts';
 import { officialFiles } from './official/official-files.ts';
-import type { VerifiedDirectory } from './open-bundle.ts';
+import type { Sources } from './official/sources.ts';
+import { openContents, type VerifiedDirectory } from './open-bundle.ts';
 import { type SourceFile, sourceFile } from './source-file.ts';
 import { writeBundle } from './write-bundle.ts';
 import { isDiskFull } from './write-tar.ts';
+
+/** An existing bundle, of which the new one gets what it has for add-ons. `whole`: also its Kubernetes, so that no program changes. */
+interface Base {
+  readonly path: string;
+  readonly trust: BundleTrust | undefined;
+  readonly whole: boolean;
+}
 
 export interface CreateOptions extends OriginChoice {
   /** Minors (1.35) or their newest patches, or the versions of all parts; default: defaultKubernetesVersion. */
@@ -38,6 +47,9 @@ export interface CreateOptions extends OriginChoice {
    * would have to be compiled without a C compiler.
    */
   readonly containerd?: boolean;
+  /** Absent: nothing for add-ons. */
+  readonly contents?: AddonContents;
+  readonly base?: Base;
   readonly emit: Emit;
   readonly signal?: AbortSignal;
 }
@@ -47,38 +59,24 @@ export interface CreateOptions extends OriginChoice {
  * DISK_FULL or USAGE; finished parts stay in the cache.
  */
 export async function createBundle(options: CreateOptions): Promise<VerifiedDirectory> {
-  const { emit, signal, versions: wanted = [defaultKubernetesVersion], releases = [defaultRelease], refresh = '' } = options;
-  const resolved = wanted.map((one) => (typeof one === 'string' ? versionsToBuild(one) : one));
+  const { emit, signal, base, contents, versions: wanted = [defaultKubernetesVersion], releases = [defaultRelease] } = options;
+  const resolved = base?.whole ? [] : wanted.map((one) => (typeof one === 'string' ? versionsToBuild(one) : one));
   const versions = [...new Set(resolved)].sort((one, other) => (isOlder(one.kubernetes, other.kubernetes) ? -1 : 1));
   const names = versions.map(({ kubernetes }) => kubernetes).join('-');
   const output = resolve(options.output ?? defaultBundlePath(names, releases));
-  const architecture = hostArchitecture();
   const context: BuildContext = { parts: partsDirectory(), log: buildLogPath(), emit, signal };
   await mkdir(dirname(context.log), { recursive: true });
   return withBuildLock(context.parts, { emit, signal }, async () => {
-    const sources = await chooseSources(options, output, context);
-    const contents = { architecture, containerd: options.containerd, refresh };
-    const supplies = [];
-    for (const one of versions) {
-      const supply = await (sources === undefined ? compiledFiles(context, one, contents) : officialFiles(context, sources, one, contents));
-      supplies.push({ versions: one, supply });
-    }
-    const packages = new Map<string, Part>();
-    for (const release of releases) packages.set(release, await debianPackages(context, release, architecture, refresh));
-    const packaged: SourceFile[] = [...(await hostTools(context, architecture, refresh))];
-    for (const [release, part] of packages) packaged.push(...(await packageFiles(context, release, part)));
+    const sources = await chooseSources(options, base?.whole ? base.path : output, context);
+    const replaced = (await filesAt(output))?.some(isOfAddons) ? { path: output, trust: undefined, whole: false } : undefined;
+    const from = base ?? replaced;
+    const former = from === undefined ? [] : await baseFiles(context, from, output);
+    // Images from archives cannot be fetched again.
+    const carried = former.at(-1)?.files.filter(({ file }) => isOfAddons(file)) ?? [];
     const parts: VersionFiles[] = [];
-    for (const { versions: one, supply } of supplies) {
-      const files = [...(await supply()), ...packaged];
-      const manifest: BundleManifest = {
-        formatVersion: 1,
-        kubernetesVersion: one.kubernetes,
-        architecture,
-        etcdVersion: one.etcd,
-        pauseImage: pauseImage(one),
-        files: files.map(({ file }) => file),
-      };
-      parts.push({ manifest, files });
+    for (const { manifest, files } of base?.whole ? former : await clusterFiles(context, versions, sources, options)) {
+      const given = { sources, kubernetesVersion: manifest.kubernetesVersion, files: [...files, ...carried] };
+      parts.push({ manifest, files: contents === undefined ? given.files : await withAddonFiles(context, given, contents) });
     }
     return writeBundle(context, output, combineVersions(parts));
   }).catch((error: unknown) => {
@@ -88,6 +86,56 @@ export async function createBundle(options: CreateOptions): Promise<VerifiedDire
       cause: error,
     });
   });
+}
+
+/** What Kubernetes itself needs. */
+async function clusterFiles(
+  context: BuildContext,
+  versions: readonly Versions[],
+  sources: Sources | undefined,
+  options: CreateOptions,
+): Promise<readonly VersionFiles[]> {
+  const { releases = [defaultRelease], refresh = '' } = options;
+  const architecture = hostArchitecture();
+  const contents = { architecture, containerd: options.containerd, refresh };
+  const supplies = [];
+  for (const one of versions) {
+    const supply = await (sources === undefined ? compiledFiles(context, one, contents) : officialFiles(context, sources, one, contents));
+    supplies.push({ versions: one, supply });
+  }
+  const packages = new Map<string, Part>();
+  for (const release of releases) packages.set(release, await debianPackages(context, release, architecture, refresh));
+  const packaged: SourceFile[] = [...(await hostTools(context, architecture, refresh))];
+  for (const [release, part] of packages) packaged.push(...(await packageFiles(context, release, part)));
+  const parts: VersionFiles[] = [];
+  for (const { versions: one, supply } of supplies) {
+    const files = [...(await supply()), ...packaged];
+    const manifest: BundleManifest = {
+      formatVersion: 1,
+      kubernetesVersion: one.kubernetes,
+      architecture,
+      etcdVersion: one.etcd,
+      pauseImage: pauseImage(one),
+      files: files.map(({ file }) => file),
+    };
+    parts.push({ manifest, files });
+  }
+  return parts;
+}
+
+async function baseFiles({ emit }: BuildContext, { path, trust }: Base, output: string): Promise<readonly VersionFiles[]> {
+  if (trust !== undefined && path === output) {
+    throw new Failure('USAGE', `the cluster file accepts ${path} only with its digest or signature, which a change would break`, {
+      remedy: 'write another bundle with --output PATH; then sign it or take its digest, and name it in the cluster file',
+    });
+  }
+  const { directory, contents } = await openContents(path, { emit, trust });
+  const architecture = contents.versions[0]?.architecture;
+  if (architecture !== hostArchitecture())
+    throw new Failure('BUNDLE_BUILD', `${path} is for ${architecture}`, { remedy: `run this on a computer with ${architecture}` });
+  return contents.versions.map((manifest) =>
+    withPlainPaths({ manifest, files: manifest.files.map((file) => ({ file, source: join(directory, file.path) })) }),
+  );
 }
 
 async function packageFiles(context: BuildContext, release: string, part: Part): Promise<readonly SourceFile[]> {

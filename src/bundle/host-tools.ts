@@ -29,11 +29,13 @@ containerd   https://github.com/containerd/containerd
 runc         https://github.com/opencontainers/runc
 CNI plugins  https://github.com/containernetworking/plugins
 crictl       https://github.com/kubernetes-sigs/cri-tools
+Helm         https://github.com/helm/helm, if the bundle has it
 hello        trivet's src/bundle/modules; in a compiled bundle also pause
 
 runc contains glibc (https://sourceware.org/glibc) and libseccomp (https://github.com/seccomp/libseccomp): common-licenses/LGPL-2.1.
 The image of kube-proxy contains Debian's nftables and iptables, and their libraries: see the files of these names, and ORIGIN.
 Each file in the bundle's packages/ is Debian's, unchanged, and has its licence in usr/share/doc.
+The images in images/addon-* have licences of their own: see docs/addons.md of trivet.
 `;
 
 /** Returns the archive, and a static busybox that unpacks it on a host without tar. Another `refresh` downloads the packages again. */

@@ -47,6 +47,14 @@ export async function pushImages(path: string, { registry: address, emit, signal
       const sources = await imagesIn(context, join(directory, file.path), file, await mkdtemp(join(scratch, 'archive-')));
       for (const { reference, source } of sources) {
         if (pushed.has(reference)) continue;
+        if (reference.includes('@')) {
+          // The digest is usually that of an index for all processors, and the bundle has one of its images.
+          emit({
+            kind: 'warning',
+            message: `${reference} is named by a digest, and is not pushed; nodes import it, or: skopeo copy --all`,
+          });
+          continue;
+        }
         pushed.add(reference);
         const target = `${registry}/${pathOf(reference)}`;
         emit({ kind: 'progress', task: 'bundle', message: `pushing ${target} (${pushed.size} of ${references.size})` });

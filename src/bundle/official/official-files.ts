@@ -76,7 +76,7 @@ function binaries(part: Part): readonly SourceFile[] {
   return Object.keys(part.files).map((name) => sourceFile(part, name, { part: 'binary', path: `binaries/${name}`, names: [name] }));
 }
 
-async function copiedFile(
+export async function copiedFile(
   context: BuildContext,
   architecture: Architecture,
   name: string,

@@ -63,14 +63,17 @@ function remedyFor(reason: string, place: string): string {
 }
 
 /** skopeo also copies an image for another processor if the registry has only that one. */
-async function checkArchitecture(directory: string, place: string, architecture: Architecture): Promise<void> {
+export async function checkArchitecture(
+  directory: string,
+  place: string,
+  architecture: Architecture,
+  remedy = 'use another --registry or --mirror',
+): Promise<void> {
   const { config } = await imageManifest(directory);
   const text = await readFile(join(directory, config.digest.replace('sha256:', '')), 'utf8');
   const found = z.object({ architecture: z.string() }).parse(JSON.parse(text)).architecture;
   if (found === architecture) return;
-  throw new Failure('BUNDLE_BUILD', `${place} is an image for ${found}, not for ${architecture}`, {
-    remedy: 'use another --registry or --mirror',
-  });
+  throw new Failure('BUNDLE_BUILD', `${place} is an image for ${found}, not for ${architecture}`, { remedy });
 }
 
 const blob = z.object({ digest: z.string().regex(/^sha256:[0-9a-f]{64}$/) });

@@ -4,11 +4,12 @@ import type { BundleContents } from '../../model/bundle.ts';
 import { Failure } from '../../model/failure.ts';
 import { runtimeIn } from '../../versions/container-runtime.ts';
 import { defaultKubernetesVersion } from '../../versions/versions.ts';
+import type { AddonFlags } from '../bundle-addons.ts';
 import { interruptible } from '../interruptible.ts';
 import { printProgress, secondsSince } from '../print-progress.ts';
 import { type OutputFormat, printResult } from '../print-result.ts';
 
-export interface CreateFlags {
+export interface CreateFlags extends AddonFlags {
   readonly from?: string;
   readonly mirror?: string;
   readonly registry?: string;
@@ -45,7 +46,10 @@ async function create(flags: CreateFlags, signal: AbortSignal): Promise<void> {
   const { createBundle } = await import('../../bundle/create-bundle.ts');
   const started = performance.now();
   const versions = flags.kubernetes ?? (flags.version === undefined ? undefined : [flags.version]);
+  const rebuilds = [from, versions, flags.release, flags.containerd, flags.refresh].some((flag) => flag !== undefined);
+  const forAddons = await (await import('../bundle-addons.ts')).addonOptions(flags, rebuilds);
   const bundle = await createBundle({
+    ...forAddons,
     emit: printProgress(started),
     signal,
     ...(from !== undefined && { from }),
@@ -58,7 +62,7 @@ async function create(flags: CreateFlags, signal: AbortSignal): Promise<void> {
     ...(flags.refresh && { refresh: new Date().toISOString() }),
   });
   process.stderr.write(`${summary(bundle.contents)}, in ${secondsSince(started)} s\n`);
-  process.stdout.write(`${flags.output ?? bundle.directory}\n`);
+  process.stdout.write(`${flags.output ?? forAddons.output ?? bundle.directory}\n`);
 }
 
 async function merge(paths: readonly string[], output: string, signal: AbortSignal): Promise<void> {

@@ -1,0 +1,98 @@
+/** What a bundle has for add-ons: an archive for each of their images, and Helm. */
+
+import { existsSync } from 'node:fs';
+import { runnable } from '../addons/helm.ts';
+import { definitionOf } from '../addons/named-addons.ts';
+import { openAddon } from '../addons/open-addon.ts';
+import { type Addon, fullImageName, imagePattern } from '../model/addon.ts';
+import { type BundleFile, isHelm } from '../model/bundle.ts';
+import { Failure } from '../model/failure.ts';
+import { builtImage, goProgram } from './addon-programs.ts';
+import type { BuildContext } from './build-context.ts';
+import { type Architecture, hostArchitecture } from './bundle-paths.ts';
+import { sha256 } from './hash-file.ts';
+import { copiedFile } from './official/official-files.ts';
+import { officialProgram, type Release } from './official/official-programs.ts';
+import { archivedImages, type ImageOrigin, registryImage } from './official/other-images.ts';
+import type { Sources } from './official/sources.ts';
+import { imageFile, type SourceFile, sourceFile } from './source-file.ts';
+
+const helmVersion = 'v4.3.2';
+
+export interface AddonContents extends Pick<ImageOrigin, 'registries'> {
+  readonly addons: readonly Addon[];
+  /** Names of images, and paths of archives. */
+  readonly images: readonly string[];
+  /** Also without a chart. */
+  readonly helm: boolean;
+}
+
+export function isOfAddons(file: BundleFile): boolean {
+  return isHelm(file) || /^images\/(.*\/)?addon-/.test(file.path);
+}
+
+interface Base {
+  /** undefined: the bundle is compiled, and so are named add-ons. */
+  readonly sources: Sources | undefined;
+  readonly kubernetesVersion: string;
+  readonly files: readonly SourceFile[];
+}
+
+/** Returns the files of the base, and those that it lacks. An image in an archive replaces one of the same name. */
+export async function withAddonFiles(
+  context: BuildContext,
+  { sources, kubernetesVersion, files: given }: Base,
+  contents: AddonContents,
+): Promise<readonly SourceFile[]> {
+  const architecture = hostArchitecture();
+  const files = new Map(given.map((one) => [one.file.path, one]));
+  const add = (one: SourceFile) => files.set(one.file.path, one);
+  const archives = contents.images.filter((one) => existsSync(one) || !imagePattern.test(one) || /\.(tar|tgz|gz)$|^\./.test(one));
+  for (const path of archives)
+    for (const image of await archivedImages(context, path))
+      add(await copiedFile(context, architecture, fileName(image.reference), [image]));
+  const needsHelm = contents.helm || contents.addons.some(({ chart }) => chart !== undefined);
+  const helm = given.find(({ file }) => isHelm(file)) ?? (needsHelm ? await helmFile(context, sources) : undefined);
+  if (helm !== undefined) add(helm);
+  const wanted = contents.images.filter((one) => !archives.includes(one)).map(fullImageName);
+  const apis: string[] = [];
+  for (const addon of contents.addons) {
+    const { render } = await openAddon(addon, () => runnable(helm?.source ?? ''));
+    const rendered = await render(kubernetesVersion, apis);
+    apis.push(...rendered.apis);
+    wanted.push(...rendered.images.map(({ image }) => image));
+  }
+  const named = contents.addons.flatMap((addon) => Object.values(definitionOf(addon)?.images ?? {}));
+  for (const reference of wanted) {
+    if (!imagePattern.test(reference))
+      throw new Failure('ADDON', `${JSON.stringify(reference)} is not the name of an image`, {
+        remedy: 'correct it in the files of its add-on',
+      });
+    if ([...files.values()].some(({ file }) => file.images?.includes(reference))) continue;
+    const recipe = sources === undefined ? named.find((one) => one.reference === reference)?.source : undefined;
+    const name = fileName(reference);
+    if (recipe !== undefined) add(await imageFile(context, architecture, name, [await builtImage(context, reference, recipe)]));
+    else add(await copiedFile(context, architecture, name, [await registryImage(context, reference, { ...contents, sources })]));
+  }
+  return [...files.values()];
+}
+
+function fileName(reference: string): string {
+  return `addon-${reference
+    .replace(/.*\//, '')
+    .replace(/[:@].*/, '')
+    .slice(0, 40)}-${sha256(reference).slice(0, 8)}`;
+}
+
+export function helmRelease(architecture: Architecture): Release {
+  const path = `get.helm.sh/helm-${helmVersion}-linux-${architecture}.tar.gz`;
+  return { name: 'helm', path, checksum: `${path}.sha256sum`, programs: [`linux-${architecture}/helm`] };
+}
+
+async function helmFile(context: BuildContext, sources: Sources | undefined): Promise<SourceFile> {
+  const part = await (sources === undefined
+    ? goProgram(context, `helm.sh/helm/v4/cmd/helm@${helmVersion}`, ` -X helm.sh/helm/v4/internal/version.version=${helmVersion}`)
+    : officialProgram(context, sources, helmRelease(hostArchitecture())));
+  // Earlier releases link every program on every node.
+  return sourceFile(part, 'helm', { part: 'binary', path: 'binaries/helm', names: ['trivet-helm'] });
+}

@@ -1,0 +1,58 @@
+/** Builds Helm and the images of named add-ons without a registry: from Go modules, or from Debian's packages. */
+
+import { existsSync, globSync, readFileSync, statSync } from 'node:fs';
+import { mkdir, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { ImageSource } from '../addons/named-addon.ts';
+import { defaultKubernetesVersion, versionsToBuild } from '../versions/versions.ts';
+import type { BuildContext } from './build-context.ts';
+import { defaultRelease, hostArchitecture } from './bundle-paths.ts';
+import { cachedPart, type Part } from './cached-part.ts';
+import { goVersion, runGo } from './go-programs.ts';
+import type { Image } from './image-archive.ts';
+import { place, withProgramRoot, writeImageRoot } from './program-root.ts';
+import type { TarEntry } from './write-tar.ts';
+
+/** `program`: PACKAGE@VERSION. */
+export async function goProgram(context: BuildContext, program: string, linkerFlags = ''): Promise<Part> {
+  const name = program.replace(/.*\/|@.*/g, '');
+  const argv = ['install', '-v', '-trimpath', '-ldflags', `-s -w${linkerFlags}`, program];
+  return cachedPart(context.parts, name, [await goVersion(context, versionsToBuild(defaultKubernetesVersion)), argv], (directory) =>
+    runGo(context, { name, cwd: directory, usualSeconds: 180, argv, env: { GOBIN: directory } }),
+  );
+}
+
+export async function builtImage(context: BuildContext, reference: string, source: ImageSource): Promise<Image> {
+  const part = await ('go' in source ? goProgram(context, source.go) : debianRoot(context, source));
+  const entries = Object.keys(part.files).map(
+    (path): TarEntry => ({ kind: 'file', path: 'go' in source ? source.path : path, source: join(part.directory, path), mode: 0o755 }),
+  );
+  if (source.path === 'bin/busybox')
+    entries.push(...['sh', 'mkdir', 'rm'].map((name): TarEntry => ({ kind: 'link', path: `bin/${name}`, target: 'busybox' })));
+  return { references: [reference], layers: [{ name: 'root', entries }], entrypoint: [`/${source.path}`] };
+}
+
+/** With the program's licence, and the public CAs: receivers of alerts have certificates. */
+function debianRoot(context: BuildContext, source: Extract<ImageSource, { debian: string }>): Promise<Part> {
+  const { debian: name, program, path, files } = source;
+  const architecture = hostArchitecture();
+  return cachedPart(context.parts, `root-${name}`, [defaultRelease, architecture, JSON.stringify(source)], (directory) =>
+    withProgramRoot(context, { part: name, architecture, packages: [name, 'ca-certificates'] }, async (root) => {
+      if (name.endsWith('-static')) await place(root.program(program), join(directory, path));
+      else await writeImageRoot(root, directory, { [path]: root.program(program) });
+      const copy = async (file: string): Promise<void> => {
+        const from = join(root.directory, file);
+        if (!existsSync(from)) return;
+        if (statSync(from).isFile()) return place(from, join(directory, file));
+        for (const inner of globSync('*', { cwd: from })) await copy(join(file, inner));
+      };
+      for (const file of [`usr/share/doc/${name}/copyright`, ...(files === undefined ? [] : [files])]) await copy(file);
+      const authorities = globSync('usr/share/ca-certificates/*/*.crt', { cwd: root.directory }).sort();
+      await mkdir(join(directory, 'etc/ssl/certs'), { recursive: true });
+      await writeFile(
+        join(directory, 'etc/ssl/certs/ca-certificates.crt'),
+        authorities.map((file) => readFileSync(join(root.directory, file), 'utf8')).join('\n'),
+      );
+    }),
+  );
+}
