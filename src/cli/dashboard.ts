@@ -2,6 +2,8 @@
 
 import { join } from 'node:path';
 import { openConnections } from '../connection/open-connections.ts';
+import { batchingFactReader } from '../engine/fact-reader.ts';
+import { readVitals } from '../health/vitals.ts';
 import { stateDirectory } from '../local/directories.ts';
 import { openDashboard } from '../web/open-dashboard.ts';
 import { bindCluster } from './bind-cluster.ts';
@@ -43,6 +45,10 @@ export async function dashboard({ recordings, port, ...options }: DashboardOptio
       cluster: cluster.name,
       scheme: cluster.scheme.variant,
       status: () => readStatus(cluster, connections.connect),
+      vitals(before, { machines }) {
+        const hosts = cluster.hosts.filter((_, index) => machines[index]?.unreachable === undefined);
+        return readVitals({ cluster, hosts, read: batchingFactReader({ connect: connections.connect, signal: stop.signal }) }, before);
+      },
       recordings: recordings ?? join(stateDirectory(), 'recordings'),
       port: port ?? 0,
     });

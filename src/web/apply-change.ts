@@ -12,6 +12,8 @@ export function applyChange(view: View, change: Change): View {
       return change.view;
     case 'status':
       return { ...view, status: change.status };
+    case 'vitals':
+      return { ...view, vitals: change.vitals };
     case 'poll':
       return { ...view, poll: change.poll };
     case 'drill':

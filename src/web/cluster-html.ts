@@ -31,7 +31,9 @@ ${timeTools({ live: true })}
 <div><h3>Events</h3><ol id="events" class="events"></ol></div>
 </div>
 </section>
+<section id="vitals" aria-labelledby="vitals-title" hidden><h2 id="vitals-title">In the cluster</h2><ul class="cards"></ul></section>
 <section id="workers" aria-labelledby="workers-title" hidden><h2 id="workers-title">Workers</h2><ul class="tiles"></ul></section>
+<section id="load" aria-labelledby="load-title" hidden><h2 id="load-title">CPU and memory <small></small></h2><ul class="cards"></ul></section>
 <section id="recordings" aria-labelledby="recordings-title"><h2 id="recordings-title">Recordings</h2><p class="quiet">No recordings yet. Create one: trivet drill run</p><ul></ul></section>
 </main>`;
   return pageHtml({ title: `${view.cluster} – trivet`, body, data: { kind: 'view', view, nowMs: performance.now() }, policy });

@@ -10,6 +10,7 @@ import { timeOf } from '../drill/recording/recording.ts';
 import { judged } from '../drill/report/judged.ts';
 import { facts, headline } from '../drill/report/summary.ts';
 import type { ClusterStatus } from '../health/cluster-status.ts';
+import type { Vitals } from '../health/vitals.ts';
 import { Failure } from '../model/failure.ts';
 import { type Hub, openHub } from './event-stream.ts';
 import { followRecordings } from './follow-recording.ts';
@@ -25,6 +26,8 @@ export interface DashboardInput {
   readonly scheme: string;
   /** Reads the status from all hosts. A Failure is shown, and the next poll tries again. */
   readonly status: () => Promise<ClusterStatus>;
+  /** Reads what changes slowly, and continues the history in `before`. */
+  readonly vitals?: (before: Vitals | undefined, status: ClusterStatus) => Promise<Vitals>;
   /** Directory of the drills' recordings; may be missing. */
   readonly recordings: string;
   /** 0: a free one. */
@@ -113,7 +116,20 @@ function watchCluster(input: DashboardInput, hub: Hub, signal: AbortSignal): rea
       });
     },
   });
-  return [polling, following];
+  return [polling, following, keepVitals(input, hub, signal)];
+}
+
+/** The first two readings are close together: the load of a CPU is their difference. */
+async function keepVitals({ vitals: read }: DashboardInput, hub: Hub, signal: AbortSignal): Promise<void> {
+  while (read !== undefined && !signal.aborted) {
+    const { vitals: before, status } = hub.view();
+    try {
+      if (status !== undefined) hub.publish({ kind: 'vitals', vitals: await read(before, status) });
+    } catch (error) {
+      if (!signal.aborted && !(error instanceof Failure)) throw error;
+    }
+    await after(before === undefined ? 1000 : 10_000, undefined, { signal }).catch(() => undefined);
+  }
 }
 
 async function keepPolling(

@@ -4,6 +4,7 @@ import type { Chart, ChartMark, ChartState } from '../drill/report/chart.ts';
 import type { Fact } from '../drill/report/summary.ts';
 import type { Result } from '../drill/verdict.ts';
 import type { ClusterStatus } from '../health/cluster-status.ts';
+import type { Vitals } from '../health/vitals.ts';
 
 /** In the page itself. */
 export type PageData = { readonly kind: 'charts'; readonly charts: readonly Chart[] } | FullView;
@@ -20,6 +21,7 @@ export interface View {
   readonly scheme: string;
   /** undefined before the first status. */
   readonly status?: ClusterStatus;
+  readonly vitals?: Vitals;
   readonly poll: Poll;
   readonly drill?: DrillView;
   readonly recordings: readonly RecordingRow[];
@@ -110,6 +112,7 @@ export interface RecordingRow {
 export type Change =
   | FullView
   | { readonly kind: 'status'; readonly status: ClusterStatus }
+  | { readonly kind: 'vitals'; readonly vitals: Vitals }
   | { readonly kind: 'poll'; readonly poll: Poll }
   | { readonly kind: 'drill'; readonly drill: DrillView }
   | { readonly kind: 'more'; readonly more: DrillMore }

@@ -8,6 +8,7 @@ import { announce, newsOf } from './news.ts';
 import { showRecordings } from './recordings.ts';
 import { listen } from './stream.ts';
 import { showFreshness, showSummary } from './summary.ts';
+import { showVitals } from './vitals.ts';
 
 export function followCluster(initial: FullView): void {
   // The cookie has the token now: keep it out of the history and off shared screens.
@@ -32,11 +33,12 @@ export function followCluster(initial: FullView): void {
   /** Only what has changed. */
   function draw(): void {
     requested = false;
-    const { status, drill, poll, recordings, cluster } = view;
+    const { status, drill, poll, recordings, cluster, vitals } = view;
     if (drawn === undefined || status !== drawn.status) showSummary(status);
     if (status !== undefined && (status !== drawn?.status || drill !== drawn.drill)) showHosts(status, drill?.victims ?? {});
     if (drill !== undefined && drill !== drawn?.drill) showDrill(drill);
     if (recordings !== drawn?.recordings) showRecordings(recordings, cluster);
+    if (status && vitals && (status !== drawn?.status || vitals !== drawn.vitals)) showVitals(status, vitals);
     if (poll !== drawn?.poll) showAge();
     drawn = view;
   }
