@@ -18,6 +18,7 @@ export function drillPlanText(plan: DrillPlan): string {
     ['for', holdWords(plan)],
     ['undone', undoWords(plan)],
     ...(quorum === undefined ? [] : [['quorum', quorum]]),
+    ...(plan.status.alerts && plan.fault ? [['alerts', 'monitoring reports the fault to your receivers, as it would a real one']] : []),
   ];
   return `${drill.name}: ${drill.summary}\n${lines.map(([name = '', text = '']) => `  ${name.padEnd(7)} ${text}\n`).join('')}`;
 }

@@ -174,7 +174,7 @@ function refuseUnhealthy({ healthy, cluster, problems }: ClusterStatus): void {
 }
 
 function planOptions(options: DrillRunOptions): PlanOptions {
-  return { victim: options.victim, holdSeconds: options.hold, allowDowntime: allowsDowntime(options) };
+  return { victim: options.victim, holdSeconds: options.hold, allowDowntime: allowsDowntime(options), url: options.url };
 }
 
 function allowsDowntime({ allowDowntime, iMeanIt }: DrillRunOptions): boolean {

@@ -100,6 +100,18 @@ export function balancerMachine(view: DrillView): Choice {
   );
 }
 
+/** Chooses the node that answers for the address of the user's Service. */
+export function announcer({ cluster, status: { serviceAddresses }, url = '' }: DrillView): Choice {
+  if (serviceAddresses === undefined) return noHost('the cluster lacks the add-on metallb');
+  const found = serviceAddresses.find(({ address }) => address === URL.parse(url)?.hostname);
+  const known = serviceAddresses.map(({ address }) => address).join(', ') || 'none is announced';
+  return one(
+    cluster.hosts.find(({ name }) => name === found?.node),
+    `announces ${found?.address}`,
+    `it needs --url with the address of a LoadBalancer Service (${known})`,
+  );
+}
+
 export function etcdMachine(view: DrillView): Choice {
   const alone = etcdHosts(view.cluster).filter((host) => !host.roles.includes('master'));
   if (view.cluster.etcd.name !== 'hosted' || alone.length === 0) return noHost('etcd has no separate hosts');

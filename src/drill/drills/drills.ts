@@ -5,7 +5,7 @@ import type { Fault } from '../faults/fault.ts';
 import { faults } from '../faults/faults.ts';
 import { powerOff } from '../faults/power-faults.ts';
 import { applicationDrills } from './application-drills.ts';
-import { balancerMachine, etcdMachine, noHost, otherMaster, quorumOf, someWorker } from './choose-victims.ts';
+import { announcer, balancerMachine, etcdMachine, noHost, otherMaster, quorumOf, someWorker } from './choose-victims.ts';
 import { type Drill, drillOf } from './drill.ts';
 import type { Choice, DrillView } from './view.ts';
 
@@ -29,6 +29,13 @@ const otherPowerOffs: readonly Drill[] = [
     name: 'etcd-machine-power-off',
     summary: 'power off the host of the etcd leader, if etcd has separate hosts',
     choose: etcdMachine,
+  },
+  {
+    ...of(powerOff),
+    name: 'announcer-power-off',
+    summary: 'power off the node that announces the LoadBalancer address in --url',
+    holdSeconds: 30,
+    choose: announcer,
   },
   {
     ...of(powerOff),

@@ -10,6 +10,8 @@ export type DrillGroup = 'machine' | 'process' | 'network' | 'endpoint' | 'quoru
 export interface DrillView {
   readonly cluster: Cluster;
   readonly status: ClusterStatus;
+  /** Of the user's application. */
+  readonly url?: string | undefined;
 }
 
 /** `because` completes the sentence "m1, because it …": `holds the VIP`. */

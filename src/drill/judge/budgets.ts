@@ -36,7 +36,7 @@ export interface Done {
   readonly vipOwner: string | undefined;
 }
 
-type Judged = Pick<RecordingHeader, 'scheme' | 'profile' | 'machines'>;
+type Judged = Pick<RecordingHeader, 'scheme' | 'profile' | 'machines'> & { readonly drill?: string | undefined };
 
 /** Exercises in which no request may fail, as pods are terminated gracefully. */
 const gentle = /^(scale|rolling-update|node-drain)$/;
@@ -60,7 +60,8 @@ export function schemeBudgets(header: Judged, done: Done): ReadonlyMap<string, n
     ['reused-connection', patientMs],
     ['watch', patientMs],
     ['kubelet', patientMs],
-    ['application', slow ? patientMs : applicationMs],
+    // MetalLB's speakers take several seconds to declare one of them dead.
+    ['application', slow || header.drill === 'announcer-power-off' ? patientMs : applicationMs],
     ['dns', slow ? patientMs : applicationMs],
     ...(faults.some((name) => gentle.test(name)) ? [['application-failures', 0] as const] : []),
     ...(cutMs === undefined ? [] : [['watch-cut', cutMs] as const]),

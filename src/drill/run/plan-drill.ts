@@ -37,6 +37,7 @@ export interface PlanOptions {
   readonly holdSeconds: number | undefined;
   /** The user accepts that writes are refused meanwhile. */
   readonly allowDowntime: boolean;
+  readonly url?: string | undefined;
 }
 
 /** Time for clients to be served again after the hold, or after a fault that recovers by itself. */
@@ -64,7 +65,7 @@ export async function planDrill(
       remedy: unhealthyRemedy,
     });
   }
-  const { victims, because } = choose(drill, context, status, options.victim);
+  const { victims, because } = choose(drill, context, status, options);
   const fault = drill.act.kind === 'fault' ? drill.act.fault : drill.act.masterDown ? powerOff : undefined;
   const quorum = quorumLeft(drill, victims, { cluster, status });
   if (quorum?.kept === false && drill.expects !== 'no-writes') {
@@ -109,8 +110,13 @@ function moreSecondsOf({ act, expects }: Drill): number {
   return expects === 'no-writes' ? writesAgainSeconds : 0;
 }
 
-function choose(drill: Drill, { cluster }: Pick<DrillContext, 'cluster'>, status: ClusterStatus, named: string | undefined): Chosen {
-  const chosen = named === undefined ? drill.choose({ cluster, status }) : chosenByUser(drill, cluster, named);
+function choose(
+  drill: Drill,
+  { cluster }: Pick<DrillContext, 'cluster'>,
+  status: ClusterStatus,
+  { victim: named, url }: PlanOptions,
+): Chosen {
+  const chosen = named === undefined ? drill.choose({ cluster, status, url }) : chosenByUser(drill, cluster, named);
   if (!('notApplicable' in chosen)) return chosen;
   throw refused(drill, chosen.notApplicable, { remedy: 'list the drills for this cluster: trivet drill list -f FILE' });
 }
