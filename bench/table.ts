@@ -4,6 +4,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { packageRoot } from '../src/local/package-root.ts';
+import { addonsSchema, addonsTable } from './parts/addons-result.ts';
 import { bringUpSchema, bringUpTable } from './parts/bring-up-result.ts';
 import { careIdleSchema, careIdleTable } from './parts/care-idle-result.ts';
 import { careSchema } from './parts/care-result.ts';
@@ -45,6 +46,7 @@ const tables = {
   demo: (result: unknown) => demoTable(demoSchema.parse(result)),
   planning: (result: unknown) => planningTable(planningSchema.parse(result)),
   guard: (result: unknown) => guardTable(guardSchema.parse(result)),
+  addons: (result: unknown) => addonsTable(addonsSchema.parse(result)),
   tunnel: (result: unknown) => tunnelTable(tunnelSchema.parse(result)),
   'backup-alarm': (result: unknown) => alarmTable(alarmSchema.parse(result)),
   'large-etcd': (result: unknown) => largeEtcdTable(largeEtcdSchema.parse(result)),

@@ -12,6 +12,8 @@ import { type Lab, requireHost } from '../../src/lab/lab-file.ts';
 import { labUp } from '../../src/lab/lab-up.ts';
 import { defaultKubernetesVersion } from '../../src/versions/versions.ts';
 import { emit, expectNothingToChange, healthyStatus, outputOf, quick, trivetOk, vipHolders } from './on-lab.ts';
+import { addonLab, jobsOf } from './parts/addon-lab.ts';
+import { addonSuite } from './parts/addon-suite.ts';
 import { backupSuite } from './parts/backup-suite.ts';
 import { certsSuite } from './parts/certs-suite.ts';
 import { doctorSuite } from './parts/doctor-suite.ts';
@@ -52,6 +54,8 @@ async function createHosts(): Promise<Lab> {
   const os = ['bullseye', 'stripped', 'trixie', 'bookworm'];
   const made = await labUp({ name, shape: { masters: 3, workers: 1, etcd: 0, lb: 0, os, subnets: 2 }, bundle, emit });
   const document = parseDocument(await readFile(file, 'utf8'));
+  // Compiles Helm while no cluster needs the cores. The file names this bundle only when add-ons are tested.
+  await addonLab(name).bundle('--addon', 'monitoring', '--helm');
   document.setIn(['spec', 'kubernetes', 'version'], olderPatch);
   // More files that an interruption may leave incomplete. The README's cluster has the default.
   document.setIn(['spec', 'certificates'], 'copy');
@@ -135,6 +139,18 @@ if (quick)
     await expectOldNftToRead(name, ['w1']);
     await expectNothingToChange(file);
   });
+
+// test/matrix/addons.test.ts has the add-ons that must be compiled.
+step('addon add monitoring scrapes every host, and addon remove takes it away', async () => {
+  const { bundle, expectTargets } = addonLab(name);
+  await bundle('--addon', 'monitoring', '--helm');
+  await run('addon', 'add', 'monitoring');
+  await expectTargets('w1', jobsOf(3, 4));
+  await run('addon', 'remove', 'monitoring');
+  expect(await outputOf(name, 'w1', 'ls /var/lib/trivet-monitoring')).toContain('prometheus');
+  expect(await get('daemonsets -n trivet-monitoring', '{.items[*].metadata.name}')).toBe('');
+});
+addonSuite(name, step);
 
 test('no acknowledged write is lost', async () => {
   const acknowledged = (await clients?.stop()) ?? [];

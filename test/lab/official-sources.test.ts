@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { manifestOf } from '../../src/bundle/bundle-tar.ts';
 import { writeImageArchive } from '../../src/bundle/image-archive.ts';
+import { runLocal } from '../../src/local/run-local.ts';
 import { defaultKubernetesVersion, versionsToBuild } from '../../src/versions/versions.ts';
 import { trivet } from './on-lab.ts';
 import { type OfficialServers, officialServers } from './parts/official-servers.ts';
@@ -74,4 +75,31 @@ test('its images can be pushed to a registry, where they keep their digests', as
     const found = await fetch(`${registry}/v2/copy/${path}/manifests/${tag}`, { headers: { accept } });
     expect([reference, found.headers.get('docker-content-digest')]).toEqual([reference, digest]);
   }
+});
+
+test('Helm, and images from a registry and an archive, join the bundle of a cluster file, stay in it, and are pushed', async () => {
+  const registry = servers.flags.at(-1) ?? '';
+  const [file, saved, image] = [join(scratch, 'cluster.yaml'), join(scratch, 'saved.tar'), `example.invalid/pause:${pause}`];
+  await runLocal(['skopeo', 'copy', `docker-archive:${scratch}/images.tar`, `oci-archive:${saved}:example.invalid/saved:1`]);
+  writeFileSync(
+    join(scratch, 'pod.yaml'),
+    `{ apiVersion: v1, kind: Pod, metadata: { name: a }, spec: { containers: [{ image: "${image}" }] } }`,
+  );
+  const spec = {
+    bundle: output,
+    hosts: [{ name: 'm1', address: '198.51.100.1', roles: ['master'] }],
+    registries: [{ host: 'example.invalid', mirror: registry }],
+    addons: [{ name: 'own', manifests: ['pod.yaml'] }],
+  };
+  writeFileSync(file, JSON.stringify({ apiVersion: 'trivet.dev/v1alpha1', kind: 'Cluster', metadata: { name: 'a' }, spec }));
+  const files = async () => JSON.parse(await manifestOf(output)).files;
+  const expected = [...(await files()), { images: ['example.invalid/saved:1'] }, { path: 'binaries/helm' }, { images: [image] }];
+  expect(await trivet(['bundle', 'create', '-f', file, '--helm', '--image', saved, ...servers.flags], { env })).toMatchObject({
+    code: 0,
+    stdout: `${output}\n`,
+  });
+  expect(await files()).toMatchObject(expected);
+  expect([(await create()).code, await files()]).toMatchObject([0, expected]);
+  expect((await trivet(['bundle', 'push', `${registry}/more`, output], { env })).stdout).toContain('host: example.invalid');
+  expect(await (await fetch(`${registry}/v2/more/saved/tags/list`)).json()).toMatchObject({ tags: ['1'] });
 });

@@ -9,6 +9,7 @@ import { basename, dirname, join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { afterAll, expect, test, vi } from 'vitest';
 import { parse } from 'yaml';
+import { addonRecords } from '../../src/addons/records.ts';
 import { parseManifest } from '../../src/bundle/parse-manifest.ts';
 import { verifyBundle } from '../../src/bundle/verify-bundle.ts';
 import { readChanges } from '../../src/care/dataplane/host-changes.ts';
@@ -155,6 +156,13 @@ test.each(samples('settings.json'))('a host keeps a list of %s', (sample) => {
   const read = (text: string) => settingsOnHost({ name: 'kubelet', files: [] }).parse(asRecord(text)).recorded;
   expect(read(`[${textOf(sample)}]`)).toEqual([JSON.parse(textOf(sample))]);
   expect(() => read(later('{}'))).toThrow(expect.objectContaining(newer));
+});
+
+test.each(samples('addon.json'))('the record of an add-on, %s', (sample) => {
+  const read = (record: string) =>
+    addonRecords.parse({ code: 0, stdout: `${JSON.stringify({ items: [{ data: { record } }] })}\n==list listed\n`, stderr: '' });
+  expect({ formatVersion: 1, ...read(textOf(sample))[0] }).toEqual(JSON.parse(textOf(sample)));
+  expect(() => read(later(textOf(sample)))).toThrow(expect.objectContaining(newer));
 });
 
 test.each(samples('manifest.json'))('the manifest %s', (sample) => {

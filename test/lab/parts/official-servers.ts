@@ -5,6 +5,7 @@ import { linkSync, mkdirSync, writeFileSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { basename, dirname, join } from 'node:path';
+import { helmRelease } from '../../../src/bundle/addon-files.ts';
 import type { BuildContext } from '../../../src/bundle/build-context.ts';
 import { type Architecture, defaultRelease, hostArchitecture } from '../../../src/bundle/bundle-paths.ts';
 import { download } from '../../../src/bundle/debian-packages.ts';
@@ -49,6 +50,7 @@ export async function officialServers(scratch: string, content: Content): Promis
   for (const release of [
     ...releases(versionsToBuild(content.version ?? defaultKubernetesVersion), architecture),
     ...runtimeReleases(architecture),
+    helmRelease(architecture),
   ]) {
     const path = join(files, release.path);
     mkdirSync(dirname(path), { recursive: true });
@@ -56,7 +58,7 @@ export async function officialServers(scratch: string, content: Content): Promis
     else await pack(join(scratch, release.name), content, release.programs, path);
     // As each project publishes it: the hash alone, or as sha256sum prints it.
     const hash = sha256Of(path);
-    const isAlone = !['etcd', 'containerd', 'runc', 'cni-plugins'].includes(release.name);
+    const isAlone = !['etcd', 'containerd', 'runc', 'cni-plugins', 'helm'].includes(release.name);
     writeFileSync(join(files, release.checksum), isAlone ? hash : `${hash}  ${basename(path)}\n`);
   }
   const registry = await startRegistry(scratch, architecture);
