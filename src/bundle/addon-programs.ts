@@ -5,7 +5,7 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { ImageSource } from '../addons/named-addon.ts';
 import { defaultKubernetesVersion, versionsToBuild } from '../versions/versions.ts';
-import type { BuildContext } from './build-context.ts';
+import { type BuildContext, runBuildTool } from './build-context.ts';
 import { defaultRelease, hostArchitecture } from './bundle-paths.ts';
 import { cachedPart, type Part } from './cached-part.ts';
 import { goVersion, runGo } from './go-programs.ts';
@@ -27,9 +27,13 @@ export async function builtImage(context: BuildContext, reference: string, sourc
   const entries = Object.keys(part.files).map(
     (path): TarEntry => ({ kind: 'file', path: 'go' in source ? source.path : path, source: join(part.directory, path), mode: 0o755 }),
   );
-  if (source.path === 'bin/busybox')
-    entries.push(...['sh', 'mkdir', 'rm'].map((name): TarEntry => ({ kind: 'link', path: `bin/${name}`, target: 'busybox' })));
-  return { references: [reference], layers: [{ name: 'root', entries }], entrypoint: [`/${source.path}`] };
+  const image = { references: [reference], layers: [{ name: 'root', entries }] };
+  if (source.path !== 'bin/busybox') return { ...image, entrypoint: [`/${source.path}`] };
+  // Pods of users may name this image too.
+  const applets = (await runBuildTool(context, [join(part.directory, source.path), '--list'], { remedy: 'see the log' })).split('\n');
+  for (const name of applets) if (name !== '' && name !== 'busybox') entries.push({ kind: 'link', path: `bin/${name}`, target: 'busybox' });
+  entries.push({ kind: 'directory', path: 'tmp', mode: 0o1777 });
+  return image;
 }
 
 /** With the program's licence, and the public CAs: receivers of alerts have certificates. */

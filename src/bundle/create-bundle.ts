@@ -129,7 +129,14 @@ async function baseFiles({ emit }: BuildContext, { path, trust }: Base, output: 
       remedy: 'write another bundle with --output PATH; then sign it or take its digest, and name it in the cluster file',
     });
   }
-  const { directory, contents } = await openContents(path, { emit, trust });
+  const { directory, contents } = await openContents(path, { emit, trust }).catch((cause: unknown) => {
+    if (!(cause instanceof Failure) || cause.code !== 'BUNDLE') throw cause;
+    throw new Failure('BUNDLE', cause.message, {
+      findings: cause.findings,
+      remedy: `move ${path} away, and run the same command again, with each --image that it had`,
+      cause,
+    });
+  });
   const architecture = contents.versions[0]?.architecture;
   if (architecture !== hostArchitecture())
     throw new Failure('BUNDLE_BUILD', `${path} is for ${architecture}`, { remedy: `run this on a computer with ${architecture}` });
