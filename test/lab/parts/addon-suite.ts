@@ -33,17 +33,19 @@ export function addonSuite(name: string, step: (what: string, work: () => Promis
   const { file, run, kubectl, write, refusal, set } = addonLab(name);
   const helm = (args: string) => outputOf(name, 'm1', `/opt/trivet/bin/helm --kubeconfig /etc/kubernetes/admin.conf -n greeter ${args}`);
 
-  step('a chart is installed by Helm, updated when its values change, and removed only with its volume named', async () => {
+  step('a chart is installed by Helm, and removed only with its volume named', async () => {
     const add = ['addon', 'add', 'greeter', '--chart', join(charts, 'greeter'), '-n', 'greeter'];
     const password = `s3cr3t-${Date.now()} '$(x)" 密码`;
     expect(await refusal(...add)).toMatch(/does not render.*set a password/);
     await run(...add, '--values', write('values.json', JSON.stringify({ password })));
     expect(await kubectl(`-n greeter get secret greeter -o 'jsonpath={.data.password}' | base64 -d`)).toBe(password);
-    write('values.json', JSON.stringify({ password, image: 'trivet.dev/hello:v2' }));
-    expect(await trivetOk('plan', '-f', file)).toContain('update the add-on greeter (change Deployment greeter)');
-    await run('up');
-    expect(await run('up')).toContain('nothing to change');
-    expect(JSON.parse(await helm('list -o json'))).toMatchObject([{ name: 'greeter', revision: '2', status: 'deployed' }]);
+    if (!quick) {
+      write('values.json', JSON.stringify({ password, image: 'trivet.dev/hello:v2' }));
+      expect(await trivetOk('plan', '-f', file)).toContain('update the add-on greeter (change Deployment greeter)');
+      await run('up');
+      expect(await run('up')).toContain('nothing to change');
+    }
+    expect(JSON.parse(await helm('list -o json'))).toMatchObject([{ name: 'greeter', revision: quick ? '1' : '2', status: 'deployed' }]);
     expect((await onHost(name, 'm1', 'grep -rls s3cr3t /var/log/trivet /var/lib/trivet /run/trivet')).stdout).toBe('');
     expect(await refusal('addon', 'remove', 'greeter')).toContain('PersistentVolumeClaim greeter/greeter');
     const { destroys } = JSON.parse(await run('addon', 'remove', 'greeter', '--delete-data', '-o', 'json'));
