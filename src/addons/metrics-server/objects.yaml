@@ -39,7 +39,8 @@ spec:
       priorityClassName: system-cluster-critical
       nodeSelector: { kubernetes.io/os: linux }
       tolerations: [{ key: node-role.kubernetes.io/control-plane, operator: Exists }]
-      topologySpreadConstraints: [{ topologyKey: kubernetes.io/hostname, maxSkew: 1, whenUnsatisfiable: ScheduleAnyway, labelSelector: *pods }]
+      topologySpreadConstraints:
+        [{ topologyKey: kubernetes.io/hostname, maxSkew: 1, whenUnsatisfiable: ScheduleAnyway, labelSelector: *pods }]
       securityContext: { runAsNonRoot: true, runAsUser: 65534, seccompProfile: { type: RuntimeDefault } }
       containers:
         - name: metrics-server

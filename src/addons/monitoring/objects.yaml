@@ -45,7 +45,12 @@ data:
 ---
 { apiVersion: v1, kind: Secret, metadata: { name: alertmanager }, data: { alertmanager.yaml: <<routing>> } }
 ---
-{ apiVersion: v1, kind: ConfigMap, metadata: { name: grafana-dashboard, labels: { grafana_dashboard: "1" } }, data: { trivet.json: <<dashboard>> } }
+{
+  apiVersion: v1,
+  kind: ConfigMap,
+  metadata: { name: grafana-dashboard, labels: { grafana_dashboard: "1" } },
+  data: { trivet.json: <<dashboard>> },
+}
 ---
 apiVersion: v1
 kind: Service
@@ -142,6 +147,9 @@ spec:
           securityContext: *confined
           volumeMounts: *mounts
       volumes:
-        - { name: config, projected: { sources: [{ configMap: { name: prometheus } }, { secret: { name: alertmanager } }, { secret: { name: keys } }] } }
+        - {
+            name: config,
+            projected: { sources: [{ configMap: { name: prometheus } }, { secret: { name: alertmanager } }, { secret: { name: keys } }] },
+          }
         - { name: hosts, hostPath: { path: /etc/trivet/monitoring, type: Directory } }
         - { name: data, hostPath: { path: /var/lib/trivet-monitoring, type: Directory } }
