@@ -6,6 +6,7 @@ import { hostEnvironment } from '../../components/host/environment.ts';
 import { completedMaster } from '../../components/kubeadm/joining.ts';
 import { kubernetesState } from '../../components/kubeadm/kubernetes-state.ts';
 import { currentSettings } from '../../components/settings/cluster-settings.ts';
+import { diskThreshold } from '../../components/settings/kubelet-room.ts';
 import { deprecatedApis } from '../../components/upgrade/cluster-use.ts';
 import { type ApiserverView, apiserverView } from '../../health/apiserver-view.ts';
 import { clusterChecks } from '../../health/checks.ts';
@@ -103,11 +104,11 @@ export async function diskProblems({ cluster, bundles }: UpgradeStart, read: Rea
     const needs: Readonly<Record<string, number>> = { '/opt': bytesOf('binary'), '/var/lib/containerd': 3 * bytesOf('image') };
     return disks.flatMap(({ mount, totalBytes, freeBytes, paths }) => {
       const needed = paths.reduce((sum, path) => sum + (needs[path] ?? 0), 0);
-      // From 85 % on, kubelets delete images that no pod uses yet.
-      const missing = needed + (paths.includes('/var/lib/containerd') ? 0.15 * totalBytes : 0) - freeBytes;
+      const reserve = diskThreshold(cluster.kubernetes.kubeadm.kubelet, 'imagefs.available', totalBytes);
+      const missing = needed + (paths.includes('/var/lib/containerd') ? reserve : 0) - freeBytes;
       if (needed === 0 || missing <= 0) return [];
       const message = `${gigabytes(freeBytes)} free on ${mount}, too little for the images and programs of ${bundles.length === 1 ? 'the new version' : `${bundles.length} versions`}`;
-      const remedy = `free ${gigabytes(missing)} there: kubelets delete unused images once a disk is 85 % full`;
+      const remedy = `free ${gigabytes(missing)} there: the kubelet evicts pods from a disk that is nearly full`;
       return [{ ...problem('upgrade-disk', message, remedy, host.name), code: 'DISK_FULL' } as const];
     });
   });
