@@ -140,25 +140,7 @@ spec:
 
 test('an idle up changes nothing', async () => {
   figures.idleWith = await idleSeconds();
-});
-
-test('the power-off of a control-plane node with a Prometheus fires alerts, which resolve', async () => {
-  expect(firing()).toEqual([]);
-  const since = (start: number) => () => (performance.now() - start) / 1000;
-  const seconds = since(performance.now());
-  await trivetOk('lab', 'power', 'off', 'm3', '--name', name);
-  try {
-    [figures.alert, figures.notReady] = await Promise.all([
-      until('four alerts', 60, async () => firing().length >= 4).then(seconds),
-      until('m3 is NotReady', 60, async () => (await kubectl('get node m3')).includes('NotReady'), 2000).then(seconds),
-    ]);
-    expect(firing()).toEqual(['ApiserverDown m3', 'EtcdMemberDown m3', 'NoFailureTolerated', 'NodeDown m3']);
-    expect((await trivet(['status', '-f', file])).stdout).toContain('alert NoFailureTolerated');
-  } finally {
-    await trivetOk('lab', 'power', 'on', 'm3', '--name', name);
-  }
-  await expect.poll(firing, patiently).toEqual([]);
-  await expectReady();
+  expect(received).toEqual(new Map());
 });
 
 test('a LoadBalancer address answers, and a drill measures its gap', async () => {
@@ -209,7 +191,26 @@ spec: { type: LoadBalancer, externalTrafficPolicy: Local, selector: { app: front
   });
 });
 
-addonSuite(name, step);
+test('the power-off of a control-plane node with a Prometheus fires alerts, which resolve', async () => {
+  // The drill fires alerts too.
+  await expectReady();
+  await expect.poll(firing, patiently).toEqual([]);
+  const since = (start: number) => () => (performance.now() - start) / 1000;
+  const seconds = since(performance.now());
+  await trivetOk('lab', 'power', 'off', 'm3', '--name', name);
+  try {
+    [figures.alert, figures.notReady] = await Promise.all([
+      until('four alerts', 60, async () => firing().length >= 4).then(seconds),
+      until('m3 is NotReady', 60, async () => (await kubectl('get node m3')).includes('NotReady'), 2000).then(seconds),
+    ]);
+    expect(firing()).toEqual(['ApiserverDown m3', 'EtcdMemberDown m3', 'NoFailureTolerated', 'NodeDown m3']);
+    expect((await trivet(['status', '-f', file])).stdout).toContain('alert NoFailureTolerated');
+  } finally {
+    await trivetOk('lab', 'power', 'on', 'm3', '--name', name);
+  }
+  await expect.poll(firing, patiently).toEqual([]);
+  await expectReady();
+});
 
 test('a missing line removes nothing, and --again restores a deleted object', async () => {
   const text = readFileSync(file, 'utf8');
@@ -253,3 +254,5 @@ step('their removal keeps the volume of the user, and leaves nothing on the host
 test('an idle up without add-ons changes nothing', async () => {
   figures.idleWithout = await idleSeconds();
 });
+
+addonSuite(name, step);

@@ -25,6 +25,7 @@ data:
   rules.yaml: <<rules>>
   prometheus.yaml: |
     global: { scrape_interval: 30s, evaluation_interval: 5s }
+    runtime: { gogc: 40 }
     rule_files: [rules.yaml]
     alerting: { alertmanagers: [{ static_configs: [{ targets: ["127.0.0.1:19093"] }] }] }
     scrape_configs:
@@ -37,6 +38,9 @@ data:
           # Histograms by resource and verb are most of an apiserver's series.
           - { source_labels: [__name__], regex: "(etcd_(disk|network)|trivet)_.*_bucket", target_label: __tmp_keep, replacement: kept }
           - { source_labels: [__name__, __tmp_keep], regex: "(.*_bucket|kubernetes_feature_enabled|go_(gc|godebug|memory|cpu)_.*|grpc_server_.*);", action: drop }
+          - source_labels: [__name__]
+            regex: (apiserver_(request_(sli|slo|body|filter)|response|watch|cache|storage_list|admission_(step|controller))|field_validation)_.*
+            action: drop
           - { regex: __tmp_keep, action: labeldrop }
   gossip.yaml: |
     tls_server_config:

@@ -25,7 +25,8 @@ function targetsOn(cluster: Cluster, host: Host): readonly Target[] {
     at('pods', `${own}:10250/metrics/resource`),
   ];
   const ofMasters = [
-    at('apiserver', `${own}:6443/metrics`),
+    // Megabytes, which cost the apiserver a noticeable time.
+    { ...at('apiserver', `${own}:6443/metrics`), labels: { __scrape_interval__: '1m' } },
     { ...at('apiserver-health', `${own}:6443/metrics/slis`), labels: often },
     at('controller-manager', 'https://127.0.0.1:10257/metrics'),
     at('scheduler', 'https://127.0.0.1:10259/metrics'),
