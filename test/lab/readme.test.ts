@@ -4,10 +4,10 @@ import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync
 import { tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { parse, parseDocument } from 'yaml';
 import { labDirectories } from '../../src/lab/lab-directories.ts';
 import { labDown } from '../../src/lab/lab-down.ts';
 import { labUp } from '../../src/lab/lab-up.ts';
-import { hasCgroupV1 } from '../../src/lab/local-cgroups.ts';
 import { runInLab } from '../../src/lab/run-in-lab.ts';
 import { cacheDirectory, stateDirectory } from '../../src/local/directories.ts';
 import { packageRoot } from '../../src/local/package-root.ts';
@@ -106,7 +106,7 @@ async function runCommand(command: string): Promise<void> {
   if (command.includes(' drill run ')) return runDrill(command);
   const run = async () => {
     const result = await asNewUser(/^\.\/trivet (up|reset)\b/.test(command) ? `${command} -y` : command);
-    if (command.startsWith('./trivet init ') && (await hasCgroupV1())) acceptCgroupV1();
+    if (command.startsWith('./trivet init ')) acceptThisComputer();
     // 4: only warnings, such as that of the disk, which all hosts of a lab share.
     const good = command.includes(' doctor') ? [0, 4] : [0];
     expect(good, `${result.stdout}\n${result.stderr}`).toContain(result.code);
@@ -126,10 +126,15 @@ async function runDrill(command: string): Promise<void> {
   await expectDrill(async () => (await asNewUser(`${command} --hold 10 ${drillFlags.join(' ')}`)).stdout);
 }
 
-/** The hosts of a lab share the control groups of this computer. */
-function acceptCgroupV1(): void {
+/** The hosts of a lab share the control groups and the disk of this computer. The lab's own file has the settings that these need. */
+function acceptThisComputer(): void {
   const file = join(home, 'cluster.yaml');
-  writeFileSync(file, readFileSync(file, 'utf8').replace(/^( +)version: v.*$/m, '$&\n$1ignorePreflightErrors: [SystemVerification]'));
+  const document = parseDocument(readFileSync(file, 'utf8'));
+  const { kubernetes } = parse(readFileSync(labDirectories(lab).clusterFile, 'utf8')).spec;
+  for (const key of ['ignorePreflightErrors', 'kubeadm']) {
+    if (key in kubernetes) document.setIn(['spec', 'kubernetes', key], kubernetes[key]);
+  }
+  writeFileSync(file, String(document));
 }
 
 function asNewUser(command: string): Promise<RunResult> {
