@@ -21,6 +21,7 @@ import { drillRow } from '../lab/parts/drill-rows.ts';
 import { endLabAfterAll, keptLab } from '../lab/parts/end-lab.ts';
 import { drillFlags, expectDrill } from '../lab/parts/expect-drill.ts';
 import { fill, harmingNothing } from '../lab/parts/in-use.ts';
+import { preferHosts } from '../lab/parts/prefer-hosts.ts';
 import { olderPatch, twoPatches } from '../lab/parts/two-patches.ts';
 
 const name = 'addons';
@@ -42,7 +43,8 @@ const firing = () => [...received].flatMap(([alert, state]) => (state === 'firin
 beforeAll(async () => {
   if ((await keptLab(name)) === undefined) {
     await labDown(name, { emit });
-    await labUp({ name, shape: { masters: 3, workers: 1, etcd: 0, lb: 0 }, bundle: await twoPatches(), emit });
+    const { lab } = await labUp({ name, shape: { masters: 3, workers: 1, etcd: 0, lb: 0 }, bundle: await twoPatches(), emit });
+    await preferHosts(lab);
     set('kubernetes.version', olderPatch);
     const receivers = [{ webhook: 'http://192.0.2.1:9999/t0ken' }];
     set('addons', [
@@ -91,7 +93,6 @@ test('up creates the cluster with its add-ons, and kubectl top answers', async (
   expect(await addonStates()).toEqual(named.map(() => 'ready'));
   await expectTop();
   expect(`${readFileSync(log)}${await outputOf(name, 'm1', 'cat /var/lib/trivet/cluster.yaml')}`).not.toContain('t0ken');
-  await fill(name);
 });
 
 test('both servers scrape everything, and the network gets no metrics without a certificate', async () => {
@@ -138,8 +139,8 @@ spec:
   await expect.poll(starts, patiently).toBe(`${before}\nstart`);
 });
 
-test('an idle up changes nothing', async () => {
-  figures.idleWith = await idleSeconds();
+test('a healthy cluster fires no alert, and has nothing to change', async () => {
+  await expectNothingToChange(file);
   expect(received).toEqual(new Map());
 });
 
@@ -185,7 +186,9 @@ spec: { type: LoadBalancer, externalTrafficPolicy: Local, selector: { app: front
       file,
       ...drillFlags,
     ]);
-    const { verdict } = judged(await readRecording(drillRow(stdout).recording ?? ''));
+    const { recording } = drillRow(stdout);
+    if (recording === undefined) return stdout;
+    const { verdict } = judged(await readRecording(recording));
     figures.gap = Number(verdict.gaps.find(({ probe }) => probe === 'application')?.gapMs) / 1000;
     return stdout;
   });
@@ -226,6 +229,12 @@ test('a missing line removes nothing, and --again restores a deleted object', as
   await expectReady();
 });
 
+// Only now: two cores do not carry these applications, the add-ons and the clients of a drill.
+test('the add-ons stay ready among the applications of others', async () => {
+  await fill(name);
+  await expectReady();
+});
+
 step('after an upgrade, a node that joins again gets the images, its certificate and Prometheus', async () => {
   await run('upgrade', defaultKubernetesVersion);
   await run('replace', 'w1');
@@ -237,6 +246,10 @@ step('after an upgrade, a node that joins again gets the images, its certificate
       'metallb/speaker',
     );
   await expectNothingToChange(file);
+});
+
+test('an idle up with add-ons changes nothing', async () => {
+  figures.idleWith = await idleSeconds();
 });
 
 step('their removal keeps the volume of the user, and leaves nothing on the hosts', async () => {
