@@ -6,4 +6,9 @@ set -eu
 for file in first second; do
   [ ! -s $file ] || admin_kubectl delete -f $file --ignore-not-found --request-timeout=0 --timeout=150s
 done
+# While any aggregated API is down, Kubernetes empties a namespace, but never lets it go.
+if [ -s namespaces ]; then
+  admin_kubectl delete -f namespaces --ignore-not-found --wait=false
+  admin_kubectl wait -f namespaces --for=delete --request-timeout=0 --timeout=20s || true
+fi
 admin_kubectl -n kube-system delete configmap "trivet-addon-$name" --ignore-not-found

@@ -82,7 +82,8 @@ export function removalStep({ record, byHelm, objects }: Removal): ClusterStep {
   const files = {
     release: byHelm ? name : '',
     first: references(objects.filter(isFirst)),
-    second: references(objects.filter((object) => !isFirst(object)).toReversed()),
+    second: references(objects.filter((object) => !isFirst(object) && object.kind !== 'Namespace').toReversed()),
+    namespaces: references(objects.filter(({ kind }) => kind === 'Namespace')),
   };
   return {
     id: name,

@@ -150,9 +150,13 @@ describe('problems of a start', () => {
     );
   });
 
-  test('diskProblems: a disk that would be 85 % full, where kubelets delete images that no pod uses yet', async () => {
+  test('diskProblems: a disk that would pass the threshold at which kubelets evict pods', async () => {
     const disk = (free: number) => `\n==section disks\nsize avail file target\n100000000000 ${free} /var/lib/containerd /var\n`;
     expect(await diskProblems(start, reading({ 'host-capacity': disk(40e9) }))).toEqual([]);
+    const { kubernetes } = start.cluster;
+    const kubeadm = { ...kubernetes.kubeadm, kubelet: { evictionHard: { 'imagefs.available': '2Gi' } } };
+    const lenient = { ...start, cluster: { ...start.cluster, kubernetes: { ...kubernetes, kubeadm } } };
+    expect(await diskProblems(lenient, reading({ 'host-capacity': disk(15e9) }))).toEqual([]);
     const prepared = { 'host-capacity': disk(15e9), 'container-images': `registry.k8s.io/kube-proxy:${v135}\n` };
     expect(await diskProblems(start, reading(prepared))).toEqual([]);
     const [first, ...others] = await diskProblems(start, reading({ 'host-capacity': disk(15e9) }));
