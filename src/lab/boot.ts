@@ -7,7 +7,9 @@ import { release } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { exists } from '../local/exists.ts';
+import { trivetCommand } from '../local/trivet-command.ts';
 import { Failure } from '../model/failure.ts';
+import { quote } from '../model/quote.ts';
 import type { Cgroups } from './cgroups.ts';
 import { etcdDisk, etcdDiskDetached, hasEtcdDisk } from './etcd-disk.ts';
 import { boundDirectories, hostDirectories } from './lab-directories.ts';
@@ -40,7 +42,10 @@ export async function bootHost(input: BootInput): Promise<void> {
   const { consoleLog } = hostDirectories(lab.name, host.name);
   const { argv, environment } = host.kind === 'uml' ? await umlStart(input) : await nspawnStart(input);
   await cgroups.create(id);
-  const [program = '', ...rest] = cgroups.enter(id, argv);
+  // nspawn exits with 133 for a reboot. A shell outside the host then boots it anew, with an empty network namespace.
+  const homes = ['HOME', 'XDG_STATE_HOME', 'XDG_CACHE_HOME'].flatMap((name) => (process.env[name] ? [`${name}=${process.env[name]}`] : []));
+  const again = quote(['env', ...homes, ...trivetCommand(['lab', 'power', 'on', host.name, '--name', lab.name])]);
+  const [program, ...rest] = ['/bin/sh', '-c', `"$@"; [ $? = 133 ] && cd / && exec ${again}`, 'host', ...cgroups.enter(id, argv)];
   const log = await open(consoleLog, 'a');
   try {
     // In its own session: the host outlives this process and does not receive its Ctrl-C.

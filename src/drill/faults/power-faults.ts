@@ -34,7 +34,7 @@ const bootId = '/proc/sys/kernel/random/boot_id';
 /** Delay, so that the answer is sent first. */
 const laterMs = 300;
 
-/** In a lab, switches the power off and on, as a lab host does not restart after a reboot. */
+/** In a lab, switches the power off and on. */
 export const reboot: Fault = {
   name: 'machine-reboot',
   group: 'machine',
