@@ -3,6 +3,7 @@
 import { type Budget, budgetName, budgetsInForce, schemeBudgets } from './judge/budgets.ts';
 import { clocksOf } from './judge/clocks.ts';
 import { dataReasons } from './judge/data-reasons.ts';
+import { type ApplicationFigures, judgeApplication } from './judge/judge-application.ts';
 import { type BudgetFigures, judgeBudgets } from './judge/judge-budgets.ts';
 import { judgeWrites, type WriteFigures } from './judge/judge-data.ts';
 import { failuresWindow } from './judge/judge-failures.ts';
@@ -32,6 +33,7 @@ export interface Verdict {
   readonly failOverMs: number | undefined;
   /** From the end of the fault until the cluster was healthy. */
   readonly recover: Took | undefined;
+  readonly application?: ApplicationFigures | undefined;
   readonly gaps: readonly GapFigures[];
   readonly watches: readonly WatchFigures[];
   readonly writes: readonly WriteFigures[];
@@ -84,7 +86,20 @@ export function judgeRecording(
     : reasons.some(({ verdict }) => verdict === 'inconclusive')
       ? 'inconclusive'
       : 'pass';
-  return { result, reasons, fault, detect, failOverMs, recover, gaps, watches, writes, budgets: judged, ownDelays };
+  return {
+    result,
+    reasons,
+    fault,
+    detect,
+    failOverMs,
+    recover,
+    application: judgeApplication(recording, clients, fault),
+    gaps,
+    watches,
+    writes,
+    budgets: judged,
+    ownDelays,
+  };
 }
 
 const weight: Readonly<Record<Reason['verdict'], number>> = { fail: 0, inconclusive: 1, note: 2 };

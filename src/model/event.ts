@@ -57,6 +57,8 @@ export type EventBody =
   | { readonly kind: 'backend'; readonly on: string; readonly backend: string; readonly state: 'UP' | 'SUSPECT' | 'DRAIN' | 'DOWN' }
   | { readonly kind: 'node'; readonly node: string; readonly condition: string; readonly status: 'True' | 'False' | 'Unknown' }
   | { readonly kind: 'member'; readonly member: string; readonly state: 'healthy' | 'unhealthy' | 'learner' | 'gone' }
+  /** Of the application of a drill, whenever they change. */
+  | { readonly kind: 'replicas'; readonly ready: number; readonly wanted: number }
   /** How busy a host is: runnable tasks for each core, mean since the previous event. Without `host`: the computer of a lab. */
   | { readonly kind: 'load'; readonly host?: string; readonly tasksPerCore: number }
   /** The health of the cluster before and after a fault. */

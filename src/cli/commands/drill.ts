@@ -76,6 +76,7 @@ function addRunOptions(command: Command, flags: Flags): Command {
     )
     .option('--allow-downtime', 'allow drills that break the quorum of etcd: the cluster accepts no writes meanwhile')
     .addOption(command.createOption('--i-mean-it').hideHelp())
+    .option('--application', 'also measure a small application with one of its two replicas on the victim; the fault then lasts 60 s')
     .option('--url <url>', 'also measure your own application at this URL')
     .option('--known-problem <text>', 'run although trivet status reports a problem with this text (repeatable)', flags.list)
     .option('--client-go-defaults', 'use the default timeouts of client-go: silent connections are closed after 45 s instead of 6 s');

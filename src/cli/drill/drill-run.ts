@@ -34,6 +34,7 @@ export interface DrillRunOptions extends ClusterOptions, OutcomeForms {
   readonly knownProblem?: readonly string[];
   readonly clientGoDefaults?: boolean;
   readonly url?: string;
+  readonly application?: boolean;
   readonly clientsOn?: readonly string[];
   readonly budget?: readonly string[];
 }
@@ -47,7 +48,7 @@ export type Wanted =
 export async function drillRun(wanted: Wanted, options: DrillRunOptions): Promise<number> {
   const budgets = new Map(options.budget?.map(readBudget));
   const drills = wantedDrills(wanted);
-  if (options.url !== undefined && drills.some(({ act }) => act.kind === 'exercise')) {
+  if (options.url !== undefined && (options.application || drills.some(({ act }) => act.kind === 'exercise'))) {
     throw new Failure('USAGE', '--url cannot be combined with application drills, which install their own application');
   }
   if (options.victim !== undefined && drills.length > 1) throw new Failure('USAGE', '--victim requires a single drill');
@@ -174,7 +175,13 @@ function refuseUnhealthy({ healthy, cluster, problems }: ClusterStatus): void {
 }
 
 function planOptions(options: DrillRunOptions): PlanOptions {
-  return { victim: options.victim, holdSeconds: options.hold, allowDowntime: allowsDowntime(options), url: options.url };
+  return {
+    victim: options.victim,
+    holdSeconds: options.hold,
+    allowDowntime: allowsDowntime(options),
+    url: options.url,
+    application: options.application,
+  };
 }
 
 function allowsDowntime({ allowDowntime, iMeanIt }: DrillRunOptions): boolean {

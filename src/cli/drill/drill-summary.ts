@@ -1,5 +1,6 @@
 /** Several drills in one table: victim, verdict, longest gap, lost writes, time to recover. */
 
+import type { ApplicationFigures } from '../../drill/judge/judge-application.ts';
 import type { DrillResult } from '../../drill/run/run-drill.ts';
 import type { Failure } from '../../model/failure.ts';
 import { alignColumns } from '../../model/text.ts';
@@ -19,6 +20,7 @@ export interface SummaryRow {
   readonly writesAcknowledged?: number;
   readonly writesLost?: number;
   readonly recoverMs?: number;
+  readonly application?: ApplicationFigures;
   /** Why it did not pass. */
   readonly reasons: readonly string[];
   readonly recording?: string;
@@ -33,7 +35,7 @@ export function summaryRow(outcome: DrillOutcome): SummaryRow {
   }
   if (outcome.kind === 'skipped') return { drill: outcome.drill, victims: [], result: 'skipped', reasons: [outcome.reason] };
   const { drill, victims, recording, judged } = outcome.result;
-  const { result, gaps, writes, recover, reasons } = judged.verdict;
+  const { result, gaps, writes, recover, reasons, application } = judged.verdict;
   const own = gaps.filter(({ probe }) => probe === 'new connections');
   const read = writes.filter(({ readBackLine }) => readBackLine !== undefined);
   return {
@@ -44,6 +46,7 @@ export function summaryRow(outcome: DrillOutcome): SummaryRow {
     ...(writes.length > 0 && { writesAcknowledged: writes.reduce((sum, { acknowledged }) => sum + acknowledged, 0) }),
     ...(read.length > 0 && { writesLost: read.reduce((sum, { lost }) => sum + lost.length, 0) }),
     ...(recover !== undefined && { recoverMs: Math.round(recover.ms) }),
+    ...(application && { application }),
     reasons: reasons.filter(({ verdict }) => verdict !== 'note').map(({ text }) => text),
     recording,
   };

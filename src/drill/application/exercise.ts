@@ -13,6 +13,8 @@ export interface Application {
   readonly clusterIp: string;
   /** Runs the exercise once, waits until it is complete, and returns a summary. Throws DRILL_EXERCISE with what did not happen. */
   readonly exercise: (exercise: Exercise, signal: AbortSignal) => Promise<string>;
+  /** Throws if the API does not answer. */
+  readonly replicas?: (signal: AbortSignal) => Promise<{ readonly ready: number; readonly wanted: number }>;
   /** Removes its namespace, and uncordons a drained node. */
   readonly remove: () => Promise<void>;
 }
@@ -20,6 +22,8 @@ export interface Application {
 export interface ApplicationInput {
   readonly client: KubernetesClient;
   readonly status: ClusterStatus;
+  /** The node that will fail: one replica runs there, the other elsewhere. */
+  readonly victim?: string | undefined;
   /** The drill's id, which identifies its objects. */
   readonly id: string;
   readonly signal: AbortSignal;

@@ -1,12 +1,14 @@
 /** Installs a drill's application: two replicas of hello behind a Service, in their own namespace. */
 
 import * as z from 'zod';
+import { Failure } from '../../model/failure.ts';
 import { apiCalls } from './api-calls.ts';
 import type { Application, ApplicationInput, Exercise } from './exercise.ts';
 import { rollingUpdate, scale, selfHealing } from './exercises.ts';
 import { nodeDrain } from './node-drain.ts';
 import { budgetObject, namespaceObject, serviceObject } from './objects.ts';
 import { readPlace, type Where, whereToRun } from './places.ts';
+import { readPod } from './pods.ts';
 import { removeApplication, removeApplicationsLeft } from './remove-application.ts';
 import { type Running, running } from './running.ts';
 import { defaultLimits, until, type WaitLimits } from './until.ts';
@@ -21,19 +23,24 @@ const serviceSchema = z.object({
  * DRILL_EXERCISE, and leaves nothing behind, if the application cannot run or does not become ready.
  */
 export async function installApplication(
-  { client, id, signal }: ApplicationInput,
+  { client, id, victim, signal }: ApplicationInput,
   limits: WaitLimits = defaultLimits,
 ): Promise<Application> {
   const cordoned = new Set<string>();
   const remove = () => removeApplication(client, { id, cordoned, limits });
   await removeApplicationsLeft(client, signal, limits);
-  const where = await findNodes(client, signal, limits);
+  const where = { ...(await findNodes(client, signal, limits)), victim };
   const application = running({ client, id, where, limits, first: { replicas: 2, version: 'v1' } });
   try {
     const addresses = await apply(application, signal);
     return {
       ...addresses,
       exercise: (exercise, stop) => carryOut(exercise, application, { signal: stop, cordoned }),
+      replicas: async (stop) => {
+        const pods = (await apiCalls(client, stop).list(`/api/v1/namespaces/${application.namespace}/pods`)).map(readPod);
+        const { replicas: wanted } = application.wanted();
+        return { ready: Math.min(wanted, pods.filter(({ ready, going }) => ready && !going).length), wanted };
+      },
       remove: async () => {
         await remove();
         cordoned.clear();
@@ -63,7 +70,13 @@ async function apply(application: Running, signal: AbortSignal): Promise<Pick<Ap
     await api.apply(`/apis/policy/v1/namespaces/${namespace}/poddisruptionbudgets/hello`, budgetObject(namespace));
     return api.apply(`${path}/services/hello`, serviceObject(namespace));
   });
-  await application.update({}, signal);
+  const pods = await application.update({}, signal);
+  const { victim } = application.where;
+  if (victim !== undefined && !pods.some(({ node }) => node === victim)) {
+    throw new Failure('DRILL_EXERCISE', `no replica was placed on ${victim}`, {
+      remedy: 'choose a node with room and without taints: --victim HOST',
+    });
+  }
   const { clusterIP, ports } = serviceSchema.parse(service).spec;
   return { nodePort: ports[0].nodePort, clusterIp: clusterIP };
 }

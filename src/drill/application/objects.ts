@@ -91,7 +91,19 @@ function podSpec(version: Version): JsonObject {
   };
 }
 
-function placement({ kind }: Where): JsonObject {
+function placement({ kind, victim }: Where): JsonObject {
+  if (victim !== undefined) {
+    const preference = { matchFields: [{ key: 'metadata.name', operator: 'In', values: [victim] }] };
+    const apart = { topologyKey: 'kubernetes.io/hostname', labelSelector: { matchLabels: labels } };
+    return {
+      affinity: {
+        nodeAffinity: { preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 100, preference }] },
+        podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [apart] },
+      },
+      // For a dead node it has the cluster's default, as the user's pods do.
+      tolerations: [...master],
+    };
+  }
   const worker = { matchExpressions: [{ key: masterLabel, operator: 'DoesNotExist' }] };
   switch (kind) {
     case 'workers':

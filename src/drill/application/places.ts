@@ -26,6 +26,8 @@ export interface Place {
 export interface Where {
   readonly kind: 'workers' | 'worker-then-masters' | 'masters';
   readonly places: readonly Place[];
+  /** As in ApplicationInput. */
+  readonly victim?: string | undefined;
 }
 
 /** kubelet's nodeStatusMaxImages. It lists the largest images, and hello is small. */

@@ -81,6 +81,8 @@ export function stateOf(event: RecordedEvent): State | undefined {
       const wanted = event.condition === 'Ready' ? 'True' : 'False';
       return { of: `node ${event.node} ${event.condition}`, is: event.status, good: event.status === wanted };
     }
+    case 'replicas':
+      return { of: 'replicas', is: `${event.ready} of ${event.wanted} ready`, good: event.ready >= event.wanted };
     case 'member':
       return { of: `etcd ${event.member}`, is: event.state, good: event.state === 'healthy' };
     default:

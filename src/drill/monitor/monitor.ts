@@ -1,9 +1,10 @@
 /** Runs a few slow clients beside a long operation, such as an upgrade: judges them live, and records them like a drill without a fault. */
 
 import { join } from 'node:path';
-import { isNodeLocal } from '../../model/cluster.ts';
+import { isNodeLocal, reachableHosts } from '../../model/cluster.ts';
 import type { RecordedEvent } from '../../model/event.ts';
 import { messageOf } from '../../model/failure.ts';
+import type { Host } from '../../model/host.ts';
 import { budgetName } from '../judge/budgets.ts';
 import { readRecording } from '../recording/read-recording.ts';
 import type { HeaderInput } from '../recording/recorder.ts';
@@ -18,6 +19,8 @@ export interface MonitorOptions {
   /** For the report: `upgrade to v1.35.12`. */
   readonly title: string;
   readonly budgets: ReadonlyMap<string, number>;
+  /** No client runs on these hosts. */
+  readonly stopping?: readonly Host[];
 }
 
 export interface Monitor {
@@ -91,7 +94,11 @@ export async function startMonitor(context: MonitorContext, options: MonitorOpti
 }
 
 /** Starts clients on this computer; also on a node if they cannot use the endpoint from here, or if a budget names that node. */
-async function startPlaces(context: MonitorContext, { id, budgets }: MonitorOptions, add: (place: Place) => void): Promise<void> {
+async function startPlaces(
+  context: MonitorContext,
+  { id, budgets, stopping = [] }: MonitorOptions,
+  add: (place: Place) => void,
+): Promise<void> {
   const { cluster, signal, emit, tools } = context;
   async function retrying(where: string, start: (id: string) => Promise<Place>): Promise<void> {
     for (let attempt = 1; attempt <= startAttempts && !signal.aborted; attempt++) {
@@ -105,7 +112,7 @@ async function startPlaces(context: MonitorContext, { id, budgets }: MonitorOpti
       }
     }
   }
-  const node = clientNode(cluster);
+  const node = clientNode({ ...cluster, hosts: reachableHosts(cluster, cluster.hosts).filter((host) => !stopping.includes(host)) });
   let onNode: Promise<void> | undefined;
   const useNode = () => {
     if (node !== undefined) onNode ??= retrying(node.name, (run) => startOnNode(context, node, run));

@@ -77,6 +77,8 @@ function readOther(kind: unknown, fields: Fields): RecordedEvent | undefined {
         member: text(fields, 'member'),
         state: oneOf(fields, 'state', ['healthy', 'unhealthy', 'learner', 'gone']),
       };
+    case 'replicas':
+      return { kind, ...at(), ready: integer(fields.get('ready'), 'ready'), wanted: integer(fields.get('wanted'), 'wanted') };
     case 'load': {
       const tasksPerCore = fields.get('tasksPerCore');
       if (typeof tasksPerCore !== 'number' || !(tasksPerCore >= 0)) throw new Unreadable('tasksPerCore is not a number');

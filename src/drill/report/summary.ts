@@ -3,6 +3,7 @@
 import { countsFailures } from '../../model/drill-budgets.ts';
 import { plural } from '../../model/text.ts';
 import { budgetName } from '../judge/budgets.ts';
+import type { ApplicationFigures } from '../judge/judge-application.ts';
 import { seconds } from '../judge/reason.ts';
 import type { Result } from '../verdict.ts';
 import type { Judged } from './judged.ts';
@@ -68,6 +69,7 @@ export function facts({ verdict }: Judged): readonly Fact[] {
           { name: 'new connections restored after', value: failOverMs === undefined ? 'not recorded' : seconds(failOverMs) },
           { name: 'healthy after recovery', value: recover === undefined ? 'not recorded' : seconds(recover.ms) },
         ]),
+    ...applicationFacts(verdict.application),
     {
       name: 'writes',
       value:
@@ -75,6 +77,24 @@ export function facts({ verdict }: Judged): readonly Fact[] {
           ? 'none'
           : `${sum(({ acknowledged }) => acknowledged)} acknowledged, ${sum(({ lost }) => lost.length)} lost${unknown > 0 ? `, ${unknown} stored without an answer` : ''}`,
     },
+  ];
+}
+
+function applicationFacts(application: ApplicationFigures | undefined): readonly Fact[] {
+  if (application === undefined) return [];
+  const { failed, attempts, failedUntilMs, replicas } = application;
+  const back =
+    replicas?.backMs === undefined
+      ? 'not back at the end'
+      : replicas.backMs === 0
+        ? 'always counted as ready'
+        : `back after ${seconds(replicas.backMs)}`;
+  return [
+    {
+      name: 'requests to the application',
+      value: `${failed} of ${attempts} failed${failed === 0 ? '' : `, the last after ${seconds(failedUntilMs)}`}`,
+    },
+    ...(replicas === undefined ? [] : [{ name: 'its replicas', value: back }]),
   ];
 }
 

@@ -115,7 +115,7 @@ export function placesOf(input: PlacesInput): Places {
     const samples = samplesOn(cluster, host);
     const probed = client && !(ownClientsSuffer(plan) && plan.victims.includes(host));
     if (!probed && Object.keys(samples).length === 0) return [];
-    const inside = host === worker ? application : undefined;
+    const inside = host === worker && !plan.application ? application : undefined;
     const probes: ProbePlan | undefined = probed
       ? {
           ...base,

@@ -29,6 +29,8 @@ export interface DrillPlan {
   /** Effect on the quorum of etcd; undefined if it loses no member. */
   readonly quorum: string | undefined;
   readonly status: ClusterStatus;
+  /** The fault also hits a replica of the drill's application. */
+  readonly application?: true;
 }
 
 export interface PlanOptions {
@@ -38,6 +40,7 @@ export interface PlanOptions {
   /** The user accepts that writes are refused meanwhile. */
   readonly allowDowntime: boolean;
   readonly url?: string | undefined;
+  readonly application?: boolean | undefined;
 }
 
 /** Time for clients to be served again after the hold, or after a fault that recovers by itself. */
@@ -79,7 +82,9 @@ export async function planDrill(
     });
   }
   if (fault !== undefined) await refuseImpossible(drill, fault, victims, context, status, tools);
-  const holdSeconds = holdOf(drill, options.holdSeconds);
+  const application = options.application && drill.act.kind === 'fault';
+  // Long enough for nodeFailover: fast to replace a pod.
+  const holdSeconds = holdOf(drill, options.holdSeconds ?? (application && drill.holdSeconds > 0 ? 60 : undefined));
   const moreSeconds = moreSecondsOf(drill);
   const undoneByHost = fault?.cutsOffOperator === true && context.power === undefined && moreSeconds === 0;
   return {
@@ -91,6 +96,7 @@ export async function planDrill(
     limitSeconds: undoneByHost ? holdSeconds : holdSeconds + servedWithinSeconds + spareSeconds + moreSeconds,
     bySwitch: context.power === undefined ? undefined : fault?.inLab,
     quorum: quorum?.words,
+    ...(application && { application }),
     status,
   };
 }

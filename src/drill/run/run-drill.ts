@@ -3,6 +3,7 @@
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import type { KubernetesClient } from '../../kubernetes/client.ts';
+import { nodes } from '../../model/cluster.ts';
 import type { RecordedEvent } from '../../model/event.ts';
 import { Failure, messageOf } from '../../model/failure.ts';
 import type { Application, ApplicationInput } from '../application/exercise.ts';
@@ -77,9 +78,10 @@ export async function runDrill(plan: DrillPlan, context: DrillContext, options: 
     const seconds = maximumSeconds(plan);
     const tokens = await makeNamespace(client, { name: namespace, run: options.id, seconds, signal });
     signal.throwIfAborted();
-    if (plan.drill.act.kind === 'exercise') {
+    if (plan.drill.act.kind === 'exercise' || plan.application) {
+      const victim = plan.application ? nodes({ ...context.cluster, hosts: plan.victims })[0]?.name : undefined;
       emit({ kind: 'progress', task: `drill ${plan.drill.name}`, message: 'installing the application', usualSeconds: 20 });
-      application = await install({ client, status: plan.status, id: options.id, signal }, plan, tools);
+      application = await install({ client, status: plan.status, id: options.id, victim, signal }, plan, tools);
       signal.throwIfAborted();
     }
     return await withClients({ plan, context, options, tools, client, namespace, tokens, application });

@@ -26,6 +26,26 @@ export interface SequenceInput {
 
 /** Undoes the fault in any case, or throws DRILL_HEAL. */
 export async function runSequence(input: SequenceInput): Promise<void> {
+  const end = new AbortController();
+  const watching = watchReplicas(input, end.signal);
+  await sequence(input).finally(() => {
+    end.abort();
+    return watching;
+  });
+}
+
+async function watchReplicas({ application, run }: SequenceInput, signal: AbortSignal): Promise<void> {
+  let last: object | undefined;
+  while (application?.replicas !== undefined && !signal.aborted) {
+    const now = await application.replicas(AbortSignal.any([signal, AbortSignal.timeout(3000)])).catch(() => undefined);
+    if (now !== undefined && JSON.stringify(now) !== JSON.stringify(last))
+      run.record({ kind: 'replicas', atMs: run.clock.nowMs(), ...now });
+    last = now ?? last;
+    await run.clock.pause(500, signal).catch(() => undefined);
+  }
+}
+
+async function sequence(input: SequenceInput): Promise<void> {
   const { plan, run, faults, readStatus } = input;
   run.record({ kind: 'health', atMs: run.clock.nowMs(), healthy: plan.status.healthy, problems: plan.status.problems });
   run.report('recording before the fault', quietMs / 1000);
