@@ -141,6 +141,8 @@ export interface ClusterSpec {
   readonly etcdOptions: EtcdOptions;
   /** good-lan: etcd's heartbeat 50 ms and election timeout 400 ms; VRRP adverts every 0.1 s by default. */
   readonly profile: 'standard' | 'good-lan';
+  /** How soon a dead node leaves Services and loses its pods. Absent: standard, the defaults of Kubernetes. */
+  readonly nodeFailover?: 'standard' | 'fast' | undefined;
   /** How new control-plane nodes receive the cluster's keys: in a Secret encrypted by kubeadm, or copied over SSH. */
   readonly certificates: 'upload' | 'copy';
   readonly dns: DnsOptions;

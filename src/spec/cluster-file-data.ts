@@ -31,6 +31,7 @@ export function clusterFileData(spec: ClusterSpec, shared: Partial<Ssh> = common
       scheme: spec.schemeOptions,
       etcd: etcd(spec.etcdOptions),
       profile: spec.profile,
+      ...(spec.nodeFailover && { nodeFailover: spec.nodeFailover }),
       certificates: spec.certificates,
       dns: spec.dns,
       backup: backup(spec.backup),

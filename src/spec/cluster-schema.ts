@@ -211,6 +211,12 @@ export const clusterSchema = z
               .enum(['standard', 'good-lan'], expects('standard or good-lan'))
               .default('standard')
               .describe('good-lan: faster failover, for hosts on one reliable network with fast disks.'),
+            nodeFailover: z
+              .enum(['standard', 'fast'], expects('standard or fast'))
+              .optional()
+              .describe(
+                "How soon a dead node leaves Services, and its pods are replaced. fast, which trivet init writes: after 12 s and 27 s. Default: standard, Kubernetes' 50 s and 350 s.",
+              ),
             certificates: z
               .enum(['upload', 'copy'], expects('upload or copy'))
               .default('upload')

@@ -60,6 +60,7 @@ export function toClusterSpec(file: ClusterFile, context: PathContext): ClusterS
     schemeOptions,
     etcdOptions: toEtcd(spec.etcd, path),
     profile: spec.profile,
+    ...(spec.nodeFailover && { nodeFailover: spec.nodeFailover }),
     certificates: spec.certificates,
     dns: spec.dns,
     backup: toBackup(spec.backup),

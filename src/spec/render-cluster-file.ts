@@ -48,7 +48,12 @@ export function exampleClusterFile(options?: RenderOptions): string {
     host('m3', '192.0.2.13', 'master'),
     host('w1', '192.0.2.21', 'worker'),
   ];
-  const data = { apiVersion: 'trivet.dev/v1alpha1', kind: 'Cluster', metadata: { name: 'kubernetes' }, spec: { hosts } };
+  const data = {
+    apiVersion: 'trivet.dev/v1alpha1',
+    kind: 'Cluster',
+    metadata: { name: 'kubernetes' },
+    spec: { hosts, nodeFailover: 'fast' },
+  };
   const { spec } = validate(data, anywhere);
   return spec === undefined ? '' : renderClusterFile(spec, options);
 }

@@ -74,7 +74,9 @@ export async function initFrom(from: string, { output, full, ...options }: InitF
   });
   refuseIgnored(imported, { '--name': name, '--vip': vip, '--scheme': scheme });
   const spec = await connectionFlags(imported.spec, others);
-  const text = `${heading(imported, from)}${renderClusterFile(spec, { full, sshDefaults: sshDefaults() })}`;
+  // Some of the fast timers among the other tool's own would be neither.
+  const hasTimers = /node-monitor-|nodeLeaseDuration|leader-elect-|-toleration-seconds/.test(JSON.stringify(spec.kubernetes.kubeadm));
+  const text = `${heading(imported, from)}${renderClusterFile(hasTimers ? spec : { ...spec, nodeFailover: 'fast' }, { full, sshDefaults: sshDefaults() })}`;
   const result = parseClusterFile(text, { path: output, directory, allowEven: true });
   if (result.kind === 'problems') throw problemsFailure(result.problems);
   if (output === '-') {

@@ -60,7 +60,13 @@ export async function init(addresses: readonly string[], { output: named, full =
     (host): Host => (hasWorkers || !host.roles.includes('master') ? host : { ...host, roles: [...host.roles, 'worker'] }),
   );
   const withDefaults = full || (options.file !== undefined && named === undefined && output === '-');
-  await write(renderClusterFile({ ...spec, hosts }, { full: withDefaults, sshDefaults: sshDefaults() }), output ?? usual);
+  await write(
+    renderClusterFile(
+      { ...spec, hosts, ...(options.file === undefined && { nodeFailover: 'fast' }) },
+      { full: withDefaults, sshDefaults: sshDefaults() },
+    ),
+    output ?? usual,
+  );
   printIfRedirected(output);
 }
 

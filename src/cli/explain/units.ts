@@ -83,6 +83,12 @@ export const units: Readonly<Record<string, UnitExplanation>> = {
     hosts: 'all hosts, with the add-on monitoring',
     stopped: 'Prometheus takes this host and its components for dead, and sends alerts.',
   },
+  'trivet-node-lease.service': {
+    does: 'renews the lease of the node while its kubelet is late',
+    hosts: 'control-plane nodes, with `nodeFailover: fast`',
+    stopped:
+      'If the apiserver or the kubelet of this host pauses for 12 s, the node becomes NotReady, and 15 s later its pods are evicted.',
+  },
   'trivet-pod-routes.service': {
     does: 'routes to the pods of other nodes',
     hosts: 'control-plane nodes and workers, with the built-in pod network',

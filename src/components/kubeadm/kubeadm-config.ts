@@ -8,6 +8,7 @@ import { isObject } from '../../model/json.ts';
 import { isLockedGate } from '../../versions/versions.ts';
 import { fileMounts, filesNamedIn } from '../control-plane-files/control-plane-files.ts';
 import { clientGoTimeouts } from '../kubelet/client-go-timeouts.ts';
+import { failoverSettings } from '../node-failover/failover-settings.ts';
 import { apiserverArguments } from './apiserver-arguments.ts';
 import { patchesDirectory } from './kubeadm-patches.ts';
 import { merge } from './merge.ts';
@@ -174,11 +175,15 @@ function clusterConfiguration(cluster: Cluster): JsonObject {
       },
       apiServer: {
         certSANs: [...new Set(names)],
-        extraArgs: [...apiserverArguments],
+        extraArgs: [...apiserverArguments, ...failoverSettings(cluster).apiserverArguments],
         extraEnvs: timeouts,
         ...fileMounts(cluster.controlPlaneFiles ?? []),
       },
-      controllerManager: { extraEnvs: timeouts, ...fileMounts(filesNamedIn(user.controllerManager, cluster)) },
+      controllerManager: {
+        ...failoverSettings(cluster).controllerManager,
+        extraEnvs: timeouts,
+        ...fileMounts(filesNamedIn(user.controllerManager, cluster)),
+      },
       scheduler: { extraEnvs: timeouts, ...fileMounts(filesNamedIn(user.scheduler, cluster)) },
       etcd: cluster.etcd.kubeadmEtcd(cluster),
     },
@@ -199,6 +204,7 @@ function kubeletConfiguration(cluster: Cluster, { cgroupV1 }: KubeadmEnvironment
       apiVersion: 'kubelet.config.k8s.io/v1beta1',
       kind: 'KubeletConfiguration',
       cgroupDriver: 'systemd',
+      ...failoverSettings(cluster).kubelet,
       ...(cgroupV1 ? { failCgroupV1: false } : {}),
       ...(hasAddon(cluster, 'metrics-server') ? { serverTLSBootstrap: true } : {}),
     },
