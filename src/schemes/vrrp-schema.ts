@@ -25,7 +25,9 @@ export const vrrpSchema = {
     .max(40.95, seconds)
     .refine((value) => Math.abs(value * 100 - Math.round(value * 100)) < 1e-6, { error: 'hundredths of a second, such as 0.2' })
     .optional()
-    .describe('Seconds between VRRP adverts. After about three missing adverts the VIP moves. Default: 0.2, or 0.1 with profile good-lan.'),
+    .describe(
+      'Seconds between VRRP adverts. After about three missing adverts the VIP moves. Default: 0.12, or 0.1 with profile good-lan.',
+    ),
   interface: z
     .string(interfaceName)
     .regex(/^\w[\w.@+-]{0,14}$/, interfaceName)
@@ -40,7 +42,7 @@ type FileVrrp = Omit<VrrpOptions, 'advertSeconds'> & { readonly advertSeconds?: 
 
 /** Fills in the advert interval of the profile. */
 export function completeVrrp<T extends FileVrrp>(options: T, profile: ClusterSpec['profile']) {
-  return { ...options, advertSeconds: options.advertSeconds ?? (profile === 'good-lan' ? 0.1 : 0.2) };
+  return { ...options, advertSeconds: options.advertSeconds ?? (profile === 'good-lan' ? 0.1 : 0.12) };
 }
 
 export function vrrpOptions(options: FileVrrp): VrrpOptions {
