@@ -142,7 +142,14 @@ export async function changeCluster<Outcome>(
       if (options.dryRun) return first.outcome;
       const { connect, emit, signal } = session;
       const { cluster } = first;
-      const lock = await lockHosts({ hosts: first.lockOn ?? masters(cluster), skipped: cluster.skipped, connect, operator, signal });
+      const lock = await lockHosts({
+        hosts: first.lockOn ?? masters(cluster),
+        skipped: cluster.skipped,
+        reboots: first.reboots,
+        connect,
+        operator,
+        signal,
+      });
       void lock.lost.then(session.abort);
       try {
         let prepared = first;

@@ -43,7 +43,7 @@ function isSameCluster(one: ClusterSpec, other: ClusterSpec): boolean {
   return one.name === other.name && one.hosts.some(({ address }) => other.hosts.some((host) => host.address === address));
 }
 
-async function readKept(file: string): Promise<SpecResult | undefined> {
+export async function readKept(file: string): Promise<SpecResult | undefined> {
   const { readSpec } = await import('../spec/read-spec.ts');
   return readSpec(file, { allowEven: true }).catch(() => undefined);
 }

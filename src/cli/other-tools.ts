@@ -13,7 +13,7 @@ export const aliases: Readonly<Record<string, string>> = {
 
 /** Named, not run, because they may mean something else. */
 export const suggestions: Readonly<Record<string, string>> = {
-  ...toEach('trivet up', 'run', 'launch', 'start', 'scale'),
+  ...toEach('trivet up', 'run', 'launch', 'scale'),
   'add-master': 'trivet join --master IP',
   ...toEach('trivet status', 'get', 'describe'),
   ...toEach('trivet schemes', 'ha'),
@@ -21,10 +21,15 @@ export const suggestions: Readonly<Record<string, string>> = {
   ...toEach('trivet backup now', 'snapshot', 'save'),
   ...toEach('trivet lab up', 'local', 'sandbox'),
   demo: 'trivet lab up creates practice hosts on this computer; in a checkout, npm run demo also creates a cluster and cuts its power',
-  etcd: 'trivet status shows the members of etcd; trivet backup now saves its data',
-  restart: 'trivet doctor finds what has stopped; trivet up applies changes from the cluster file',
-  update: 'trivet up applies changes from the cluster file',
-  logs: 'each run writes a log to ~/.local/state/trivet/logs, and errors name it; trivet support collects them with the journals of the hosts',
+  ...toEach('trivet maintenance start HOST', 'drain', 'cordon'),
+  uncordon: 'trivet maintenance end HOST',
+  ...toEach('trivet stop stops the whole cluster; trivet maintenance start HOST one host', 'shutdown', 'poweroff', 'halt'),
+  ...toEach('trivet etcd defrag', 'defrag', 'compact'),
+  ...toEach('trivet clusters', 'list', 'ls', 'contexts'),
+  shell: 'trivet ssh HOST',
+  watch: 'trivet status --watch',
+  restart: 'trivet reboot restarts the hosts in turn; trivet doctor finds what has stopped',
+  ...toEach('trivet up applies changes from the cluster file; trivet reboot --run COMMAND updates the hosts', 'update', 'patch'),
 };
 
 /** The same for subcommands. By spelling, the nearest one to pull is push, which does the opposite. */
@@ -34,6 +39,10 @@ export const subcommandSuggestions: Readonly<Record<string, string>> = {
   ...toEach('trivet certs status', 'certs check-expiration', 'certs check', 'certs list', 'certs show'),
   ...toEach('trivet backup now', 'backup create', 'backup save', 'backup snapshot'),
   ...toEach('trivet restore', 'backup restore'),
+  ...toEach('trivet backup now', 'etcd backup', 'etcd snapshot'),
+  ...toEach('trivet etcd defrag', 'etcd compact', 'etcd defragment'),
+  ...toEach('trivet etcd status', 'etcd members', 'etcd health', 'etcd alarm'),
+  ...toEach('trivet maintenance end HOST', 'maintenance stop', 'maintenance off'),
 };
 
 /** In other tools these delete a cluster, or remove one host. They get an explanation, as a wrong suggestion loses data. */

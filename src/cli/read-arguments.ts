@@ -46,7 +46,9 @@ export function readArguments(program: Command, given: readonly string[]): Argum
       args.push(word);
       continue;
     }
-    const [flag = '', value] = word.startsWith('--') ? split(word) : [word];
+    // As in kubectl logs, unless a file follows.
+    const follows = command.name() === 'logs' && word === '-f' && !/\.(ya?ml|json)$|\/|^-$/i.test(words[index + 1] ?? '');
+    const [flag = '', value] = word.startsWith('--') ? split(word) : [follows ? '--follow' : word];
     const own = optionOf(command, flag) === undefined ? translated(command, flag) : [flag];
     // In `trivet lab ssh m1 grep -q …` the flag is another program's: commander says that it belongs after --.
     if (own === undefined && explanations.has(flag) && command !== program && command.parent?.name() !== 'lab') {
@@ -62,9 +64,22 @@ export function readArguments(program: Command, given: readonly string[]): Argum
       index += 1;
     }
   }
-  const format = formatOf(command, args);
+  const format = formatOf(command, args.includes('--') ? args.slice(0, args.indexOf('--')) : args);
+  refused ??= refuseMixedCommand(command, args);
   const hosts = command.name() === 'init' ? withRoles(args, (flag) => optionOf(command, flag)?.required === true) : { args };
   return { command, ...(format && { format }), ...hosts, ...(refused && { refused }) };
+}
+
+/** In `trivet exec rm -f x`, trivet would take -f for its own, and run something else than was typed. */
+function refuseMixedCommand(command: Command, args: readonly string[]): Failure | undefined {
+  const name = command.name();
+  if (command.parent?.parent || (name !== 'exec' && name !== 'ssh')) return undefined;
+  const own = args.slice(1, args.includes('--') ? args.indexOf('--') : undefined);
+  const plain = own.flatMap((word, index) => (word.startsWith('-') || optionOf(command, own[index - 1] ?? '')?.required ? [] : [index]));
+  const first = plain[name === 'ssh' ? 1 : 0];
+  if (first === undefined || !args.slice(first + 1).some((word) => word.startsWith('-'))) return undefined;
+  const remedy = name === 'ssh' ? 'trivet ssh HOST -- COMMAND' : 'trivet exec [--on ROLE|HOST] -- COMMAND';
+  return new Failure('USAGE', `it is not clear where the command begins: write all of it after --`, { remedy });
 }
 
 /** `trivet -f FILE plan` → `trivet plan -f FILE`: flags of a command are accepted before it too. In `--user reset status`, reset is a value. */

@@ -43,7 +43,10 @@ const columns: readonly Column[] = [
   { head: 'HOST', cell: ({ name }) => name },
   { head: 'ROLES', cell: ({ roles }) => roles.join(',') },
   { head: 'ADDRESS', cell: ({ address }) => address },
-  { head: 'NODE', cell: ({ node, unreachable }) => node ?? (unreachable === undefined ? '-' : 'unreachable') },
+  {
+    head: 'NODE',
+    cell: ({ node, unreachable, outOfService }) => outOfService ?? node ?? (unreachable === undefined ? '-' : 'unreachable'),
+  },
   {
     head: 'KUBELET',
     cell: ({ kubelet, unreachable, node }) => (unreachable === undefined || node === undefined ? kubelet || '-' : 'unreachable'),
@@ -119,7 +122,7 @@ function endpointLine({ endpoint, scheme, machines }: ClusterStatus): string {
   }
 }
 
-function etcdLine({ topology, members, healthy, voters, quorum, spare }: ClusterStatus['etcd']): string {
+export function etcdLine({ topology, members, healthy, voters, quorum, spare }: ClusterStatus['etcd']): string {
   const where = { stacked: 'stacked', hosted: 'external', foreign: 'external, managed by you' }[topology];
   if (members.length === 0) return `${where}: no member answers`;
   const foreign = topology === 'foreign' ? ` (${members.map(({ name }) => name).join(', ')})` : '';

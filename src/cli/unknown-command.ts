@@ -13,7 +13,7 @@ function remedyFor(given: string, commands: readonly string[]): string {
   if (deletingWords.includes(given)) {
     return 'trivet remove HOST takes one host out of the cluster; trivet reset deletes the whole cluster and its data. Both ask first';
   }
-  const safe = commands.filter((name) => !['reset', 'clean', 'remove', 'restore'].includes(name));
+  const safe = commands.filter((name) => !['reset', 'clean', 'remove', 'restore', 'stop', 'reboot'].includes(name));
   const near = nearestWord(given, safe);
   return new Map(Object.entries(suggestions)).get(given) ?? (near === undefined ? 'trivet --help lists the commands' : `trivet ${near}`);
 }

@@ -33,7 +33,8 @@ const parallelSessions = 7;
 
 export function hostConnection(host: Host, context: HostContext): OpenableConnection {
   const limit = pLimit(parallelSessions);
-  const link = reopeningLink(host, context);
+  let mayBreak = false;
+  const link = reopeningLink(host, { ...context, warn: (...warning) => mayBreak || context.warn(...warning) });
   const place = { host, sshCommand: formatSshCommand(host, context.prefix) };
   const start = (command: RemoteCommand, whenStopped: Promise<StopReason>) => startCommand({ place, link, command, whenStopped });
   const { budget } = context;
@@ -75,6 +76,9 @@ export function hostConnection(host: Host, context: HostContext): OpenableConnec
         token: context.token,
         start: (command) => untilStopped(command, (whenStopped) => start(command, whenStopped)),
       });
+    },
+    mayBreak: () => {
+      mayBreak = true;
     },
     close: async () => {
       await link.close();

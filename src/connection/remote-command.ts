@@ -14,8 +14,8 @@ export type RemoteCommand = Pick<SessionInput, 'script' | 'feed' | 'sink'> & {
   readonly signal?: AbortSignal | undefined;
 };
 
-export function remoteCommandOf(argv: readonly string[], { stdin, timeoutSeconds = 60, signal }: RunOptions): RemoteCommand {
-  const base = { script: quote(argv), what: commandName(argv), timeoutSeconds, signal };
+export function remoteCommandOf(argv: readonly string[], { stdin, sink, timeoutSeconds = 60, signal }: RunOptions): RemoteCommand {
+  const base = { script: quote(argv), what: commandName(argv), timeoutSeconds, signal, ...(sink && { sink }) };
   return stdin === undefined ? base : { ...base, feed: (stream) => void stream.end(reveal(stdin)) };
 }
 

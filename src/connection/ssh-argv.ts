@@ -41,12 +41,14 @@ export function masterArgv({ host, prefix, socket, password, remote, oldClient }
     'ForwardAgent=no',
     'ForwardX11=no',
     'EscapeChar=none',
-    ...(host.ssh.knownHosts === undefined ? [] : [`UserKnownHostsFile=${pathOption(host.ssh.knownHosts)}`]),
-    ...(host.ssh.keyFile === undefined ? [] : ['IdentitiesOnly=yes']),
   ];
-  const key = host.ssh.keyFile === undefined ? [] : ['-i', host.ssh.keyFile];
-  const target = ['-T', '-p', String(host.ssh.port), '-l', host.ssh.user, ...key];
-  return [...prefix, 'ssh', ...options.flatMap((option) => ['-o', option]), ...target, '--', host.address, remote];
+  return [...prefix, 'ssh', ...options.flatMap((option) => ['-o', option]), '-T', ...loginArguments(host), '--', host.address, remote];
+}
+
+/** The host's SSH settings of the cluster file. */
+export function loginArguments({ ssh: { knownHosts, keyFile, port, user } }: Host): readonly string[] {
+  const known = knownHosts === undefined ? [] : ['-o', `UserKnownHostsFile=${pathOption(knownHosts)}`];
+  return [...known, '-p', String(port), '-l', user, ...(keyFile === undefined ? [] : ['-o', 'IdentitiesOnly=yes', '-i', keyFile])];
 }
 
 /** Starts a session over an open connection. */

@@ -35,7 +35,7 @@ export interface SessionInput {
   /** Writes and ends the script's standard input. Absent: it is empty. */
   readonly feed?: (stdin: Writable) => void;
   /** Receives the script's standard output as a stream, instead of the result. It is not ended. */
-  readonly sink?: Writable;
+  readonly sink?: NodeJS.WritableStream;
 }
 
 export interface Session {
@@ -95,7 +95,7 @@ interface Seen {
   readonly firstLine: Promise<string>;
 }
 
-function collect(child: SshProcess, token: string, sink: Writable | undefined): Seen {
+function collect(child: SshProcess, token: string, sink: NodeJS.WritableStream | undefined): Seen {
   const started = Promise.withResolvers<void>();
   const firstLine = Promise.withResolvers<string>();
   const seen = { stdout: [] as Buffer[], stderr: [] as Buffer[], started: started.promise, firstLine: firstLine.promise };

@@ -17,6 +17,8 @@ export interface LockInput {
   /** user@host */
   readonly operator: string;
   readonly signal: AbortSignal;
+  /** The run reboots hosts: each is locked again when it returns, and the lock is lost only to another operator. */
+  readonly reboots?: true | undefined;
   readonly pid?: number;
   /** ISO time. */
   readonly since?: string;
@@ -77,11 +79,13 @@ export async function lockHosts(input: LockInput): Promise<Lock> {
     await release();
     throw error;
   }
-  let released = false;
+  const released = new AbortController();
   return {
-    lost: lossOf(holds, needed, () => released),
+    lost: input.reboots
+      ? relocking({ ...input, signal: AbortSignal.any([input.signal, released.signal]) }, holds, needed)
+      : lossOf(holds, needed, () => released.signal.aborted),
     release: async () => {
-      released = true;
+      released.abort();
       await release();
     },
   };
@@ -98,6 +102,30 @@ function lossOf(holds: readonly Hold[], needed: number, released: () => boolean)
       held.ended.then(lose, lose);
     }
   });
+}
+
+/** Adds the new locks to `holds`. Ends with the signal. */
+function relocking(input: LockInput, holds: Hold[], needed: number): Promise<Failure> {
+  const { promise, resolve } = Promise.withResolvers<Failure>();
+  let left = holds.length;
+  const keep = async ({ host, held }: Hold): Promise<void> => {
+    await held.ended;
+    left -= 1;
+    for (;;) {
+      input.signal.throwIfAborted();
+      await (input.clock ?? realClock).sleep(2000, input.signal);
+      const again = await lockOne(input, host).catch((error: unknown) => {
+        if (error instanceof Failure && error.code === 'LOCKED' && left < needed) resolve(error);
+      });
+      if (!again) continue;
+      if (input.signal.aborted) return again.release();
+      left += 1;
+      holds.push({ host, held: again });
+      return keep({ host, held: again });
+    }
+  };
+  for (const hold of holds) keep(hold).catch(() => undefined);
+  return promise;
 }
 
 async function lockOne(input: LockInput, host: Host): Promise<Held> {

@@ -80,7 +80,7 @@ async function runRolling(run: Run, stage: RollingStage): Promise<StageResult> {
           await enter();
           if (failures.length > 0 && !begun) throw notStarted;
           run.shared.results = undefined;
-          if (!open) await passGate(run, stage, host);
+          if (!open || phase.gated) await passGate(run, stage, host);
           // A drain takes minutes: the gate is passed again before the host itself changes.
           open ||= phase.delegate === undefined;
           outdated = begun = changed = true;

@@ -1,6 +1,7 @@
 /** What the apiserver on a control-plane node reports: the nodes, and the leaders among the controllers. */
 
 import { briefListFunction, listSeconds, parseList } from '../components/kubeadm/api-list.ts';
+import { maintenanceMark } from '../components/maintenance/maintenance-record.ts';
 import { type ClusterNode, type NodeObject, nodeOf } from '../components/nodes/cluster-nodes.ts';
 import type { Fact } from '../model/fact.ts';
 import { type LeaderLease, parseLeases } from './leader-leases.ts';
@@ -15,6 +16,8 @@ export interface NodeDetail extends ClusterNode {
   /** 6.12.57+deb13-amd64 */
   readonly kernel?: string;
   readonly cordoned: boolean;
+  /** Cordoned for a reboot, or for maintenance. */
+  readonly maintenance?: true;
   /** MemoryPressure, DiskPressure, PIDPressure, NetworkUnavailable: those that are true. */
   readonly pressures: readonly string[];
 }
@@ -54,7 +57,7 @@ export function apiserverView(address: string): Fact<ApiserverView> {
 }
 
 function detailOf(node: NodeObject & NodeDetails): NodeDetail {
-  const { spec, status }: NodeDetails = node;
+  const { metadata, spec, status }: NodeDetails = node;
   return {
     ...nodeOf(node),
     kubeletVersion: status?.nodeInfo?.kubeletVersion ?? '',
@@ -62,11 +65,13 @@ function detailOf(node: NodeObject & NodeDetails): NodeDetail {
     os: status?.nodeInfo?.osImage ?? '',
     kernel: status?.nodeInfo?.kernelVersion ?? '',
     cordoned: spec?.unschedulable ?? false,
+    ...(spec?.unschedulable && metadata?.annotations?.[maintenanceMark] !== undefined && { maintenance: true }),
     pressures: (status?.conditions ?? []).filter(({ type, status }) => type !== 'Ready' && status === 'True').map(({ type }) => type),
   };
 }
 
 interface NodeDetails {
+  readonly metadata?: { readonly annotations?: Readonly<Record<string, string>> };
   readonly spec?: { readonly unschedulable?: boolean };
   readonly status?: {
     readonly conditions?: readonly { readonly type: string; readonly status: string }[];

@@ -6,6 +6,7 @@ import { alarmProblems } from '../components/etcd/etcd-alarms.ts';
 import { kernelStateUnit } from '../components/kernel-state/kernel-state.ts';
 import { missingStateProblems } from '../components/kernel-state/missing-state.ts';
 import { busyRemedy, slowEtcdRemedy } from '../components/kubeadm/api-list.ts';
+import { absenceProblem } from '../components/maintenance/maintenance-record.ts';
 import type { Judge, Problem } from '../model/check.ts';
 import { type Cluster, masters, nodes } from '../model/cluster.ts';
 import type { Host } from '../model/host.ts';
@@ -19,6 +20,16 @@ export type Observed = ClusterFacts & { readonly cluster: Cluster };
 
 /** By the name of the check, in the order in which problems are reported. */
 export const clusterJudges: Readonly<Record<string, Judge<Observed>>> = {
+  maintenance: ({ hosts, nodes: known }) => {
+    const marked = new Set(known.flatMap(({ name, maintenance }) => (maintenance ? [name] : [])));
+    return [...hosts]
+      .toSorted(([one], [other]) => one.localeCompare(other))
+      .flatMap(([name, health]) => {
+        const state = typeof health === 'string' ? undefined : health.absence;
+        return state !== undefined || marked.has(name) ? [absenceProblem(name, state)] : [];
+      });
+  },
+
   reachable: ({ cluster, hosts, nodes: known }) =>
     cluster.hosts.flatMap((host) => {
       const reason = hosts.get(host.name);

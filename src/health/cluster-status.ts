@@ -2,6 +2,7 @@
 
 import type { BalancerBackend } from '../components/balancer/balancer-health.ts';
 import type { EtcdMember } from '../components/etcd/etcd-members.ts';
+import { unexplainedByAbsence } from '../components/maintenance/maintenance-record.ts';
 import type { Problem } from '../model/check.ts';
 import { type Cluster, nodes } from '../model/cluster.ts';
 import type { Host, Role } from '../model/host.ts';
@@ -24,6 +25,8 @@ export interface HostStatus {
   readonly software?: { readonly kubelet: string; readonly runtime: string; readonly os: string; readonly kernel: string };
   /** unknown: no apiserver lists the nodes. undefined: the host is not a node. */
   readonly node: 'Ready' | 'NotReady' | 'missing' | 'unknown' | undefined;
+  /** Taken out of service by trivet reboot, maintenance or stop. */
+  readonly outOfService?: 'maintenance' | 'stopped';
   readonly containerd: string;
   readonly kubelet: string;
   /** HTTP status; undefined on hosts without an apiserver. */
@@ -70,7 +73,7 @@ export interface ClusterStatus extends AddonStatus {
 
 /** `more`: what checks with facts of their own have found. */
 export function clusterStatus(cluster: Cluster, facts: ClusterFacts, more: readonly Problem[] = []): ClusterStatus {
-  const findings = [...Object.values(clusterJudges).flatMap((judge) => judge({ ...facts, cluster })), ...more];
+  const findings = unexplainedByAbsence([...Object.values(clusterJudges).flatMap((judge) => judge({ ...facts, cluster })), ...more]);
   const problems = findings.filter(({ severity }) => severity === 'error').map(problemLine);
   return {
     cluster: cluster.name,
@@ -96,8 +99,10 @@ function hostStatus(cluster: Cluster, host: Host, { hosts, nodes: known, balance
   const answered = typeof health !== 'string';
   const node = known.find((candidate) => candidate.name === host.name);
   const isNode = nodes(cluster).includes(host);
+  const absence = answered ? health.absence : undefined;
   return {
     name: host.name,
+    ...((absence ?? node?.maintenance) && { outOfService: absence === 'stopped' ? absence : 'maintenance' }),
     roles: host.roles,
     address: host.address,
     internalAddress: host.internalAddress,

@@ -5,6 +5,7 @@ import { moveRecordPath } from '../components/host/endpoint-as-built.ts';
 import { lines, readSections, sections } from '../components/host/sections.ts';
 import { kernelStateUnit } from '../components/kernel-state/kernel-state.ts';
 import { type MissingState, missingState, missingStateCommand } from '../components/kernel-state/missing-state.ts';
+import { absenceOf, type MaintenanceRecord, maintenancePath } from '../components/maintenance/maintenance-record.ts';
 import type { Fact } from '../model/fact.ts';
 import { type CpuTime, cpuTimeCommand, parseCpuTime } from './cpu-time.ts';
 
@@ -29,6 +30,8 @@ export interface HostHealth {
   readonly cpu?: CpuTime;
   /** The host has the record of a move of the endpoint. */
   readonly moving?: true;
+  /** Absent: the host is in service. */
+  readonly absence?: MaintenanceRecord['state'];
 }
 
 /** One round trip. The requests run in parallel: a silent apiserver costs 3 s instead of 5. */
@@ -49,6 +52,7 @@ get endpoint 3 "https://$2:$3/readyz?exclude=etcd&exclude=etcd-readiness" & wait
         // Listening sockets at the ports 10257 and 10259, which also a slow process keeps.
         controllers: "echo ports; grep -hoE ':281[13] [0:]+ 0A' /proc/net/tcp /proc/net/tcp6",
         move: `[ ! -e ${moveRecordPath} ] || echo yes`,
+        maintenance: `[ ! -e ${maintenancePath} ] || cat ${maintenancePath}`,
         cpu: cpuTimeCommand,
         kernel: missingStateCommand,
         backup: `[ ! -e /etc/systemd/system/${backupServiceName} ] || systemctl show --property=Result --value ${backupServiceName}`,
@@ -62,7 +66,9 @@ get endpoint 3 "https://$2:$3/readyz?exclude=etcd&exclude=etcd-readiness" & wait
       const cpu = parseCpuTime(section('cpu'));
       const statuses = new Map(lines(section('requests')).map((line) => [line.split(' ')[0], Number(line.split(' ')[1]) || 0]));
       const controllers = section('controllers');
+      const absence = absenceOf(section('maintenance'));
       return {
+        ...(absence && { absence }),
         containerd,
         kubelet,
         ...(kubeletError === '' ? {} : { kubeletError }),

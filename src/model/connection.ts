@@ -12,6 +12,8 @@ export interface RunResult {
 
 export interface RunOptions {
   readonly stdin?: string | Secret;
+  /** Receives standard output as it comes, instead of the result. */
+  readonly sink?: NodeJS.WritableStream;
   /** After it, the command is killed on the host and CONNECTION_TIMEOUT is thrown. Default 60. */
   readonly timeoutSeconds?: number;
   readonly signal?: AbortSignal;
@@ -63,6 +65,8 @@ export interface Connection {
   readonly download: (path: string, target: string, options?: DownloadOptions) => Promise<string>;
   /** Starts a command that runs until release(), or until this process ends or is killed. */
   readonly hold: (argv: readonly string[]) => Promise<Held>;
+  /** From now on, a broken connection is opened again without a warning. */
+  readonly mayBreak?: () => void;
   readonly close: () => Promise<void>;
 }
 

@@ -45,6 +45,8 @@ export const failureCodes = {
   DRILL_AGENT: 'The drill agent on a host did not start or does not respond.',
   UPGRADE_BUDGET: 'Clients exceeded a budget during an upgrade, so it started no further step.',
   UPGRADE_LOST_WRITES: 'Writes that the API acknowledged during an upgrade are not stored.',
+  REBOOT_BUDGET: 'Clients exceeded a budget while hosts rebooted, so no further step was started.',
+  REBOOT_LOST_WRITES: 'Writes that the API acknowledged while hosts rebooted are not stored.',
   CARE_STATUS: 'The trivet care daemon does not respond on its socket, or cannot open it because it is in use.',
   INTERRUPTED: 'Stopped by the operator; the next run continues from there.',
   CARE_DATAPLANE: 'The data plane of a virtual address cannot be set up or changed on this host.',

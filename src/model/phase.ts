@@ -31,6 +31,8 @@ export interface Phase {
   readonly plan: (input: PlanInput) => Promise<readonly Step[]>;
   /** Chooses another host that runs the steps on behalf of each host, such as a control-plane node for a drain. Absent: the host itself. */
   readonly delegate?: (input: PlanInput) => Promise<Host>;
+  /** In a rolling stage: the gate is passed again before it, although the host has begun to change. */
+  readonly gated?: true;
   /** Called before the phase first changes a host. The host's turn ends once the returned check has passed for some seconds. */
   readonly watch?: (input: PlanInput) => Promise<Watch | undefined>;
 }

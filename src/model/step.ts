@@ -80,6 +80,8 @@ export interface WaitAction {
    * lock, so a drain that waits for a budget delays no other node.
    */
   readonly attempt?: readonly string[];
+  /** The host may be unreachable meanwhile, or refuse logins, as while it boots. */
+  readonly reconnects?: true;
   readonly everySeconds: number;
   readonly deadlineSeconds: number;
   readonly hint: string;

@@ -50,6 +50,8 @@ export interface Proposal<Outcome> {
   readonly ahead?: boolean;
   /** The control-plane nodes of which a majority is locked. Default: all in the cluster file. */
   readonly lockOn?: readonly Host[];
+  /** Hosts lose their locks on purpose. */
+  readonly reboots?: true;
   /**
    * The state of the cluster that the operator agrees to change. Decides again under the lock, and refuses if it differs: another operator may
    * have repaired the cluster while this one was asked.

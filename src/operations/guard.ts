@@ -9,10 +9,12 @@ import type { Problem } from '../model/check.ts';
 import type { LeavingHost } from '../model/cluster.ts';
 import type { Emit } from '../model/event.ts';
 import type { ReadFact } from '../model/fact.ts';
+import { isHostFailure } from '../model/failure.ts';
 import type { Decision, Proposal, Site } from './decision.ts';
 import { writeProblems } from './guard/can-finish.ts';
 import { refuseLivingNodes } from './guard/dead-hosts.ts';
 import { type FileCheck, fileChecks, fileProblems, refuseOtherCluster } from './guard/file-fits.ts';
+import { refuseAbsentHosts } from './guard/out-of-service.ts';
 import { withUnlistedAddons } from './guard/unlisted-addons.ts';
 import { refuse, warn } from './preflight/run-preflight.ts';
 
@@ -34,6 +36,8 @@ export interface GuardOptions {
   readonly preflight?: true;
   /** The operation works with any topology of etcd in the cluster file. */
   readonly anyTopology?: true;
+  /** The operation deals with hosts that are in maintenance, or stopped. */
+  readonly duringMaintenance?: true;
 }
 
 /** Reads the hosts and decides what to do. Throws a Failure to refuse. `read` shares its facts with the guard. */
@@ -42,17 +46,29 @@ export type Propose<Request, Outcome> = (site: Site, request: Request, read: Rea
 /** Returns the one call of an operation: its own decision, and the guard around it. Changes nothing. */
 export function guarded<Request, Outcome>(
   propose: Propose<Request, Outcome>,
-  { preflight, anyTopology }: GuardOptions = {},
+  { preflight, anyTopology, duringMaintenance }: GuardOptions = {},
 ): (site: Site, request: Request) => Promise<Decision<Outcome>> {
   return async (given, request) => {
     const site = { ...given, emit: warningOnce(given.emit) };
     const read = batchingFactReader(site);
     // Where a wrong file looks for etcd, a healthy cluster has no members and no data.
     if (!preflight) await refuseOtherCluster(site.cluster, read, { anyTopology });
-    const { exempt = {}, leavingNext = [], destroys = [], removedAddons, ...proposal } = await propose(site, request, read);
+    const {
+      exempt = {},
+      leavingNext = [],
+      destroys = [],
+      removedAddons,
+      ...proposal
+    } = await propose(site, request, read).catch(async (error: unknown) => {
+      // A stopped cluster needs no restore.
+      if (!duringMaintenance && isHostFailure(error) && /^(PREFLIGHT|QUORUM|KUBERNETES)/.test(error.code))
+        await refuseAbsentHosts(site.cluster, read);
+      throw error;
+    });
     const { cluster } = proposal;
     const leaving = [...(cluster.leaving ?? []), ...leavingNext];
     // 1. Does the file fit this cluster?
+    if (!duringMaintenance) await refuseAbsentHosts({ ...cluster, leaving }, read);
     if (preflight) await refuseOtherCluster(cluster, read, { anyTopology });
     report(site, await fileProblems(cluster, exempt, read), 'the cluster file does not fit the running cluster');
     // 2. Is what we believe true?

@@ -1,6 +1,7 @@
 /** Implements trivet doctor: every health check, with an explanation of each finding, and the safe fixes. */
 
 import { setTimeout as delay } from 'node:timers/promises';
+import { unexplainedByAbsence } from '../../components/maintenance/maintenance-record.ts';
 import { batchingFactReader } from '../../engine/fact-reader.ts';
 import { doctorChecks } from '../../health/checks.ts';
 import { clusterFacts } from '../../health/cluster-facts.ts';
@@ -52,7 +53,7 @@ export async function diagnose({ cluster, connect, signal }: Pick<Session, 'clus
     const input = { cluster, hosts: cluster.hosts, read: batchingFactReader({ connect, signal }) };
     const [found, facts] = await Promise.all([runChecks(doctorChecks, input), clusterFacts(input)]);
     const missing = await notCreated(cluster, facts, input.read);
-    return missing === undefined ? found : [missing];
+    return missing === undefined ? unexplainedByAbsence(found) : [missing];
   };
   const problems = await lastingAfter(look, (ms) => delay(ms, undefined, { signal }));
   return {

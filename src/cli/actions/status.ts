@@ -1,17 +1,20 @@
 /** Implements trivet status: hosts, nodes, etcd members and quorum, endpoint, leaders. */
 
+import type { ClusterStatus } from '../../health/cluster-status.ts';
 import { isUnreachable } from '../../model/failure.ts';
 import type { ClusterOptions } from '../cluster-options.ts';
 import { fitTerminal } from '../fit-terminal.ts';
 import { errorJson, printError } from '../print-error.ts';
-import { isForPrograms, type OutputFormat, printResult } from '../print-result.ts';
+import { isForPrograms, type OutputFormat, printResult, type Result } from '../print-result.ts';
 import { type Session, withCluster } from '../with-cluster.ts';
 
-type StatusOptions = ClusterOptions & { readonly output?: OutputFormat };
+type StatusOptions = ClusterOptions & { readonly output?: OutputFormat; readonly watch?: boolean };
 
 export async function status(options: StatusOptions): Promise<void> {
   try {
-    await withCluster(options, { bundle: false, finds: true, everyHost: true }, (session) => show(session, options.output));
+    await withCluster(options, { bundle: false, finds: true, everyHost: true }, (session) =>
+      (options.watch ? watch : show)(session, options.output),
+    );
   } catch (error) {
     if (!isUnreachable(error) || options.master === undefined || !isForPrograms(options.output)) throw error;
     // No host can tell what the cluster consists of. Programs get the error, and the status of the hosts that the flags name.
@@ -21,15 +24,40 @@ export async function status(options: StatusOptions): Promise<void> {
   }
 }
 
-async function show({ cluster, connect }: Session, format: OutputFormat | undefined, error: object = {}): Promise<void> {
+async function show(session: Session, format: OutputFormat | undefined, error: object = {}): Promise<void> {
+  const result = await resultOf(session);
+  await printResult(format, { ...result, data: { ...error, ...result.data } });
+  if (!result.data.healthy) process.exitCode = 1;
+}
+
+/** A terminal shows the last state; other readers get every change, in JSON as one line each. */
+async function watch(session: Session, format: OutputFormat | undefined): Promise<void> {
+  const { signal, clock } = session;
+  try {
+    for (let last = ''; ; await clock.sleep(2000, signal)) {
+      const result = await resultOf(session);
+      const now = format === 'wide' ? result.wide?.() : result.text();
+      const redraws = process.stdout.isTTY && !isForPrograms(format);
+      if (now === last && !redraws) continue;
+      last = now ?? '';
+      const at = new Date().toISOString();
+      if (format !== 'json')
+        process.stdout.write(`${redraws ? '\u001B[H\u001B[J' : format === 'yaml' ? '# ' : '--- '}${at.slice(11, 19)} UTC\n`);
+      await printResult(format, { ...result, data: { at, ...result.data }, oneLine: true });
+    }
+  } catch (error) {
+    if (!signal.aborted) throw error;
+  }
+}
+
+async function resultOf({ cluster, connect, signal }: Session): Promise<Result & { readonly data: ClusterStatus }> {
   // Loaded while ssh connects.
   const [{ readStatus }, { statusText }] = await Promise.all([import('../read-status.ts'), import('../status-text.ts')]);
-  const found = await readStatus(cluster, connect);
-  await printResult(format, {
-    data: { ...error, ...found },
+  const found = await readStatus(cluster, connect, signal);
+  return {
+    data: found,
     text: () => fitTerminal(statusText(found, { width: process.stdout.columns || undefined }), process.stdout),
     wide: () => statusText(found, { wide: true }),
     names: () => found.machines.map(({ name }) => name),
-  });
-  if (!found.healthy) process.exitCode = 1;
+  };
 }

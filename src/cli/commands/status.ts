@@ -9,6 +9,7 @@ export const status: Subcommand = {
   define: (command, flags) =>
     flags
       .cluster(command, 'finds')
+      .option('-w, --watch', 'check again every 2 s, and show each change, until Ctrl-C')
       .addOption(flags.output('wide', 'name'))
       .action(async (options) => {
         const actions = await import('../actions/status.ts');

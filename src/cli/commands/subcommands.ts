@@ -7,17 +7,20 @@ import { bundle } from './bundle.ts';
 import { care } from './care.ts';
 import { certs } from './certs.ts';
 import { clean } from './clean.ts';
+import { clusters } from './clusters.ts';
 import { complete, completion } from './completion.ts';
 import { dashboard } from './dashboard.ts';
 import { doctor } from './doctor.ts';
 import { drill } from './drill.ts';
 import { endpoint } from './endpoint.ts';
+import { etcd } from './etcd.ts';
 import { explain } from './explain.ts';
 import { init } from './init.ts';
 import { join } from './join.ts';
 import { kubeconfig } from './kubeconfig.ts';
 import { lab } from './lab.ts';
 import { plan } from './plan.ts';
+import { maintenance, reboot, start, stop } from './reboot.ts';
 import { remove } from './remove.ts';
 import { render } from './render.ts';
 import { renumber } from './renumber.ts';
@@ -25,6 +28,7 @@ import { replace } from './replace.ts';
 import { reset } from './reset.ts';
 import { restore } from './restore.ts';
 import { schemes } from './schemes.ts';
+import { exec, logs, ssh } from './ssh.ts';
 import { status } from './status.ts';
 import type { Subcommand } from './subcommand.ts';
 import { support } from './support.ts';
@@ -35,7 +39,8 @@ import { versions } from './versions.ts';
 export const subcommandGroups: Readonly<Record<string, readonly Subcommand[]>> = {
   Start: [init, adopt, up, status, kubeconfig],
   Change: [plan, addon, join, remove, replace, renumber, upgrade, endpoint, reset],
-  'Keep safe': [doctor, certs, backup, restore],
+  'Routine work': [reboot, maintenance, stop, start, ssh, exec, logs, clusters],
+  'Keep safe': [doctor, certs, etcd, backup, restore],
   'Prove it': [drill, dashboard, lab],
   More: [schemes, explain, versions, support, render, bundle, care, completion],
 };

@@ -18,6 +18,7 @@ const argumentSources: Readonly<Record<string, Source>> = {
   remove: hostNames,
   replace: hostNames,
   renumber: hostNames,
+  ...Object.fromEntries(['reboot', 'maintenance start', 'maintenance end', 'ssh', 'logs'].map((path) => [path, hostNames])),
   'drill run': async () => {
     const { drills } = await import('../../drill/drills/drills.ts');
     return drills.map(({ name, summary }) => ({ word: name, description: summary }));
@@ -32,6 +33,7 @@ const valueSources: Readonly<Record<string, Source>> = {
   '--scheme': schemeNames,
   '--to': schemeNames,
   '--victim': hostNames,
+  '--on': hostNames,
   '--cluster': clusterNames,
 };
 

@@ -15,6 +15,7 @@ import { stateDirectory } from '../../local/directories.ts';
 import { type Cluster, masters } from '../../model/cluster.ts';
 import { countsFailures } from '../../model/drill-budgets.ts';
 import { Failure } from '../../model/failure.ts';
+import type { FailureCode } from '../../model/failure-codes.ts';
 import type { Presentation, Watch } from '../change-cluster.ts';
 import { adminAccess } from '../drill/drill-session.ts';
 import { version as trivet } from '../version.ts';
@@ -44,7 +45,7 @@ export function withClients(
       let exceeded: Failure | undefined;
       return {
         lost: (options.rollback ? never : monitor.exceeded).then((found) => {
-          exceeded = budgetFailure(found, version);
+          exceeded = budgetFailure(found, 'UPGRADE_BUDGET', `the upgrade to ${version}`, 'trivet upgrade --rollback');
           return exceeded;
         }),
         async release() {
@@ -76,7 +77,7 @@ export function readBudgets({ clients, budget = [] }: ClientOptions): ReadonlyMa
   if (!clients && budget.length > 0) throw new Failure('USAGE', '--budget needs clients', { remedy: 'omit --budget or --no-clients' });
   const unknown = budget.find((argument) => !budgetNames.includes(argument.split(/[@=]/)[0] ?? ''));
   if (unknown !== undefined) {
-    throw new Failure('USAGE', `--budget ${unknown}: an upgrade has no such budget`, {
+    throw new Failure('USAGE', `--budget ${unknown}: this command has no such budget`, {
       remedy: `use one of ${budgetNames.join(', ')}, such as --budget writes=30s`,
     });
   }
@@ -106,21 +107,27 @@ function restartsInterruptApi(cluster: Cluster): boolean {
   );
 }
 
-function budgetFailure({ budget, limit, measured, probe, from, lastError }: Exceeded, version: string): Failure {
+/** `back`: the command that undoes the work. */
+export function budgetFailure(
+  { budget, limit, measured, probe, from, lastError }: Exceeded,
+  code: FailureCode,
+  work: string,
+  back: string,
+): Failure {
   const client = `${probe} from ${from === outside ? 'this computer' : from}`;
   const [what, larger] = countsFailures(budget)
     ? [`${measured} of the ${client} failed; the budget is ${limit}`, measured * 10]
     : [`${client} did not succeed for ${seconds(measured)}; the budget is ${seconds(limit)}`, `${Math.ceil(measured / 1000) * 3}s`];
-  return new Failure('UPGRADE_BUDGET', `the upgrade to ${version} was stopped: ${what}`, {
+  return new Failure(code, `${work} was stopped: ${what}`, {
     findings: [
       ...(lastError === undefined ? [] : [`last error: ${lastError}`]),
       'no further step was started; a step that was running completes on its host',
     ],
-    remedy: `check with trivet status that clients are served. Then run the same command to continue, add --budget ${budget}=${larger} to allow more, or go back: trivet upgrade --rollback`,
+    remedy: `check with trivet status that clients are served. Then run the same command to continue, add --budget ${budget}=${larger} to allow more, or go back: ${back}`,
   });
 }
 
-function monitorContext(session: Session): MonitorContext {
+export function monitorContext(session: Session): MonitorContext {
   return {
     ...session,
     access: (signal) => adminAccess({ ...session, signal }),

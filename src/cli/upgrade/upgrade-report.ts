@@ -3,6 +3,7 @@
 import type { Monitored } from '../../drill/monitor/monitor.ts';
 import { textReport } from '../../drill/report/text-report.ts';
 import { Failure } from '../../model/failure.ts';
+import type { FailureCode } from '../../model/failure-codes.ts';
 import { errorJson, printError } from '../print-error.ts';
 import { formatted, isForPrograms, type OutputFormat } from '../print-result.ts';
 
@@ -53,7 +54,7 @@ export async function withReport(
     await work({
       measured(measurement) {
         unprinted = measurement;
-        clients.push(clientsJson(measurement));
+        clients.push({ version: measurement.version, ...clientsJson(measurement) });
       },
       completed(run) {
         const failure = unprinted === undefined ? undefined : failureAfter(run, unprinted);
@@ -75,10 +76,17 @@ export async function withReport(
   return 0;
 }
 
-function failureAfter({ cluster, version, next }: CompletedRun, { judged, recording, exceeded }: Measurement): Failure | undefined {
+function failureAfter({ cluster, version, next }: CompletedRun, measurement: Measurement): Failure | undefined {
+  return (
+    lostWritesFailure(measurement, 'UPGRADE_LOST_WRITES', `${cluster} runs ${version}`) ??
+    (next.length > 0 ? measurement.exceeded : undefined)
+  );
+}
+
+export function lostWritesFailure({ judged, recording }: Monitored, code: FailureCode, done: string): Failure | undefined {
   const lost = judged.verdict.reasons.find(({ rule }) => rule === 'lost-write');
-  if (lost === undefined) return next.length > 0 ? exceeded : undefined;
-  return new Failure('UPGRADE_LOST_WRITES', `${cluster} runs ${version}, but writes that the API had acknowledged are not stored`, {
+  if (lost === undefined) return undefined;
+  return new Failure(code, `${done}, but writes that the API had acknowledged are not stored`, {
     findings: [lost.text, 'unless somebody deleted them, other clients may have lost writes too'],
     remedy: `check etcd with trivet doctor, and see when it happened: trivet drill report ${recording}`,
   });
@@ -90,16 +98,15 @@ function runText({ cluster, done, version, changed, seconds, notes, next }: Comp
   return `${cluster}: ${done} Kubernetes ${version}${took}\n${lines.map((line) => `  ${line}\n`).join('')}`;
 }
 
-function clientsText({ judged, recording }: Measurement): string {
+export function clientsText({ judged, recording }: Monitored): string {
   return `\nWhat clients saw:\n${textReport([judged], 100, 'clients')}\ntimeline: trivet drill report ${recording}\n\n`;
 }
 
 /** `verdict` is that of `trivet drill report -o json`. */
-function clientsJson({ version, recording, judged: { verdict } }: Measurement): object {
+export function clientsJson({ recording, judged: { verdict } }: Monitored): object {
   const { gaps, writes, result } = verdict;
   const readBack = writes.filter(({ readBackLine }) => readBackLine !== undefined);
   return {
-    version,
     result,
     requests: sum(gaps, 'attempts'),
     failed: sum(gaps, 'failed'),

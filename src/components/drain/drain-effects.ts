@@ -72,11 +72,6 @@ export async function turnEffects(
   );
   const drained = new Set(seen.nodes.filter(concerns).map(({ metadata }) => metadata.name));
   const present = seen.pods.filter(({ node }) => drained.has(node));
-  const evicted = present.filter((pod) => isEvicted(pod, false));
-  const problems = [...(await successorProblems(seen.api, evicted))];
-  for (const [name, pods] of Map.groupBy(evicted, ({ node }) => node)) {
-    problems.push(...(await drainProblems(seen, pods, { names: new Set([name]), seconds, leaves: false })));
-  }
   const bare = present.filter((pod) => isEvicted(pod, true) && !isEvicted(pod, false));
   const staying = bare.map((pod) =>
     warning(
@@ -86,6 +81,55 @@ export async function turnEffects(
       `to stop it before: ${deletion(pod)}`,
     ),
   );
+  const { destroys, problems } = await evictionEffects(seen, present, seconds);
+  return { destroys, problems: [...problems, ...staying.slice(0, most)] };
+}
+
+/** For nodes that are drained in turn, stop, and return. `daemons`: the uids of their ready pods of DaemonSets. */
+export async function haltEffects(
+  cluster: Cluster,
+  hosts: readonly Host[],
+  seconds: number,
+  read: ReadFact,
+): Promise<DrainEffects & { readonly daemons?: ReadonlySet<string> }> {
+  const [host] = hosts;
+  if (host === undefined) return { destroys: [], problems: [] };
+  const seen = await survey(
+    await apiFor({ cluster, host, read }),
+    hosts.map(({ name }) => name),
+    [],
+  );
+  const ready = new Set(seen.nodes.filter((node) => hasCondition(node, 'Ready')).map(({ metadata }) => metadata.name));
+  const drained = seconds === 0 ? [] : seen.pods.filter((pod) => ready.has(pod.node) && isEvicted(pod, false));
+  const { destroys, problems } = await evictionEffects(seen, drained, seconds);
+  const stranded = await seen.stranded();
+  const waiting = [
+    ...Map.groupBy(
+      drained.filter((pod) => !ignoresCordon(pod)),
+      ({ node }) => node,
+    ),
+  ]
+    .flatMap(([name, pods]) => [...stranded(pods, new Set([name]))])
+    .map(([pod, why]) => warning(pod, 'drain-pods', `is down until its node returns: ${why}`, 'to avoid that, add a node that can run it'));
+  const moving = new Set(drained);
+  const staying = seen.pods.filter((pod) => isEvicted(pod, true) && !moving.has(pod));
+  const endangered = [
+    ...staying.flatMap((pod) => (pod.controller ? [] : [`the pod ${pod.id} on ${pod.node}, which has no controller`])),
+    ...emptyDirs(staying),
+  ];
+  return {
+    destroys: [...destroys, ...bounded(endangered.map((line) => `${line}, if the node is away for longer than the pod tolerates`))],
+    problems: [...problems, ...waiting.slice(0, most)],
+    daemons: new Set(seen.pods.flatMap((pod) => (pod.ready && pod.controller?.kind === 'DaemonSet' ? [pod.uid] : []))),
+  };
+}
+
+async function evictionEffects(seen: Survey, present: readonly Pod[], seconds: number): Promise<DrainEffects> {
+  const evicted = present.filter((pod) => isEvicted(pod, false));
+  const problems = [...(await successorProblems(seen.api, evicted))];
+  for (const [name, pods] of Map.groupBy(evicted, ({ node }) => node)) {
+    problems.push(...(await drainProblems(seen, pods, { names: new Set([name]), seconds, leaves: false })));
+  }
   // A budget is reported for its first node only.
   const distinct = [...Map.groupBy(problems, ({ remedy, severity }) => `${severity} ${remedy}`).values()].flatMap((same) =>
     same.slice(0, 1),
@@ -94,7 +138,7 @@ export async function turnEffects(
     emptyDirs(evicted),
     localVolumes({ ...seen, pods: evicted, volumes: seen.volumes.filter(({ spec }) => !spec.nodeAffinity) }, []),
   ];
-  return { destroys: destroys.flatMap(bounded), problems: [...distinct, ...staying.slice(0, most)] };
+  return { destroys: destroys.flatMap(bounded), problems: distinct };
 }
 
 type Survey = Awaited<ReturnType<typeof survey>>;

@@ -15,6 +15,8 @@ export interface DrainRules {
   readonly hosts: (cluster: Cluster) => readonly Host[];
   /** The node leaves for good. */
   readonly leaves: boolean;
+  /** Default: cordonMark(). Another one is also put on a node that its owner has cordoned. */
+  readonly mark?: string;
   /** False for a node that needs no drain, or no longer. */
   readonly concerns: (node: KubeNode) => boolean;
   /** For the evictions on a node; 0: its pods stay. */
@@ -48,7 +50,7 @@ interface Request {
 /** Plans nothing for a host without a node. */
 export function nodePhase(
   about: Pick<Phase, 'name' | 'summary' | 'usualSeconds'>,
-  { hosts, leaves }: DrainRules,
+  { hosts, leaves, mark = cordonMark(leaves) }: DrainRules,
   plan: (turn: Turn) => Promise<readonly Step[]>,
 ): Phase {
   return {
@@ -60,7 +62,7 @@ export function nodePhase(
       const { host, read, delegate: master = host } = input;
       const api = { master, read };
       const node = await nodeNamed(api, host.name);
-      const parameters = { node: host.name, address: master.internalAddress, mark: cordonMark(leaves).replace(/.*\//, '') };
+      const parameters = { node: host.name, address: master.internalAddress, mark: mark.replace(/.*\//, '') };
       const program = shellProgram('components/drain/drain.sh', parameters);
       const request = ({ id, title, attempt, goal, words = [], seconds: deadlineSeconds, hint }: Request): Step => {
         const run = (verb: string) => ['sh', '-c', program, 'drain', verb, ...words];
@@ -76,7 +78,9 @@ export function nodePhase(
 /** Must precede the drain, which lists the pods once. */
 export function cordonPhase(name: string, rules: DrainRules): Phase {
   const about = { name, summary: 'keep new pods off the nodes', usualSeconds: 1 };
-  return nodePhase(about, rules, async (turn) => (rules.concerns(turn.node) ? cordon(turn) : []));
+  return nodePhase(about, rules, async (turn) =>
+    rules.concerns(turn.node) && (rules.mark !== undefined || !turn.node.spec?.unschedulable) ? cordon(turn) : [],
+  );
 }
 
 /** What cannot be taken back comes late: pods without a controller after the others. Webhooks come last, as they admit the others' successors. */
@@ -109,8 +113,7 @@ export function drainPhase(name: string, rules: DrainRules): Phase {
   return { ...phase, watch: (input) => webhooksReturn(input, rules.leaves) };
 }
 
-function cordon({ host: { name }, node, request }: Turn): readonly Step[] {
-  if (node.spec?.unschedulable) return [];
+function cordon({ host: { name }, request }: Turn): readonly Step[] {
   return [
     request({
       id: '',

@@ -3,7 +3,8 @@
 #   cordon, cordoned                   the node accepts no new pods
 #   evict, evicted NAMESPACE/NAME/UID  these pods have stopped. Others do not count: a successor may tolerate the cordon
 #   detached VOLUME                    these volumes are no longer attached
-#   uncordon, uncordoned VERSION       the node is Ready with this kubelet, and trivet's cordon is gone
+#   returned BOOT UID...               the node is Ready since that boot, and so are these pods
+#   uncordon, uncordoned [VERSION]     the node is Ready with this kubelet, and trivet's cordon is gone
 set -u
 : "${node:?}" "${address:?of an apiserver}" "${mark:?annotation of a node that trivet has cordoned}"
 
@@ -18,7 +19,8 @@ END
 }
 # UNSCHEDULABLE MARK: both in JSON, and in one request, so that no interruption leaves one without the other.
 patch() { api patch node "$node" --type=merge -p "{\"spec\":{\"unschedulable\":$1},\"metadata\":{\"annotations\":{\"trivet.dev/$mark\":$2}}}"; }
-cordon() { read_node && { [ "$cordoned" = true ] || patch true '"cordoned"'; }; }
+is_cordoned() { read_node && [ "$cordoned" = true ] && { [ "$mark" != maintenance ] || [ -n "$marked" ]; }; }
+cordon() { is_cordoned || if [ "$cordoned" = true ]; then patch true '"kept"'; else patch true '"cordoned"'; fi; }
 # The apiserver evicts a pod only within its disruption budget. Prints why not.
 evict() {
   namespace=${1%%/*} uid=${1##*/} name=${1#*/}
@@ -33,7 +35,7 @@ verb=$1
 shift
 case $verb in
   cordon) cordon ;;
-  cordoned) read_node && [ "$cordoned" = true ] ;;
+  cordoned) is_cordoned ;;
   evict | evicted)
     [ "$verb" = evicted ] || cordon || exit 1
     pods=$(api get pods --all-namespaces --field-selector "spec.nodeName=$node" \
@@ -57,10 +59,22 @@ case $verb in
       if printf '%s\n' "$attached" | grep -qxF -- "$volume"; then echo "$volume is attached" && exit 1; fi
     done
     ;;
+  returned)
+    condition='{.status.conditions[?(@.type=="Ready")].status}'
+    state=$(api get node "$node" -o "jsonpath={.status.nodeInfo.bootID},$condition") || exit 1
+    [ "$state" = "$1,True" ] || { echo "$node is not Ready" && exit 1; }
+    shift
+    pods=$(api get pods --all-namespaces --field-selector "spec.nodeName=$node" \
+      -o "jsonpath={range .items[*]}{.metadata.uid},$condition,{.metadata.namespace}/{.metadata.name}{\"\\n\"}{end}") || exit 1
+    for uid do
+      if printf '%s\n' "$pods" | sed -n "s/^$uid,False,\(.*\)/the pod \1 is not ready/p" | grep .; then exit 1; fi
+    done
+    ;;
   uncordon | uncordoned)
     read_node
-    [ "$running,$ready" = "$1,True" ] || { echo "$node is not Ready with $1" && exit 1; }
-    [ -z "$marked" ] || { [ "$verb" = uncordon ] && patch null null; }
+    [ "$running,$ready" = "${1:-$running},True" ] || { echo "$node is not Ready${1:+ with $1}" && exit 1; }
+    [ "$marked" = kept ] || cordoned=null
+    [ -z "$marked" ] || { [ "$verb" = uncordon ] && patch "${cordoned:-null}" null; }
     ;;
   *) exit 64 ;;
 esac

@@ -52,9 +52,11 @@ export function alarmProblems(cluster: Cluster, members: readonly MemberDetail[]
   const revision = `$($e endpoint status -w fields | sed -n 's/^"Revision" : //p' | head -n 1)`;
   const noSpace = problem(
     `etcd has the alarm NOSPACE at ${mebibytes(size)}: it refuses all writes`,
-    members.some(({ healthy }) => healthy) && hasRoom(size, presentQuota(members))
-      ? `there is room again, so only the alarm is left: ${cluster.etcd.name === 'foreign' ? '' : 'run trivet up, or '}${there}; $e alarm disarm`
-      : `${raise}. Or free space, ${there}; $e compact ${revision}; $e defrag --cluster; $e alarm disarm`,
+    hasRoomNow(members)
+      ? `there is room again, so only the alarm is left: ${cluster.etcd.name === 'foreign' ? `${there}; $e alarm disarm` : 'run trivet up, or trivet etcd defrag'}`
+      : cluster.etcd.name !== 'foreign'
+        ? `trivet etcd defrag frees what is unused. If that is too little: ${raise}`
+        : `${raise}. Or free space, ${there}; $e compact ${revision}; $e defrag --cluster; $e alarm disarm`,
   );
   const odd = members.find(({ id }) => corrupt.includes(id));
   const rejoin = cluster.etcd.name === 'foreign' ? 'add it again without its data' : `trivet replace ${odd?.name ?? 'NAME'}`;
@@ -63,6 +65,10 @@ export function alarmProblems(cluster: Cluster, members: readonly MemberDetail[]
     `do not restart members. Find the one that differs, ${there}; $e endpoint hashkv --cluster. Then: $e member remove ${odd?.id ?? 'ID'}; $e alarm disarm; ${rejoin}`,
   );
   return [...(full.length > 0 ? [noSpace] : []), ...(corrupt.length > 0 ? [differs] : [])];
+}
+
+export function hasRoomNow(members: readonly MemberDetail[]): boolean {
+  return members.some(({ healthy }) => healthy) && hasRoom(Math.max(...members.map(({ dbBytes }) => dbBytes)), presentQuota(members));
 }
 
 /** The ids of the members that have raised the alarm; 0 if etcd does not name one. */
@@ -88,5 +94,5 @@ function presentQuota(members: readonly MemberDetail[]): number {
 }
 
 const hasRoom = (bytes: number, quota: number) => bytes < 0.95 * quota;
-const mebibytes = (bytes: number) => `${Math.round(bytes / 1024 ** 2)} MiB`;
+export const mebibytes = (bytes: number) => `${Math.round(bytes / 1024 ** 2)} MiB`;
 const enough = (bytes: number) => `${Math.max(2, Math.ceil((1.5 * bytes) / 1024 ** 3))}Gi`;

@@ -2,6 +2,7 @@
 
 import type { Fact } from '../../model/fact.ts';
 import { clusterNamePath, completedMarker, receiptDirectory, receiptPath } from '../../model/receipt.ts';
+import { absenceOf, type MaintenanceRecord, maintenancePath } from '../maintenance/maintenance-record.ts';
 import { leftEndpointPath, moveRecordPath } from './endpoint-as-built.ts';
 import { lines, readSections, sections } from './sections.ts';
 
@@ -28,6 +29,8 @@ export interface ClusterTraces {
   readonly byHand?: true;
   /** Changes when a move of the endpoint begins or ends. Absent: there has been none. */
   readonly endpoint?: string;
+  /** Absent: the host is in service. */
+  readonly absence?: MaintenanceRecord['state'];
 }
 
 export const clusterTraces: Fact<ClusterTraces> = {
@@ -42,12 +45,15 @@ export const clusterTraces: Fact<ClusterTraces> = {
     etcd: 'test -d /var/lib/trivet-etcd/member && sha256sum /etc/trivet/pki/etcd/ca.crt',
     version: `cat ${receiptDirectory}/upgrade.json; grep -m 1 'image:' /etc/kubernetes/manifests/kube-apiserver.yaml`,
     endpoint: `cksum ${moveRecordPath} ${leftEndpointPath}`,
+    maintenance: `cat ${maintenancePath}`,
     server: "grep -m 1 'server:' /etc/kubernetes/kubelet.conf",
     hand: `test -e /etc/kubernetes/kubelet.conf && test ! -e ${completedMarker} && ! grep -qE '"step":"(first-master|join-masters|join-workers)/' ${receiptPath} && echo yes`,
   }),
   parse: ({ stdout }) => {
     const section = readSections(stdout);
+    const absence = absenceOf(section('maintenance'));
     return {
+      ...(absence && { absence }),
       hasReceipt: section('receipt') !== '',
       clusterName: section('cluster') || undefined,
       kubernetes: lines(section('kubernetes')),

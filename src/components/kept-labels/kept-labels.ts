@@ -12,6 +12,7 @@ import { apiList, itemsOf } from '../kubeadm/api-list.ts';
 import { completedMaster } from '../kubeadm/joining.ts';
 import { kubernetesState } from '../kubeadm/kubernetes-state.ts';
 import { workerLabel } from '../kubeadm-addons/dns.ts';
+import { maintenanceMark } from '../maintenance/maintenance-record.ts';
 import { controlPlaneLabel } from '../nodes/cluster-members.ts';
 import type { ClusterNode } from '../nodes/cluster-nodes.ts';
 import { answeringCluster } from '../nodes/living-cluster.ts';
@@ -118,7 +119,9 @@ function keptAnnotations({ annotations }: ClusterNode): JsonObject {
 
 function isCordonedByOwner({ taints, annotations }: ClusterNode): boolean {
   return (
-    taints.includes('node.kubernetes.io/unschedulable:NoSchedule') && ![true, false].some((leaves) => cordonMark(leaves) in annotations)
+    taints.includes('node.kubernetes.io/unschedulable:NoSchedule') &&
+    annotations[maintenanceMark] !== 'cordoned' &&
+    ![true, false].some((leaves) => cordonMark(leaves) in annotations)
   );
 }
 

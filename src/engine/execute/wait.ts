@@ -1,7 +1,7 @@
 /** Waits until a command on the host succeeds. */
 
 import type { Connection } from '../../model/connection.ts';
-import { Failure } from '../../model/failure.ts';
+import { Failure, isHostFailure } from '../../model/failure.ts';
 import type { Step, WaitAction } from '../../model/step.ts';
 import { secondsSince } from '../clock.ts';
 import type { HostSession } from '../host-session.ts';
@@ -15,6 +15,7 @@ export async function waitUntil(session: HostSession, step: Step, action: WaitAc
   const host = session.connection.host.name;
   const start = clock.now();
   let reportedAt = 0;
+  if (action.reconnects) session.connection.mayBreak?.();
   for (;;) {
     signal.throwIfAborted();
     const left = action.deadlineSeconds - secondsSince(clock, start);
@@ -53,6 +54,7 @@ async function tryOnce(connection: Connection, action: WaitAction, seconds: numb
     if (result.code === 0) return undefined;
     return (result.stderr.trim() || result.stdout.trim()).split('\n').at(-1) ?? '';
   } catch (error) {
+    if (action.reconnects && isHostFailure(error)) return error.code === 'CONNECTION_LOST' ? 'the connection was closed' : error.message;
     if (error instanceof Failure && error.code === 'CONNECTION_TIMEOUT') return 'the command timed out';
     throw error;
   }

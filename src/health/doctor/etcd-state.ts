@@ -2,18 +2,17 @@
 
 import { defaultQuota } from '../../components/etcd/etcd-alarms.ts';
 import type { Problem } from '../../model/check.ts';
-import { memberCommand } from '../member-problems.ts';
 import { podsOf } from './static-pods.ts';
 import { type Examined, problemsOf, type Subject } from './subject.ts';
 
 const state = problemsOf('etcd-state');
 const disk = problemsOf('etcd-disk');
 
-const defragment = `one member after another, the leader last: ${memberCommand} defrag`;
+const defragment = 'trivet etcd defrag frees what is unused; spec.etcd.quota sets the limit';
 
 export const etcdState: Subject = {
   means: 'When etcd is full or has an alarm, the cluster refuses every change.',
-  see: `${memberCommand} endpoint status --cluster -w table; ${memberCommand} alarm list`,
+  see: 'trivet etcd status',
   // The alarms are among the checks of status.
   judge: (examined) =>
     examined.facts.members.flatMap((member): readonly Problem[] => {

@@ -16,6 +16,10 @@ const ofStatus: Readonly<Record<string, Explanation>> = {
     see: 'trivet addon list',
   },
   alerts: { means: 'Prometheus has sent this to the receivers of the cluster file.', see: 'trivet dashboard' },
+  maintenance: {
+    means: 'trivet has taken this host out of service: it accepts no pods, and may serve no clients.',
+    see: 'cat /var/lib/trivet/maintenance.json',
+  },
   reachable: {
     means: 'The host is off or cut off, or SSH refuses the login. Nothing else there was examined.',
     see: 'ping -c 3 HOST; ssh HOST',

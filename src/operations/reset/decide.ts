@@ -36,7 +36,7 @@ export const decideReset = guarded(
       exempt: everyCheck('the receipts say what to undo, and a cluster that no longer works can be reset too'),
     };
   },
-  { anyTopology: true },
+  { anyTopology: true, duringMaintenance: true },
 );
 
 export function onlySomeHosts(names: readonly string[]): Failure {

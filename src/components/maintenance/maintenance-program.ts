@@ -1,0 +1,112 @@
+/** Steps and facts from the verbs of maintenance.sh. */
+
+import { type Cluster, etcdHosts, hasHostedMember, masters, nodes } from '../../model/cluster.ts';
+import type { Fact } from '../../model/fact.ts';
+import type { Host } from '../../model/host.ts';
+import type { Phase } from '../../model/phase.ts';
+import type { CommandAction, Step } from '../../model/step.ts';
+import { parseRecord } from '../../model/stored-format.ts';
+import { memberAccess } from '../etcd/etcd-paths.ts';
+import { shellProgram } from '../shell-program.ts';
+import { type MaintenanceRecord, maintenancePath } from './maintenance-record.ts';
+
+/** The last three are started by timers, and would fail. */
+const holds = [
+  'kubelet',
+  'keepalived',
+  'trivet-etcd',
+  'trivet-backup',
+  'trivet-renew-control-plane-certificates',
+  'trivet-renew-etcd-certificates',
+].map((unit) => `/etc/systemd/system/${unit}.service.d/trivet-hold.conf`);
+
+/** A function of the program, with its arguments. */
+type Verb = readonly string[];
+
+interface Program {
+  readonly argv: (...verb: Verb) => readonly string[];
+  readonly step: (title: string, verb: Verb, check: Verb, more?: Partial<CommandAction>) => Step;
+  /** Repeats `attempt` until it succeeds, also while the host cannot be reached. */
+  readonly wait: (title: string, attempt: Verb, check: Verb, deadlineSeconds: number, hint: string) => Step;
+}
+
+/** The hosts with a member of an etcd that trivet manages. */
+export function memberHosts(cluster: Cluster): readonly Host[] {
+  return { stacked: masters(cluster), hosted: etcdHosts(cluster), foreign: [] }[cluster.etcd.name];
+}
+
+/** `run`: as in the record. */
+export function maintenanceProgram(cluster: Cluster, host: Host, run = ''): Program {
+  const isHosted = hasHostedMember(cluster, host);
+  const { caFile: ca, certFile: cert, keyFile: key } = memberAccess([]);
+  const services = {
+    'trivet-etcd': isHosted,
+    kubelet: nodes(cluster).includes(host),
+    keepalived: cluster.scheme.vipHosts(cluster).includes(host),
+  };
+  const program = shellProgram('components/maintenance/maintenance.sh', {
+    record: maintenancePath,
+    address: host.internalAddress,
+    services: Object.entries(services)
+      .flatMap(([unit, runs]) => (runs ? [unit] : []))
+      .join(' '),
+    holds: holds.join(' '),
+    apiserver: !host.roles.includes('master') ? '' : masters(cluster).length > 1 ? 'shared' : 'only',
+    member: memberHosts(cluster).includes(host) ? host.internalAddress : '',
+    run,
+    ...(isHosted && { ca, cert, key }),
+  });
+  const argv = (...verb: Verb) => ['sh', '-c', program, 'maintenance', ...verb];
+  const head = (title: string, [id = '']: Verb) => ({ id, host: host.name, title });
+  return {
+    argv,
+    step: (title, verb, check, more) => ({
+      ...head(title, verb),
+      action: {
+        kind: 'command',
+        argv: argv(...verb),
+        check: argv(...check),
+        timeoutSeconds: 300,
+        once: true,
+        hint: 'run the same command again: it continues from here',
+        ...more,
+      },
+      undo: { removes: [...holds, maintenancePath] },
+    }),
+    wait: (title, attempt, check, deadlineSeconds, hint) => ({
+      ...head(title, attempt),
+      action: { kind: 'wait', argv: argv(...check), attempt: argv(...attempt), reconnects: true, everySeconds: 2, deadlineSeconds, hint },
+    }),
+  };
+}
+
+export interface MaintenanceState {
+  readonly boot: string;
+  /** By the host's clock, in seconds. */
+  readonly now: number;
+  /** And it reaches the container runtime. */
+  readonly hasCrictl: boolean;
+  readonly record: MaintenanceRecord | undefined;
+}
+
+export function maintenanceState(cluster: Cluster, host: Host): Fact<MaintenanceState> {
+  return {
+    name: 'maintenance-state',
+    argv: maintenanceProgram(cluster, host).argv('survey'),
+    parse: ({ stdout }) => {
+      const [boot = '', now, crictl, record] = stdout.split('\n');
+      return { boot, now: Number(now), hasCrictl: crictl === 'crictl', record: parseRecord(maintenancePath, record) };
+    },
+  };
+}
+
+export function rebootRequired(cluster: Cluster, host: Host): Fact<boolean> {
+  return { name: 'reboot-required', argv: maintenanceProgram(cluster, host).argv('required'), parse: ({ code }) => code === 0 };
+}
+
+/** A phase on the given hosts, adopted or not. */
+export function hostPhase(name: string, summary: string, usualSeconds: number, hosts: readonly Host[], plan: Phase['plan']): Phase {
+  // With the host in its id, a plan lists each turn by itself.
+  const named = (step: Step) => ({ ...step, id: `${name}/${step.id}/${step.host}` });
+  return { name, summary, usualSeconds, hosts: () => hosts, adopted: true, plan: async (input) => (await plan(input)).map(named) };
+}

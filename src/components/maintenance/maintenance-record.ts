@@ -1,0 +1,50 @@
+/** The record on a host that trivet has taken out of service. maintenance.sh writes it. */
+
+import type { Problem } from '../../model/check.ts';
+import { parseRecord } from '../../model/stored-format.ts';
+
+export const maintenancePath = '/var/lib/trivet/maintenance.json';
+
+/** On its node, which tells it while the host is off. `kept`: the owner had cordoned it before. */
+export const maintenanceMark = 'trivet.dev/maintenance';
+
+export interface MaintenanceRecord {
+  /**
+   * drained: its turn in a reboot has begun. rebooting: the user's command has succeeded. rebooted: it serves again, and other hosts of the run
+   * are still to come. maintenance, stopped: Kubernetes does not start on it, not at boot either.
+   */
+  readonly state: 'drained' | 'rebooting' | 'rebooted' | 'maintenance' | 'stopped';
+  /** A digest of the reboot's hosts and command. */
+  readonly run: string;
+  /** While rebooting: the id of the boot that must end; empty if none is required. */
+  readonly boot: string;
+  /** Seconds since 1970. */
+  readonly at: number;
+}
+
+/** undefined: the host is in service. Throws NEWER_FORMAT. */
+export function absenceOf(text: string): MaintenanceRecord['state'] | undefined {
+  const state = parseRecord<MaintenanceRecord>(maintenancePath, text)?.state;
+  return state === 'rebooted' ? undefined : state;
+}
+
+export function absenceProblem(host: string, state: MaintenanceRecord['state'] | undefined): Problem {
+  const problem = { severity: 'error', check: 'maintenance', host } as const;
+  const end = `trivet maintenance end ${host}`;
+  if (state === 'stopped') return { ...problem, message: 'stopped by trivet stop', remedy: 'trivet start' };
+  if (state === 'maintenance') return { ...problem, message: 'in maintenance', remedy: `when the work is done: ${end}` };
+  return {
+    ...problem,
+    message: state === undefined ? 'in maintenance, or rebooting' : 'its reboot is not complete',
+    remedy: `${end} puts it back in service; an interrupted command continues when you run it again`,
+  };
+}
+
+/** Leaves out what follows from an absence. In a stopped cluster, that is everything but certificates and hosts that are off. */
+export function unexplainedByAbsence(problems: readonly Problem[]): readonly Problem[] {
+  const absent = problems.filter(({ check }) => check === 'maintenance');
+  const isStopped =
+    absent.some(({ remedy }) => remedy === 'trivet start') && problems.some(({ check, host }) => check === 'nodes' && !host);
+  const follows = ({ check, host }: Problem) => (isStopped && check !== 'reachable') || absent.some((one) => one.host === host);
+  return problems.filter((problem) => absent.includes(problem) || problem.check === 'certificates' || !follows(problem));
+}
