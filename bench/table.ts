@@ -34,6 +34,7 @@ import { operationsSchema, operationsTable } from './parts/operations-result.ts'
 import { planningSchema, planningTable } from './parts/planning-result.ts';
 import { restoreSchema, restoreTable } from './parts/restore-result.ts';
 import { loadResult, resultsDirectory } from './parts/results.ts';
+import { deadNodesSchema, deadNodesTable, routineSchema, routineTable, vipTimersSchema, vipTimersTable } from './parts/routine-results.ts';
 import { tunnelSchema, tunnelTable } from './parts/tunnel-result.ts';
 import { upgradeSchema, upgradeTable } from './parts/upgrade-result.ts';
 
@@ -47,6 +48,9 @@ const tables = {
   planning: (result: unknown) => planningTable(planningSchema.parse(result)),
   guard: (result: unknown) => guardTable(guardSchema.parse(result)),
   addons: (result: unknown) => addonsTable(addonsSchema.parse(result)),
+  routine: (result: unknown) => routineTable(routineSchema.parse(result)),
+  'dead-nodes': (result: unknown) => deadNodesTable(deadNodesSchema.parse(result)),
+  'vip-timers': (result: unknown) => vipTimersTable(vipTimersSchema.parse(result)),
   tunnel: (result: unknown) => tunnelTable(tunnelSchema.parse(result)),
   'backup-alarm': (result: unknown) => alarmTable(alarmSchema.parse(result)),
   'large-etcd': (result: unknown) => largeEtcdTable(largeEtcdSchema.parse(result)),

@@ -27,6 +27,7 @@ import { memberSuite } from './parts/member-suite.ts';
 import { networkSuite } from './parts/network-suite.ts';
 import { expectOldNftToRead } from './parts/old-nft.ts';
 import { expectOldScriptsToWork } from './parts/old-scripts.ts';
+import { routineSuite } from './parts/routine-suite.ts';
 import { settingsSuite } from './parts/settings-suite.ts';
 import { lostWrites, type SteadyClients, startSteadyClients } from './parts/steady-clients.ts';
 import { olderPatch, twoPatches } from './parts/two-patches.ts';
@@ -157,6 +158,9 @@ test('no acknowledged write is lost', async () => {
   expect(acknowledged.length).toBeGreaterThan(100);
   expect(await lostWrites(lab, 'm1', acknowledged, namespace)).toEqual([]);
 });
+
+// Without the clients, which it would interrupt. test/matrix/routine.test.ts measures them.
+if (quick) routineSuite(name, step);
 
 // Without the clients: it destroys a majority of etcd's disks, which alone may have their last write.
 backupSuite({ step, cluster });

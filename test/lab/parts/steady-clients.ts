@@ -163,7 +163,7 @@ function acknowledgedOf(events: readonly ProbeEvent[]): readonly number[] {
   return events.flatMap(({ probe, ok, detail }) => (probe === 'writes' && ok ? [Number.parseInt(detail?.slice(1) ?? '', 10)] : []));
 }
 
-function described({ startedMs, from, probe, detail }: ProbeEvent): string {
+export function described({ startedMs, from, probe, detail }: ProbeEvent): string {
   return `${new Date(Date.now() - monotonicMs() + startedMs).toISOString().slice(11, 21)} ${from}, ${probe}: ${detail}`;
 }
 
