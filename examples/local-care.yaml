@@ -11,6 +11,8 @@ spec:
     version: v1.37.3
   # The same as local-care/nft.
   scheme: local-care
+  # A dead node leaves Services in seconds: docs/routine.md.
+  nodeFailover: fast
   hosts:
     - { name: m1, address: 192.0.2.11, roles: [master] }
     - { name: m2, address: 192.0.2.12, roles: [master] }

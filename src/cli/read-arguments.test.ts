@@ -11,6 +11,8 @@ test.each([
   ['-f plan up -y', 'up -f plan -y'],
   ['--user reset status', 'status --user reset'],
   ['-c reset -y plan', 'plan --file reset -y'],
+  ['logs -f m1 etcd -f c.yaml', 'logs --follow m1 etcd -f c.yaml'],
+  ['logs m1 etcd -f', 'logs m1 etcd --follow'],
   ['--help', '--help'],
   ['-v', '--version'],
   ['-v up', 'up --verbose'],
@@ -71,3 +73,9 @@ test.each([
   ['run r.example:5000/labring/kubernetes-docker:v1.34.1-4 --masters a -p hunter2', 'trivet up --version v1.34.4 --masters a --ask-passwd'],
   ['gen labring/kubernetes:v1.18.0 --passwd=hunter2', 'trivet init --ask-passwd --masters IP,IP,IP'],
 ])('readArguments: %s names the command that does it', (line, remedy) => expect(read(line).refused?.remedy).toBe(remedy));
+
+test('readArguments: takes no flag of a command for the hosts', () => {
+  for (const line of ['exec rm -f x', 'exec rm -- -x', 'ssh m1 ls -i']) expect(read(line).refused?.message).toContain('after --');
+  for (const line of ['exec --on m1 uptime', 'ssh m1 -f c.yaml', 'exec -f c.yaml -- kubectl -o json'])
+    expect(read(line)).toEqual({ command: expect.anything(), args: line.split(' ') });
+});

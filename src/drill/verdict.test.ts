@@ -281,3 +281,26 @@ describe('judgeRecording', () => {
     expect(lines[403 - 1]).toContain('"kind":"read-back"');
   });
 });
+
+it('judgeRecording: tells until when any request to the application failed, and when its replicas were back', () => {
+  const each: Each = (event) => {
+    if (event.kind !== 'fault' || event.state !== 'injected') return [event];
+    const requests = [-500, 100, 200, 300, 400].map((ms) => ({
+      startedMs: event.atMs + ms,
+      endedMs: event.atMs + ms + 50,
+      ok: ms % 200 === 0,
+    }));
+    return [
+      event,
+      ...requests.map((one) => ({ kind: 'probe', probe: 'application', from: 'outside', ...one }) as const),
+      ...[1, 2].map((ready) => ({ kind: 'replicas', atMs: event.atMs + ready * 1000, ready, wanted: 2 }) as const),
+    ];
+  };
+  expect(judgeRecording(otherwise({ each })).application).toEqual({
+    failed: 2,
+    attempts: 4,
+    failedUntilMs: 300,
+    replicas: { backMs: 2000 },
+  });
+  expect(judgeRecording(pass).application).toBeUndefined();
+});

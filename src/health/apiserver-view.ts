@@ -1,7 +1,7 @@
 /** What the apiserver on a control-plane node reports: the nodes, and the leaders among the controllers. */
 
+import { maintenanceMark } from '../components/host/maintenance-record.ts';
 import { briefListFunction, listSeconds, parseList } from '../components/kubeadm/api-list.ts';
-import { maintenanceMark } from '../components/maintenance/maintenance-record.ts';
 import { type ClusterNode, type NodeObject, nodeOf } from '../components/nodes/cluster-nodes.ts';
 import type { Fact } from '../model/fact.ts';
 import { type LeaderLease, parseLeases } from './leader-leases.ts';

@@ -59,7 +59,11 @@ describe('clusterChecks', () => {
   test.each(['NOSPACE', 'CORRUPT'])("etcd's alarm %s is an error", async (alarm) => {
     const { read } = reading([], [`memberID:2 alarm:${alarm} `]);
     expect(await runChecks(clusterChecks, { cluster, hosts: cluster.hosts, read })).toMatchObject([
-      { severity: 'error', message: expect.stringContaining(alarm), remedy: expect.stringContaining('alarm disarm') },
+      {
+        severity: 'error',
+        message: expect.stringContaining(alarm),
+        remedy: expect.stringContaining(alarm === 'NOSPACE' ? 'trivet etcd defrag' : 'alarm disarm'),
+      },
     ]);
   });
 

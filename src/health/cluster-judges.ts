@@ -3,10 +3,10 @@
 import { certificateProblems } from '../components/certificates/judge-certificates.ts';
 import { missingFileProblems } from '../components/certificates/needed-files.ts';
 import { alarmProblems } from '../components/etcd/etcd-alarms.ts';
+import { absenceProblem } from '../components/host/maintenance-record.ts';
 import { kernelStateUnit } from '../components/kernel-state/kernel-state.ts';
 import { missingStateProblems } from '../components/kernel-state/missing-state.ts';
 import { busyRemedy, slowEtcdRemedy } from '../components/kubeadm/api-list.ts';
-import { absenceProblem } from '../components/maintenance/maintenance-record.ts';
 import type { Judge, Problem } from '../model/check.ts';
 import { type Cluster, masters, nodes } from '../model/cluster.ts';
 import type { Host } from '../model/host.ts';

@@ -2,7 +2,7 @@
 
 import type { BalancerBackend } from '../components/balancer/balancer-health.ts';
 import type { EtcdMember } from '../components/etcd/etcd-members.ts';
-import { unexplainedByAbsence } from '../components/maintenance/maintenance-record.ts';
+import { unexplainedByAbsence } from '../components/host/maintenance-record.ts';
 import type { Problem } from '../model/check.ts';
 import { type Cluster, nodes } from '../model/cluster.ts';
 import type { Host, Role } from '../model/host.ts';

@@ -2,10 +2,10 @@
 
 import { backupServiceName } from '../components/backup/backup-units.ts';
 import { moveRecordPath } from '../components/host/endpoint-as-built.ts';
+import { absenceOf, type MaintenanceRecord, maintenancePath } from '../components/host/maintenance-record.ts';
 import { lines, readSections, sections } from '../components/host/sections.ts';
 import { kernelStateUnit } from '../components/kernel-state/kernel-state.ts';
 import { type MissingState, missingState, missingStateCommand } from '../components/kernel-state/missing-state.ts';
-import { absenceOf, type MaintenanceRecord, maintenancePath } from '../components/maintenance/maintenance-record.ts';
 import type { Fact } from '../model/fact.ts';
 import { type CpuTime, cpuTimeCommand, parseCpuTime } from './cpu-time.ts';
 

@@ -1,7 +1,7 @@
 /** trivet reboot, maintenance, stop and start: hosts go out of service for a while, and return. */
 
 import type { BackupRequest } from '../components/backup/take-backup.ts';
-import type { Pod } from '../components/drain/pods.ts';
+import { maintenancePath } from '../components/host/maintenance-record.ts';
 import {
   holdPhase,
   leavePhases,
@@ -12,12 +12,10 @@ import {
   type Turns,
 } from '../components/maintenance/host-turns.ts';
 import { hostPhase, maintenanceProgram } from '../components/maintenance/maintenance-program.ts';
-import { maintenancePath } from '../components/maintenance/maintenance-record.ts';
 import { servingChecks, settledChecks } from '../health/checks.ts';
 import { type Cluster, masters, nodes } from '../model/cluster.ts';
 import type { Host } from '../model/host.ts';
 import { type Operation, parallel, rolling, type Stage, tenthOfWorkers } from '../model/operation.ts';
-import { plural } from '../model/text.ts';
 import { backupFirst } from './backup.ts';
 import { canSpare } from './maintenance/can-spare.ts';
 
@@ -26,6 +24,8 @@ export interface Plan extends Turns {
   readonly unfinished: readonly Host[];
   /** Goes last, so that the virtual IP moves once. */
   readonly holder: Host | undefined;
+  /** The hosts on which the API does not depend. */
+  readonly workers: ReadonlySet<Host>;
   /** Workers whose turns may overlap. Default: a tenth of them. */
   readonly atOnce?: number | undefined;
 }
@@ -37,7 +37,7 @@ export function reboot(plan: Plan, request: Reboot, all: readonly Host[]): Opera
   ]);
   const stages = inOrder(plan).map((hosts): Stage => {
     const phases = rebootPhases({ ...plan, hosts, undrained: plan.undrained.filter((host) => hosts.includes(host)) }, request);
-    if (!hosts.every(isWorker)) return rolling(phases, [canSpare, ...servingChecks]);
+    if (!hosts.every((host) => plan.workers.has(host))) return rolling(phases, [canSpare, ...servingChecks]);
     const unfinished = async () => plan.unfinished.map(({ name }) => name);
     return { ...rolling(phases, []), unfinished, atOnce: (cluster) => plan.atOnce ?? tenthOfWorkers(cluster) };
   });
@@ -45,8 +45,8 @@ export function reboot(plan: Plan, request: Reboot, all: readonly Host[]): Opera
 }
 
 /** Groups of hosts. Workers come before the control plane: an update that breaks hosts then breaks one of them. */
-export function inOrder({ hosts, unfinished, holder }: Plan): readonly (readonly Host[])[] {
-  const rank = (host: Host) => (unfinished.includes(host) ? Number(isWorker(host)) : isWorker(host) ? 2 : host === holder ? 4 : 3);
+export function inOrder({ hosts, unfinished, holder, workers }: Plan): readonly (readonly Host[])[] {
+  const rank = (host: Host) => (unfinished.includes(host) ? Number(workers.has(host)) : workers.has(host) ? 2 : host === holder ? 4 : 3);
   return [
     ...Map.groupBy(
       hosts.toSorted((one, other) => rank(one) - rank(other)),
@@ -55,12 +55,11 @@ export function inOrder({ hosts, unfinished, holder }: Plan): readonly (readonly
   ];
 }
 
-export function isWorker({ roles }: Host): boolean {
-  return roles.every((role) => role === 'worker');
-}
-
 export function startMaintenance(plan: Plan, held: boolean): Operation {
-  const stage = rolling([...(held ? [] : leavePhases(plan)), holdPhase(plan.hosts)], plan.hosts.every(isWorker) ? [] : [canSpare]);
+  const stage = rolling(
+    [...(held ? [] : leavePhases(plan)), holdPhase(plan.hosts)],
+    plan.hosts.every((host) => plan.workers.has(host)) ? [] : [canSpare],
+  );
   return { name: 'maintenance start', summary: 'take a host out of service', needs: 'quorum', stages: [stage] };
 }
 
@@ -70,26 +69,10 @@ export function endMaintenance(hosts: readonly Host[], returnSeconds: number): O
   return { name: 'maintenance end', summary: 'put hosts back in service', needs: 'quorum', stages: phases.map((phase) => parallel(phase)) };
 }
 
-/** `waves`: the pods in the order of their end. `backup`: undefined if an interrupted run has made it. */
-export function stop(cluster: Cluster, waves: readonly (readonly Pod[])[], backup: BackupRequest | undefined, powerOff = false): Operation {
+/** `backup`: undefined if an interrupted run has made it. */
+export function stop(cluster: Cluster, backup: BackupRequest | undefined, powerOff = false): Operation {
   const stage = (name: string, title: string, hosts: readonly Host[], verb: readonly string[], check: readonly string[]) =>
     parallel(hostPhase(name, title, 5, hosts, async ({ host }) => [maintenanceProgram(cluster, host).step(title, verb, check)]));
-  const stopPods = (pods: readonly Pod[], index: number) =>
-    hostPhase(
-      index === 0 ? 'stop-applications' : 'stop-system-pods',
-      index === 0 ? 'stop the applications' : 'stop DaemonSets and critical pods',
-      30,
-      nodes(cluster),
-      async ({ host }) => {
-        const own = pods.filter(({ node }) => node === host.name);
-        const words = own.map(({ uid, graceSeconds }) => `${uid}/${Math.min(graceSeconds, longestGraceSeconds)}`);
-        const { step } = maintenanceProgram(cluster, host);
-        const more = { timeoutSeconds: longestGraceSeconds + 120 };
-        return own.length === 0
-          ? []
-          : [step(`stop ${plural(own.length, 'pod')}`, ['stop_pods', ...words], ['pods_stopped', ...words], more)];
-      },
-    );
   const others = cluster.hosts.filter(({ roles }) => !roles.includes('master'));
   return {
     name: 'stop',
@@ -99,19 +82,22 @@ export function stop(cluster: Cluster, waves: readonly (readonly Pod[])[], backu
       ...(backup === undefined ? [] : [backupFirst(backup)]),
       stage('stop-controllers', 'stop the controllers', masters(cluster), ['freeze'], ['frozen']),
       stage('stop-kubelets', 'keep Kubernetes from starting pods', others, ['freeze'], ['frozen']),
-      ...waves.map((pods, index) => parallel(stopPods(pods, index))),
+      stage('stop-applications', 'stop the applications', nodes(cluster), ['stop_containers', 'applications'], ['none', 'applications']),
       stage('stop-apiservers', 'stop the apiserver', masters(cluster), ['end', 'kube-apiserver'], ['has_stopped', 'kube-apiserver']),
       stage('halt', 'stop etcd and all that is left', cluster.hosts, ['halt', ''], ['halted']),
-      ...(powerOff ? [stage('power-off', 'shut down', cluster.hosts, ['power_off'], ['powers_off'])] : []),
+      ...(powerOff ? [others, masters(cluster)] : []).map((hosts) => stage('power-off', 'shut down', hosts, ['power_off'], ['powers_off'])),
     ],
   };
 }
 
-const longestGraceSeconds = 600;
-
 /** The workers' kubelets wait for the API. If they came later, the controllers would take their nodes for dead, and evict the pods. */
 export function start(stopped: readonly Host[], awaited: readonly Host[], seconds: number): Operation {
   const { master = [], other = [] } = Object.groupBy(stopped, ({ roles }) => (roles.includes('master') ? 'master' : 'other'));
+  const early = awaited.filter(({ roles }) => roles.includes('worker') && !roles.includes('master'));
+  const kubelets = hostPhase('start-kubelets', "wait for the workers' kubelets", 5, early, async ({ cluster, host }) => {
+    const hint = `trivet logs ${host.name} kubelet shows why; or: trivet start --without ${host.name}`;
+    return [maintenanceProgram(cluster, host).wait('wait for the kubelet', ['kubelet_listens'], ['kubelet_listens'], seconds, hint)];
+  });
   return {
     name: 'start',
     summary: 'start a stopped cluster',
@@ -119,6 +105,7 @@ export function start(stopped: readonly Host[], awaited: readonly Host[], second
     settled: awaited.length === 0 ? [] : settledChecks,
     stages: [
       releasePhase('start-hosts', 'start workers, load balancers and an external etcd', other),
+      kubelets,
       releasePhase('start-control-plane', 'start the control plane', master),
       ...returnPhases({ hosts: awaited, returnSeconds: seconds }),
     ].map((phase) => parallel(phase)),

@@ -64,7 +64,7 @@ describe('parseClusterFile: a valid file', () => {
           proxy: 'none',
           preempt: false,
           virtualRouterId: undefined,
-          advertSeconds: 0.2,
+          advertSeconds: 0.12,
           interface: undefined,
           multicast: false,
         },

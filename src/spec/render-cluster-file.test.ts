@@ -132,6 +132,7 @@ const spec: fc.Arbitrary<ClusterSpec> = fc
       endpoint: endpointOf(scheme),
       schemeOptions: fc.constant(scheme),
       etcdOptions: fc.constant(etcd),
+      nodeFailover: fc.constantFrom('standard', 'fast'),
       profile: fc.constantFrom('standard', 'good-lan'),
       certificates: fc.constantFrom('upload', 'copy'),
       programs: maybe(fc.constantFrom('bundled', 'host')),
@@ -178,7 +179,7 @@ test.each([
   );
 });
 
-test('renderClusterFile: with default settings, the short file has only the version and the hosts', () => {
+test('renderClusterFile: with default settings, the short file has only the version, the hosts and the fast failover', () => {
   expect(exampleClusterFile()).toBe(`# trivet plan shows what would be done, trivet up does it. trivet explain spec lists all settings.
 apiVersion: trivet.dev/v1alpha1
 kind: Cluster
@@ -192,6 +193,7 @@ spec:
     - { name: m2, address: 192.0.2.12, roles: [ master ] }
     - { name: m3, address: 192.0.2.13, roles: [ master ] }
     - { name: w1, address: 192.0.2.21, roles: [ worker ] }
+  nodeFailover: fast
 `);
 });
 

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { sampleProblems, sampleResult, threeMasters } from './sample-file.ts';
 
 const pair = [...threeMasters, 'l1 41 lb', 'l2 42 lb'];
-const vrrp = { preempt: false, virtualRouterId: undefined, advertSeconds: 0.2, interface: undefined, multicast: false };
+const vrrp = { preempt: false, virtualRouterId: undefined, advertSeconds: 0.12, interface: undefined, multicast: false };
 const at = (scheme: string) => `${scheme.includes('local') ? '' : 'controlPlaneEndpoint: {address: 192.0.2.100}\n'}${scheme}`;
 
 describe('toSchemeOptions: fills in the defaults', () => {

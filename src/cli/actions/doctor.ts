@@ -1,7 +1,7 @@
 /** Implements trivet doctor: every health check, with an explanation of each finding, and the safe fixes. */
 
 import { setTimeout as delay } from 'node:timers/promises';
-import { unexplainedByAbsence } from '../../components/maintenance/maintenance-record.ts';
+import { unexplainedByAbsence } from '../../components/host/maintenance-record.ts';
 import { batchingFactReader } from '../../engine/fact-reader.ts';
 import { doctorChecks } from '../../health/checks.ts';
 import { clusterFacts } from '../../health/cluster-facts.ts';

@@ -28,6 +28,8 @@ export const changeChecks: Readonly<Record<string, string>> = {
   'etcd-members': 'The members of etcd and the hosts of the cluster file disagree.',
   'etcd-quorum': 'Too few etcd members are running: etcd refuses every change.',
   'etcd-redundancy': 'etcd could not tolerate the failure that the next change causes on purpose.',
+  'spare-host': 'The API would stop while this host is out of service.',
+  stop: 'The cluster cannot be stopped in order.',
   'etcd-topology': 'The etcd topology differs from the cluster file. A running cluster cannot change this.',
   'external-etcd': 'Your own etcd cannot be used as it is: a member does not answer, or refuses the certificate.',
   'external-etcd-version': 'Your own etcd is too old for this version of Kubernetes.',

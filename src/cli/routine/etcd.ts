@@ -73,7 +73,7 @@ export async function etcdDefrag(options: RunOptions): Promise<void> {
       const after = await membersOf(cluster, batchingFactReader(session));
       const [alarm] = alarmProblems(cluster, after);
       if (alarm !== undefined)
-        throw new Failure('STEP_FAILED', `too little was unused: ${alarm.message}`, { remedy: alarm.remedy.replace(/.*too little: /, '') });
+        throw new Failure('STEP_FAILED', `too little was unused: ${alarm.message}`, { remedy: alarm.remedy.replace(/\. Or free .*/, '') });
       const members = outcome.map(({ id, name, dbBytes }) => ({
         name,
         bytesBefore: dbBytes,

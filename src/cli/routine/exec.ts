@@ -65,7 +65,7 @@ async function execOn({ connect, signal }: Session, host: Host, argv: readonly s
 }
 
 /** The most frequent result first, so that the exceptions stay on the screen. */
-export function groupedOutput(results: readonly Executed[]): string {
+function groupedOutput(results: readonly Executed[]): string {
   const groups = Map.groupBy(results, ({ code, error = `exit status ${code}`, output, truncated }) => {
     const lines = output === '' || output.endsWith('\n') ? output : `${output}\n`;
     return `${code === 0 ? '' : `: ${error}`}\n${lines}${truncated ? '(only the first MiB is shown; trivet ssh HOST -- COMMAND has no limit)\n' : ''}`;

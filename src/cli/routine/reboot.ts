@@ -60,11 +60,11 @@ export async function reboot(hosts: readonly string[], options: RebootOptions): 
     decide: (session) =>
       decideReboot(session, { hosts, command: new Secret(run), ifRequired, allowDowntime, drainSeconds, returnSeconds, atOnce }),
     present: ({ cluster, outcome }) => {
-      const { order, done, downtime } = outcome;
+      const { order, done, downtime, drains } = outcome;
       const question = `Reboot ${plural(order.length, 'host')} of ${cluster.name}?`;
       if (order.length === 0) return { question: 'Complete the reboot?', whyEmpty: 'no host requires a reboot' };
       const acts = [
-        ...(drainSeconds === 0 ? [] : ['is drained']),
+        ...(drains ? ['is drained'] : []),
         ...(run === '' ? [] : ['runs your command']),
         ifRequired && run !== '' ? 'reboots if that is required' : 'reboots',
       ];
@@ -72,7 +72,7 @@ export async function reboot(hosts: readonly string[], options: RebootOptions): 
         ...(done.length === 0 ? [] : [`An interrupted reboot continues. Done: ${names(done).join(', ')}`]),
         `In this order: ${names(order).join(', ')}`,
         `Each host ${acts.join(', ')}, and must be healthy before the next.`,
-        ...(drainSeconds === 0 ? ['Its pods stop with it, whatever their disruption budgets say.'] : []),
+        ...(!drains ? ['Its pods stop with it, whatever their disruption budgets say.'] : []),
         ...(downtime ? ['The API is down while a host without a spare reboots.'] : []),
       ];
       const watched = options.clients && { watch: (session: Session) => watch({ ...session, cluster }, outcome) };

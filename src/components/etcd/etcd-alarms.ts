@@ -55,7 +55,7 @@ export function alarmProblems(cluster: Cluster, members: readonly MemberDetail[]
     hasRoomNow(members)
       ? `there is room again, so only the alarm is left: ${cluster.etcd.name === 'foreign' ? `${there}; $e alarm disarm` : 'run trivet up, or trivet etcd defrag'}`
       : cluster.etcd.name !== 'foreign'
-        ? `trivet etcd defrag frees what is unused. If that is too little: ${raise}`
+        ? `${raise}. Or free what is unused: trivet etcd defrag`
         : `${raise}. Or free space, ${there}; $e compact ${revision}; $e defrag --cluster; $e alarm disarm`,
   );
   const odd = members.find(({ id }) => corrupt.includes(id));

@@ -2,8 +2,8 @@
 
 import type { Fact } from '../../model/fact.ts';
 import { clusterNamePath, completedMarker, receiptDirectory, receiptPath } from '../../model/receipt.ts';
-import { absenceOf, type MaintenanceRecord, maintenancePath } from '../maintenance/maintenance-record.ts';
 import { leftEndpointPath, moveRecordPath } from './endpoint-as-built.ts';
+import { absenceOf, type MaintenanceRecord, maintenancePath } from './maintenance-record.ts';
 import { lines, readSections, sections } from './sections.ts';
 
 /** The configuration of trivet's own pod network. */

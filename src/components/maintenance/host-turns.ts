@@ -5,10 +5,10 @@ import type { Host } from '../../model/host.ts';
 import type { Phase } from '../../model/phase.ts';
 import type { Secret } from '../../model/secret.ts';
 import { cordonPhase, type DrainRules, drainPhase, nodePhase } from '../drain/drain-phases.ts';
-import { podsOn } from '../drain/pods.ts';
+import { type Pod, podsOn } from '../drain/pods.ts';
+import { maintenanceMark } from '../host/maintenance-record.ts';
 import { successorOf } from '../upgrade/successor.ts';
 import { hostPhase, maintenanceProgram, maintenanceState } from './maintenance-program.ts';
-import { maintenanceMark } from './maintenance-record.ts';
 
 export interface Turns {
   readonly hosts: readonly Host[];
@@ -99,8 +99,11 @@ export function rebootPhases(turns: Turns, { run, command, ifRequired, daemons }
   const done = hostPhase('rebooted', 'record which hosts are done', 1, hosts, async ({ cluster, host }) => [
     maintenanceProgram(cluster, host, run).step('record that the host is done', ['save', 'rebooted'], ['is', 'rebooted']),
   ]);
+  // What was ready before an earlier run is not known.
+  const isAwaited = ({ uid, controller }: Pod, host: Host) =>
+    daemons.has(uid) || (controller?.kind === 'DaemonSet' && !turns.undrained.includes(host));
   // Another host may fail while the command runs.
-  return [...leavePhases(turns, run), work, { ...reboot, gated: true }, ...returnPhases(turns, daemons), done];
+  return [...leavePhases(turns, run), work, { ...reboot, gated: true }, ...returnPhases(turns, isAwaited), done];
 }
 
 export function servePhase(hosts: readonly Host[], seconds: number): Phase {
@@ -113,16 +116,23 @@ export function servePhase(hosts: readonly Host[], seconds: number): Phase {
 /** A node may still count as Ready from before its reboot: its kubelet must have reported this boot. */
 export function returnPhases(
   { hosts, returnSeconds: seconds }: Pick<Turns, 'hosts' | 'returnSeconds'>,
-  daemons: Reboot['daemons'] = new Set(),
+  isAwaited?: (pod: Pod, host: Host) => boolean,
 ): readonly Phase[] {
   const about = { name: 'uncordon-nodes', summary: 'wait until the nodes are ready, and let them accept pods again', usualSeconds: 10 };
   const uncordon = nodePhase(about, drainRules(hosts, 0), async ({ cluster, host, read, api, request }) => {
     const { name } = host;
     const [{ boot }, pods] = await Promise.all([read(host, maintenanceState(cluster, host)), podsOn(api, [name])]);
-    const hint = `kubectl describe node ${name} and trivet logs ${name} kubelet show why; then run the same command again`;
-    const uids = pods.flatMap(({ uid }) => (daemons.has(uid) ? [uid] : []));
+    const hint = `kubectl describe node ${name} and trivet logs ${name} kubelet show why; then ${isAwaited ? ways(host) : 'run the same command again'}`;
+    const uids = pods.flatMap((pod) => (isAwaited?.(pod, host) ? [pod.uid] : []));
     return [
-      request({ id: '/ready', title: `wait for ${name} and its DaemonSets`, goal: 'returned', words: [boot, ...uids], seconds, hint }),
+      request({
+        id: '/ready',
+        title: `wait for ${name}${isAwaited ? ' and its DaemonSets' : ''}`,
+        goal: 'returned',
+        words: [boot, ...uids],
+        seconds,
+        hint,
+      }),
       request({ id: '', title: `let ${name} accept pods again`, attempt: 'uncordon', goal: 'uncordoned', seconds: 120, hint }),
     ];
   });

@@ -7,18 +7,11 @@ import type { Phase } from '../../model/phase.ts';
 import type { CommandAction, Step } from '../../model/step.ts';
 import { parseRecord } from '../../model/stored-format.ts';
 import { memberAccess } from '../etcd/etcd-paths.ts';
+import { type MaintenanceRecord, maintenancePath } from '../host/maintenance-record.ts';
 import { shellProgram } from '../shell-program.ts';
-import { type MaintenanceRecord, maintenancePath } from './maintenance-record.ts';
 
-/** The last three are started by timers, and would fail. */
-const holds = [
-  'kubelet',
-  'keepalived',
-  'trivet-etcd',
-  'trivet-backup',
-  'trivet-renew-control-plane-certificates',
-  'trivet-renew-etcd-certificates',
-].map((unit) => `/etc/systemd/system/${unit}.service.d/trivet-hold.conf`);
+/** They would fail on a host that is out of service. */
+const timed = ['trivet-backup', 'trivet-renew-control-plane-certificates', 'trivet-renew-etcd-certificates'];
 
 /** A function of the program, with its arguments. */
 type Verb = readonly string[];
@@ -44,12 +37,12 @@ export function maintenanceProgram(cluster: Cluster, host: Host, run = ''): Prog
     kubelet: nodes(cluster).includes(host),
     keepalived: cluster.scheme.vipHosts(cluster).includes(host),
   };
+  const units = Object.entries(services).flatMap(([unit, runs]) => (runs ? [unit] : []));
+  const holds = [...units, ...timed].map((unit) => `/etc/systemd/system/${unit}.service.d/trivet-hold.conf`);
   const program = shellProgram('components/maintenance/maintenance.sh', {
     record: maintenancePath,
     address: host.internalAddress,
-    services: Object.entries(services)
-      .flatMap(([unit, runs]) => (runs ? [unit] : []))
-      .join(' '),
+    services: units.join(' '),
     holds: holds.join(' '),
     apiserver: !host.roles.includes('master') ? '' : masters(cluster).length > 1 ? 'shared' : 'only',
     member: memberHosts(cluster).includes(host) ? host.internalAddress : '',
@@ -66,7 +59,7 @@ export function maintenanceProgram(cluster: Cluster, host: Host, run = ''): Prog
         kind: 'command',
         argv: argv(...verb),
         check: argv(...check),
-        timeoutSeconds: 300,
+        timeoutSeconds: 1500,
         once: true,
         hint: 'run the same command again: it continues from here',
         ...more,

@@ -48,7 +48,8 @@ step_aside() {
   fi
   [ -z "${2:-}" ] || stop_unit "$2"
 }
-leave() { save drained && step_aside "$@"; }
+# Whoever has deleted the record by hand has left the drop-ins.
+leave() { unhold && save drained && step_aside "$@"; }
 has_left() { is rebooting || { is drained && { [ "$apiserver" != shared ] || has_stopped kubelet.service kube-apiserver; }; }; }
 
 # work always|required: runs the user's command from standard input.
@@ -69,31 +70,36 @@ cri() {
   crictl --timeout 20s ${socket:+--runtime-endpoint "$socket"} "$@"
 }
 
-# stop_pods UID/SECONDS...: all at once, each within its grace period.
-stop_pods() {
-  for pod; do
-    for container in $(cri ps -q --label "io.kubernetes.pod.uid=${pod%/*}"); do cri stop --timeout "${pod#*/}" "$container" & done
+# Prints the containers outside kube-system and DaemonSets. They stop first, as they may need the network and storage until their end.
+applications() {
+  for pod in $(cri pods -q --state ready); do
+    cri inspectp "$pod" | grep -qE '"pod-template-generation"|"io.kubernetes.pod.namespace": "kube-system"' || cri ps -q --pod "$pod"
+  done
+}
+
+# stop_containers LISTING...: all at once, each within its grace period, or ten minutes.
+stop_containers() {
+  for container in $("$@"); do
+    grace=$(cri inspect "$container" | sed -n 's/.*"io.kubernetes.pod.terminationGracePeriod": "\([0-9]*\).*/\1/p' | head -n 1)
+    cri stop --timeout $((${grace:=30} > 600 ? 600 : grace)) "$container" &
   done
   wait
 }
-pods_stopped() {
-  running=$(cri ps -o json) || return
-  for pod; do case $running in *"${pod%/*}"*) return 1 ;; esac; done
-}
+none() { [ -z "$("$@" 2> /dev/null)" ]; }
 
 # halt SUCCESSOR: nothing of the cluster runs here afterwards. Without crictl, the shutdown ends the remaining containers.
 halt() {
   stop_unit kubelet || return
+  stop_containers applications
   hand_over "$1"
   end kube-controller-manager kube-scheduler kube-apiserver
   end etcd
-  for container in $(cri ps -q); do cri stop --timeout 30 "$container" & done
-  wait
+  stop_containers cri ps -q
   for unit in $services; do stop_unit "$unit" || return; done
 }
 halted() {
   for unit in $services; do has_stopped "$unit.service" || return; done
-  has_stopped etcd kube-apiserver && [ -z "$(cri ps -q 2> /dev/null)" ]
+  has_stopped etcd kube-apiserver && none cri ps -q
 }
 
 rebooted() { is rebooting && ! grep -q "$boot" "$record"; }
@@ -122,15 +128,17 @@ powers_off() { systemctl -q is-active trivet-power-off.timer; }
 # Does not wait: a member of etcd needs others to start.
 resume() { for unit in $services; do systemctl --no-block start "$unit" || return; done; }
 resumed() { for unit in $services; do systemctl is-active "$unit" | grep -q '^activ' || return; done; }
-release() {
+unhold() {
   for path in $holds; do
     rm -f "$path" || return
     rmdir "${path%/*}" 2> /dev/null
   done
-  systemctl daemon-reload && resume && rm -f "$record"
+  systemctl daemon-reload
 }
+release() { unhold && resume && rm -f "$record"; }
 released() { [ ! -e "$record" ]; }
 
+kubelet_listens() { curl -sSk --noproxy '*' --max-time 3 -o /dev/null "https://$address:10250/"; }
 serves() { resume && is_serving; }
 is_serving() {
   resumed || { echo "one of these units does not run: $services" && return 1; }

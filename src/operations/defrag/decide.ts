@@ -16,8 +16,8 @@ import { parallel, rolling } from '../../model/operation.ts';
 import type { Phase } from '../../model/phase.ts';
 import { backupFirst } from '../backup.ts';
 import { everyCheck, type Guarded, guarded } from '../guard.ts';
-import { canSpare } from '../maintenance/can-spare.ts';
-import { surveyHosts } from '../maintenance/survey-hosts.ts';
+import { canSpare, isEndpoint } from '../maintenance/can-spare.ts';
+import { isAbsent, surveyHosts } from '../maintenance/survey-hosts.ts';
 import { refuse } from '../preflight/run-preflight.ts';
 
 /** A larger database takes so long that clients of the apiserver beside it would time out: they are moved to the others first. */
@@ -32,7 +32,7 @@ export const decideDefrag = guarded(
       });
     }
     const states = await surveyHosts(given, [], read);
-    const cluster = { ...given, skipped: given.hosts.filter((host) => !states.has(host)) };
+    const cluster = { ...given, skipped: given.hosts.filter((host) => isAbsent(states.get(host))) };
     refuse(await allMembers.run({ cluster, hosts: [], read }), 'etcd is not ready for a defragmentation');
     const members = await membersOf(cluster, read);
     const turns = memberHosts(cluster)
@@ -59,7 +59,9 @@ export const decideDefrag = guarded(
     const stage = (leader: boolean) => {
       const own = turns.filter(({ member }) => member.leader === leader);
       // An apiserver cannot start while etcd is full.
-      const aside = own.flatMap(({ host, member }) => (!isFull && member.dbBytesInUse > servedUpToBytes ? [host] : []));
+      const aside = own.flatMap(({ host, member }) =>
+        !isFull && !isEndpoint(cluster, host) && member.dbBytesInUse > servedUpToBytes ? [host] : [],
+      );
       const defragment = hostPhase(
         leader ? 'defragment-leader' : 'defragment',
         leader ? 'defragment the leader' : 'defragment the followers',

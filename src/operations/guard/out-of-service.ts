@@ -1,6 +1,6 @@
 /** A host on which trivet keeps Kubernetes stopped looks broken to other operations, and they cannot repair it. */
 
-import { absenceProblem } from '../../components/maintenance/maintenance-record.ts';
+import { absenceProblem } from '../../components/host/maintenance-record.ts';
 import { type Cluster, reachableHosts, rejoins } from '../../model/cluster.ts';
 import type { ReadFact } from '../../model/fact.ts';
 import { refuse } from '../preflight/run-preflight.ts';

@@ -25,13 +25,16 @@ export function needsOf(cluster: Cluster, facts: ClusterFacts, host: Host, retur
       others.some(({ name }) => returning.includes(name)) || healthOf(others, facts.hosts).some(({ health }) => works(health));
     return !all.includes(host) || isSpare ? [] : [{ reason: `no other host ${what}`, byDesign: others.length === 0 }];
   };
-  const isEndpoint = masters(cluster).length > 1 && [host.address, host.internalAddress].includes(cluster.endpoint.address);
   return [
     ...quorumNeeds(cluster, facts, host, returning),
     ...spare('has an apiserver that is ready', masters(cluster), ({ apiserver }) => serves(apiserver)),
     ...spare('can hold the virtual IP', cluster.scheme.vipHosts(cluster), ({ keepalived }) => keepalived === 'active'),
-    ...(isEndpoint ? [{ reason: 'its address is the endpoint', byDesign: true }] : []),
+    ...(masters(cluster).length > 1 && isEndpoint(cluster, host) ? [{ reason: 'its address is the endpoint', byDesign: true }] : []),
   ];
+}
+
+export function isEndpoint({ endpoint }: Cluster, { address, internalAddress }: Host): boolean {
+  return [address, internalAddress].includes(endpoint.address);
 }
 
 /** By address: an etcd that the user manages may run on these hosts too. */
@@ -53,7 +56,7 @@ function quorumNeeds(cluster: Cluster, { members }: ClusterFacts, host: Host, re
 export function needProblem({ name }: Host, { reason, byDesign }: Need): Problem {
   const remedy = byDesign
     ? 'if the API may be down meanwhile, add --allow-downtime'
-    : 'bring the other hosts back first; trivet status shows them';
+    : 'first bring back the hosts that are down or out of service; trivet status names them';
   return { severity: 'error', check: 'spare-host', host: name, message: `the API would stop without it: ${reason}`, remedy };
 }
 

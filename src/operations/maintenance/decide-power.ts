@@ -2,7 +2,6 @@
 
 import { timeOf } from '../../components/certificates/judge-certificates.ts';
 import { apiFor } from '../../components/drain/cluster-objects.ts';
-import { allPods, isEvicted } from '../../components/drain/pods.ts';
 import { apiserverView } from '../../health/apiserver-view.ts';
 import type { Problem } from '../../model/check.ts';
 import { chosenHost } from '../../model/chosen-hosts.ts';
@@ -15,7 +14,7 @@ import type { Site } from '../decision.ts';
 import { type Guarded, guarded } from '../guard.ts';
 import { start, stop } from '../maintenance.ts';
 import { refuse } from '../preflight/run-preflight.ts';
-import { returning, surveyHosts } from './survey-hosts.ts';
+import { lockable, returning, surveyHosts, withoutCrictl } from './survey-hosts.ts';
 
 export interface Expiry {
   readonly host: string;
@@ -38,28 +37,16 @@ export const decideStop = guarded(async (site, { days, powerOff }: StopRequest, 
   const stateOf = (host: Host) => states.get(host)?.record?.state;
   const skipped = site.cluster.hosts.filter((host) => !states.has(host) || stateOf(host) === 'maintenance');
   const cluster = { ...site.cluster, skipped };
-  const hosts = reachableHosts(cluster, cluster.hosts);
   const [first] = await certificatesOf(site);
-  const begun = hosts.some((host) => stateOf(host) === 'stopped');
+  const begun = reachableHosts(cluster, masters(cluster)).every((host) => stateOf(host) === 'stopped');
   const listing = apiFor({ cluster, host: chosenHost(cluster, masters(cluster)[0]?.name ?? ''), read });
   const api = await (begun ? unlessUnreadable(listing) : listing);
   const ready =
     api === undefined ? [] : (await read(api.master, apiserverView(api.master.internalAddress))).nodes.filter((node) => node.ready);
   const problem = (host: string, message: string, remedy: string): Problem => ({ severity: 'error', check: 'stop', host, message, remedy });
   refuse([
-    ...reachableHosts(cluster, nodes(cluster)).flatMap((host) =>
-      states.get(host)?.hasCrictl
-        ? []
-        : [
-            problem(
-              host.name,
-              'crictl is missing, or does not reach the container runtime',
-              `install cri-tools, and check it: trivet exec --on ${host.name} -- crictl version`,
-            ),
-          ],
-    ),
-    // Its controller manager would evict the pods of all other nodes.
-    ...masters(cluster).flatMap((host) =>
+    ...withoutCrictl(reachableHosts(cluster, nodes(cluster)), states),
+    ...nodes(cluster).flatMap((host) =>
       !begun && !states.has(host) && ready.some(({ name }) => name === host.name)
         ? [problem(host.name, 'it runs, but cannot be reached over SSH', 'repair the connection, or switch it off')]
         : [],
@@ -69,14 +56,9 @@ export const decideStop = guarded(async (site, { days, powerOff }: StopRequest, 
     const message = `the certificate ${first.name} expires on ${timeOf(first.until)}, within ${plural(days, 'day')}, and a stopped cluster renews none: start it before, or run trivet certs renew after trivet start`;
     site.emit({ kind: 'warning', host: first.host, message });
   }
-  const pods = api === undefined ? [] : (await allPods(api)).filter(({ isStatic, ended }) => !isStatic && !ended);
-  // As in the kubelet's own shutdown: applications may need the network and storage until they have ended.
-  const { application = [], system = [] } = Object.groupBy(pods, (pod) =>
-    isEvicted(pod, true) && pod.priority < 2e9 ? 'application' : 'system',
-  );
   const { move: _, upgrade: __, ...exempt } = returning;
   const backup = begun ? undefined : { at: new Date(), reason: 'before stopping the cluster' };
-  return { cluster, operation: stop(cluster, [application, system], backup, powerOff), outcome: first, exempt, reboots: true };
+  return { cluster, operation: stop(cluster, backup, powerOff), outcome: first, exempt, lockOn: lockable(cluster, states), reboots: true };
 }, options);
 
 export interface StartRequest {

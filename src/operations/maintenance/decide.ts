@@ -2,9 +2,10 @@
 
 import { createHash } from 'node:crypto';
 import { haltEffects } from '../../components/drain/drain-effects.ts';
+import { memberAt } from '../../components/etcd/etcd-members.ts';
+import { absenceProblem, type MaintenanceRecord } from '../../components/host/maintenance-record.ts';
 import type { Reboot } from '../../components/maintenance/host-turns.ts';
 import { type MaintenanceState, rebootRequired } from '../../components/maintenance/maintenance-program.ts';
-import { absenceProblem, type MaintenanceRecord } from '../../components/maintenance/maintenance-record.ts';
 import { clusterFacts } from '../../health/cluster-facts.ts';
 import { healthOf } from '../../health/cluster-judges.ts';
 import type { Problem } from '../../model/check.ts';
@@ -18,7 +19,7 @@ import { type Guarded, guarded } from '../guard.ts';
 import { endMaintenance, inOrder, type Plan, reboot, startMaintenance } from '../maintenance.ts';
 import { refuse, warn } from '../preflight/run-preflight.ts';
 import { needProblem, needsOf } from './can-spare.ts';
-import { returning, surveyHosts } from './survey-hosts.ts';
+import { isAbsent, lockable, returning, surveyHosts, withoutCrictl } from './survey-hosts.ts';
 
 export interface LeaveRequest {
   readonly drainSeconds: number;
@@ -36,6 +37,7 @@ export interface RebootOutcome {
   readonly done: readonly Host[];
   readonly before: ReadonlyMap<Host, MaintenanceState>;
   readonly downtime: boolean;
+  readonly drains: boolean;
 }
 
 /** After that, the same command is a new reboot. */
@@ -48,7 +50,7 @@ export const decideReboot = guarded(async (site, request: RebootRequest, read): 
   const before = await surveyHosts(site.cluster, all, read);
   refuseStates(before, all, ['maintenance', 'stopped']);
   const run = createHash('sha256')
-    .update(JSON.stringify([all.map(({ name }) => name), command.reveal(), ifRequired]))
+    .update(JSON.stringify([request.hosts.toSorted(), command.reveal(), ifRequired]))
     .digest('hex')
     .slice(0, 8);
   const done = [...before].flatMap(([host, { record, now }]) =>
@@ -64,7 +66,7 @@ export const decideReboot = guarded(async (site, request: RebootRequest, read): 
   return {
     ...checked,
     operation: hosts.length + done.length === 0 ? undefined : reboot(whole, { run, command, ifRequired, daemons }, [...hosts, ...done]),
-    outcome: { order: inOrder(whole).flat(), done, before, downtime },
+    outcome: { order: inOrder(whole).flat(), done, before, downtime, drains: plan.drainSeconds > 0 },
     reboots: true,
   };
 }, options);
@@ -73,6 +75,7 @@ export const decideMaintenance = guarded(async (site, request: LeaveRequest & { 
   const host = chosenHost(site.cluster, request.host);
   const states = await surveyHosts(site.cluster, [host], read);
   refuseStates(states, [host], ['stopped']);
+  refuse(withoutCrictl(nodes({ ...site.cluster, hosts: [host] }), states));
   const { plan, daemons: _, downtime: __, ...checked } = await checkLeaving(site, [host], states, request, read);
   return { ...checked, operation: startMaintenance(plan, states.get(host)?.record?.state === 'maintenance'), outcome: host };
 }, options);
@@ -95,10 +98,6 @@ export const decideReturn = guarded(
   options,
 );
 
-function isAbsent(state: MaintenanceState | undefined): boolean {
-  return state === undefined || (state.record !== undefined && state.record.state !== 'rebooted');
-}
-
 function refuseStates(states: RebootOutcome['before'], hosts: readonly Host[], refused: readonly MaintenanceRecord['state'][]): void {
   refuse(
     hosts.flatMap((host) =>
@@ -108,7 +107,7 @@ function refuseStates(states: RebootOutcome['before'], hosts: readonly Host[], r
   );
 }
 
-interface Checked extends Pick<Guarded<never>, 'cluster' | 'destroys' | 'exempt' | 'agreedState'>, Pick<Reboot, 'daemons'> {
+interface Checked extends Pick<Guarded<never>, 'cluster' | 'destroys' | 'exempt' | 'agreedState' | 'lockOn'>, Pick<Reboot, 'daemons'> {
   readonly plan: Plan;
   readonly downtime: boolean;
 }
@@ -123,9 +122,12 @@ async function checkLeaving(
 ): Promise<Checked> {
   const cluster = { ...site.cluster, skipped: site.cluster.hosts.filter((host) => !hosts.includes(host) && isAbsent(states.get(host))) };
   const facts = await clusterFacts({ cluster, hosts: reachableHosts(cluster, cluster.hosts), read });
-  const undrained = hosts.filter((host) => !isAbsent(states.get(host)));
-  const unfinished = hosts.filter(
-    (host) => !undrained.includes(host) || facts.nodes.some((node) => node.name === host.name && node.maintenance),
+  const marked = new Map(facts.nodes.map(({ name, maintenance }) => [name, maintenance === true]));
+  // Its owner may have uncordoned it since.
+  const undrained = hosts.filter((host) => !isAbsent(states.get(host)) || marked.get(host.name) === false);
+  const unfinished = hosts.filter((host) => isAbsent(states.get(host)) || marked.get(host.name));
+  const workers = new Set(
+    hosts.filter(({ roles, internalAddress }) => roles.join() === 'worker' && !memberAt(facts.members, internalAddress)),
   );
   const needs = hosts.flatMap((host) =>
     needsOf(
@@ -158,7 +160,8 @@ async function checkLeaving(
   const { move: _, upgrade: __, ...exempt } = returning;
   return {
     ...{ cluster, destroys, daemons, exempt, downtime: needs.length > 0 },
-    plan: { hosts, undrained, unfinished, holder, drainSeconds, returnSeconds: 0 },
+    plan: { hosts, undrained, unfinished, holder, workers, drainSeconds, returnSeconds: 0 },
+    lockOn: lockable(cluster, states),
     agreedState: JSON.stringify([...states.values()].map(({ boot, record }) => [boot, record?.state])),
   };
 }

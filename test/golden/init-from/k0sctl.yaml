@@ -52,3 +52,4 @@ spec:
   scheme:
     kind: vip-on-masters
     virtualRouterId: 60
+  nodeFailover: fast

@@ -61,6 +61,7 @@ spec:
     extraSANs:
       - api.example.org
   scheme: external
+  nodeFailover: fast
   network:
     podSubnet: 10.20.0.0/16
     serviceSubnet: 10.96.0.0/16

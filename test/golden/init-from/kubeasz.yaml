@@ -44,6 +44,7 @@ spec:
     extraSANs:
       - api.example.org
   scheme: external-pair/nginx
+  nodeFailover: fast
   network:
     podSubnet: 172.20.0.0/16
     serviceSubnet: 10.68.0.0/16

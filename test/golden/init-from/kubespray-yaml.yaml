@@ -28,3 +28,4 @@ spec:
     port: 8383
   scheme: external
   etcd: external
+  nodeFailover: fast

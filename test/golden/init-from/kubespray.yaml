@@ -64,6 +64,7 @@ spec:
   scheme:
     kind: vip-on-masters
     interface: eth1
+  nodeFailover: fast
   network:
     podSubnet: 10.233.64.0/18
     serviceSubnet: 10.233.0.0/18

@@ -52,5 +52,6 @@ spec:
   controlPlaneEndpoint:
     extraSANs:
       - api.example.org
+  nodeFailover: fast
   network:
     podSubnet: 100.64.0.0/10

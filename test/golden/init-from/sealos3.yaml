@@ -29,5 +29,6 @@ spec:
     - { name: m1, address: 192.0.2.11, roles: [ master ] }
     - { name: w1, address: 192.0.2.21, roles: [ worker ] }
     - { name: w2, address: 192.0.2.22, roles: [ worker ] }
+  nodeFailover: fast
   network:
     podSubnet: 100.64.0.0/10

@@ -143,3 +143,25 @@ function shared(name: string, taken: Set<string>): Connection {
   };
   return { ...fakeMachine({ host: { name } }), hold };
 }
+
+describe('lockHosts, while hosts reboot', () => {
+  /** The first lock ends at once; `then` answers the next attempt. */
+  async function afterReboot(then: string) {
+    const log: string[] = [];
+    const [first, second] = [lockable('m1', log, 'held'), lockable('m1', log, then)];
+    const machine: Connection = { ...first.machine, hold: (argv) => (log.length === 0 ? first : second).machine.hold(argv) };
+    const lock = await lockHosts({ ...input([machine]), reboots: true });
+    first.end();
+    const lost = await Promise.race([lock.lost.then(({ code }) => code), new Promise(setImmediate)]);
+    await lock.release();
+    return { lost, log };
+  }
+
+  test('locks a host again when it returns', async () => {
+    expect(await afterReboot('held')).toEqual({ lost: undefined, log: ['m1 held', 'm1 held', 'm1 released', 'm1 released'] });
+  });
+
+  test('is lost to an operator who came first', async () => {
+    expect(await afterReboot(`locked ${owner('bob@desk')}`)).toMatchObject({ lost: 'LOCKED' });
+  });
+});

@@ -87,7 +87,7 @@ describe.each(['stacked', 'external'] as const)('%s etcd', (topology) => {
     const { etcd, raise, run, problems } = await living(topology);
     raise('NOSPACE');
     expect(await problems(etcdAlarms)).toMatchObject([
-      { severity: 'error', remedy: expect.stringMatching(/quota to 3Gi.*defrag.*disarm/) },
+      { severity: 'error', remedy: expect.stringMatching(/quota to 3Gi.*trivet etcd defrag/) },
     ]);
     expect(await problems(etcdHasRoom)).toHaveLength(1);
     expect(await problems(etcdHasRoom, ', quota: 4Gi')).toEqual([]);
@@ -100,7 +100,7 @@ describe.each(['stacked', 'external'] as const)('%s etcd', (topology) => {
     const { etcd, raise, problems } = await living(topology);
     raise('NOSPACE');
     etcd.dbSize = gibibyte;
-    expect(await problems(etcdAlarms)).toMatchObject([{ remedy: expect.stringMatching(/^there is room again.*trivet up.*disarm$/) }]);
+    expect(await problems(etcdAlarms)).toMatchObject([{ remedy: expect.stringMatching(/^there is room again.*trivet up.*etcd defrag$/) }]);
   });
 
   test('up refuses CORRUPT, and a quota below the size of the database', async () => {

@@ -13,10 +13,14 @@ import { foundCluster } from '../../../src/components/nodes/found-cluster.ts';
 import { addEndpointName } from '../../../src/health/doctor/fixes.ts';
 import { packageRoot } from '../../../src/local/package-root.ts';
 import { Failure } from '../../../src/model/failure.ts';
+import { Secret } from '../../../src/model/secret.ts';
 import { decideRenewal } from '../../../src/operations/certificates/decide.ts';
 import type { Site } from '../../../src/operations/decision.ts';
+import { decideDefrag } from '../../../src/operations/defrag/decide.ts';
 import { decideMove } from '../../../src/operations/endpoint-move/decide.ts';
 import { decideFix } from '../../../src/operations/fix/decide.ts';
+import { decideMaintenance, decideReboot, decideReturn } from '../../../src/operations/maintenance/decide.ts';
+import { decideStart, decideStop } from '../../../src/operations/maintenance/decide-power.ts';
 import { decideRemove } from '../../../src/operations/members/decide-remove.ts';
 import { decideReplace } from '../../../src/operations/members/decide-replace.ts';
 import { decideReset } from '../../../src/operations/reset/decide.ts';
@@ -40,6 +44,7 @@ const answers: Answer = ([program, , script = '', name, ...args], { host }) => {
   if (script.includes(' reach; {')) return sections({ reach: 'open' });
   if (script.includes('apiserver-loopback-client')) return sections({ now: String(Date.now()), served: certificate });
   if (program === 'stat' && [script, name, ...args].some((word) => word?.endsWith('/snap/db'))) return { stdout: '20480' };
+  if (name === 'maintenance') return { stdout: 'boot\n0\ncrictl\n\n' };
   if (name === 'backup')
     return { stdout: args.includes('lost-objects') ? 'complete\n' : `state 1001 801 20480 a 2 ${host.name === 'm1' ? 9 : 8}\n` };
   const known = ['free-space', 'recorded-servers', 'services-on-one-node'].includes(name ?? '');
@@ -62,6 +67,7 @@ afterAll(() => rm(directory, { recursive: true }));
 
 const upgrade = { wanted: newer, statesVersion: true, drainSeconds, allowRemovedApis: false, prepare: false, run: 'first' } as const;
 
+const leave = { drainSeconds, allowDowntime: false, returnSeconds: 60 };
 const fixes = ({ cluster }: Site) =>
   cluster.hosts.map((host) => {
     const fix = addEndpointName(cluster, host);
@@ -79,6 +85,12 @@ const commands: Record<string, (site: Site) => Promise<unknown>> = {
   'restore --delete-old-data': (site) => decideDeleteOldData(site, undefined),
   'certs renew': (site) => decideRenewal(site, undefined),
   'doctor --fix': (site) => decideFix(site, fixes(site)),
+  reboot: (site) => decideReboot(site, { ...leave, hosts: [], command: new Secret(''), ifRequired: false }),
+  'maintenance start': (site) => decideMaintenance(site, { ...leave, host: 'm1' }),
+  'maintenance end': (site) => decideReturn(site, { ...leave, hosts: ['m1'] }),
+  stop: (site) => decideStop(site, { days: 30 }),
+  start: (site) => decideStart(site, { ...leave, without: [] }),
+  'etcd defrag': (site) => decideDefrag(site, undefined),
   reset: (site) => decideReset(site, { deleteBackups: false }),
 };
 
