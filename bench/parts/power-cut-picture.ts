@@ -42,21 +42,10 @@ export function powerCutPicture(cut: PowerCut): string {
   const gaps = clients.map(({ gap }) => gap);
   const chart = recordingChart({ ...drill, lanes: clients.map(({ lane }) => lane), verdict: { ...drill.verdict, gaps } });
   const servedMs = Math.max(cutMs + 1000, ...gaps.map(({ endMs }) => endMs ?? 0));
-  const strip = { width: width - labels - 2 * margin, span: { fromMs: cutMs - 500, toMs: servedMs + 700 } };
 
-  const rows = [
-    { title: '', height: axisHeight, shapes: drawAxis(chart.marks, chart.zeroMs, strip) },
-    ...chart.lanes.map(({ title, tracks, gap, bad = false }) => ({
-      title,
-      height: laneHeight,
-      shapes: [...drawTracks(tracks.map(decodeTrack), strip, columnsOf), ...(gap === undefined ? [] : drawGap(gap, bad, strip))],
-    })),
-    ...chart.states
-      .filter(({ title }) => shownStates.includes(title))
-      .map((state) => ({ title: state.title, height: stateHeight, shapes: drawState(state, chart.endMs, strip) })),
-  ];
+  const rows = [...rowsOf(chart, shownStates, { fromMs: cutMs - 500, toMs: servedMs + 700 }), ...applicationRows(cut)];
   let top = headHeight;
-  const drawn = rows.flatMap(({ title, height, shapes }) => {
+  const drawn = rows.flatMap(({ title, height, shapes, strip }) => {
     const place = { x: margin + labels, y: top, width: strip.width, height };
     const middle = top + height / 2 + 4;
     top += height + 3;
@@ -77,6 +66,41 @@ export function powerCutPicture(cut: PowerCut): string {
     ...drawn,
   ]);
   return `${markup(picture).trim()}\n`;
+}
+
+interface Row {
+  readonly title: string;
+  readonly height: number;
+  readonly shapes: readonly Shape[];
+  readonly strip: Parameters<typeof drawAxis>[2];
+}
+
+function rowsOf(chart: ReturnType<typeof recordingChart>, states: readonly string[], span: Row['strip']['span']): readonly Row[] {
+  const strip = { width: width - labels - 2 * margin, span };
+  const rows = [
+    { title: '', height: axisHeight, shapes: drawAxis(chart.marks, chart.zeroMs, strip) },
+    ...chart.lanes.map(({ title, tracks, gap, bad = false }) => ({
+      title,
+      height: laneHeight,
+      shapes: [...drawTracks(tracks.map(decodeTrack), strip, columnsOf), ...(gap === undefined ? [] : drawGap(gap, bad, strip))],
+    })),
+    ...chart.states
+      .filter(({ title }) => states.includes(title))
+      .map((state) => ({ title: state.title, height: stateHeight, shapes: drawState(state, chart.endMs, strip) })),
+  ];
+  return rows.map((row) => ({ ...row, strip }));
+}
+
+/** With an axis of their own: the API is back within a second, and the application takes many. */
+function applicationRows({ drill, cutMs }: PowerCut): readonly Row[] {
+  const backMs = drill.verdict.application?.replicas?.backMs;
+  if (backMs === undefined) return [];
+  const chart = recordingChart({
+    ...drill,
+    lanes: drill.lanes.filter(({ probe }) => probe === 'application'),
+    verdict: { ...drill.verdict, gaps: [] },
+  });
+  return rowsOf(chart, ['replicas'], { fromMs: cutMs - 3000, toMs: cutMs + backMs + 7000 });
 }
 
 function subject({ drill: { recording } }: PowerCut): string {

@@ -58,6 +58,8 @@ export interface PowerCutWords {
   readonly again: Readonly<Record<(typeof requests)[number], (gap: string) => string>>;
   /** `gap`: undefined if clients noticed nothing. */
   readonly restored: (host: string, gap: string | undefined) => string;
+  readonly lastFailure: string;
+  readonly replicasBack: string;
   readonly healthy: (writes: number) => string;
   readonly picture: (headline: string) => string;
   readonly measured: (figures: {
@@ -88,6 +90,7 @@ ${words.measured({ date, scheme: header.scheme, hosts: header.machines.length, o
 function timeLine(cut: PowerCut, words: PowerCutWords): readonly string[] {
   const { drill, cutMs, restoredMs, healthyMs } = cut;
   const { recording, verdict } = drill;
+  const { application } = verdict;
   const [host = ''] = verdict.fault.victims;
   const clients = drill.lanes.filter(({ probe }) => requests.some((one) => one === probe));
   const errors = clients.flatMap(({ attempts }) => attempts.filter(({ event }) => !event.ok && event.endedMs > cutMs));
@@ -105,6 +108,8 @@ function timeLine(cut: PowerCut, words: PowerCutWords): readonly string[] {
       const endMs = Math.max(...gaps.filter(({ gapMs }) => gapMs > noticedMs).map((gap) => gap.endMs ?? restoredMs));
       return longestMs > noticedMs ? [[endMs, words.again[probe](seconds(longestMs))] as const] : [];
     }),
+    ...(application === undefined ? [] : [[cutMs + application.failedUntilMs, words.lastFailure] as const]),
+    ...(application?.replicas?.backMs ? [[cutMs + application.replicas.backMs, words.replicasBack] as const] : []),
     [restoredMs, words.restored(host, laterMs > noticedMs ? seconds(laterMs) : undefined)],
     [healthyMs, words.healthy(verdict.writes.reduce((sum, { acknowledged }) => sum + acknowledged, 0))],
   ];
@@ -118,6 +123,8 @@ function timeLine(cut: PowerCut, words: PowerCutWords): readonly string[] {
 
 export const englishPowerCut: PowerCutWords = {
   cut: (host, heldVip) => `${host} loses power${heldVip ? '; it had the virtual IP' : ''}`,
+  lastFailure: 'the last request fails to an application with one of its two replicas there',
+  replicasBack: 'it has two replicas again',
   firstError: 'a client sees the first error',
   vipMoved: (host) => `${host} takes over the virtual IP`,
   again: {
@@ -134,6 +141,8 @@ export const englishPowerCut: PowerCutWords = {
 
 export const chinesePowerCut: PowerCutWords = {
   cut: (host, heldVip) => `${host} 断电${heldVip ? '（当时持有虚拟 IP）' : ''}`,
+  lastFailure: '应用的最后一个失败请求（它的两个副本之一在该节点上）',
+  replicasBack: '应用恢复为两个副本',
   firstError: '客户端收到第一个错误',
   vipMoved: (host) => `虚拟 IP 切换到 ${host}`,
   again: {

@@ -18,6 +18,8 @@ export interface Variant {
   readonly certificates?: 'copy';
   /** Default standard. */
   readonly profile?: 'good-lan';
+  /** Default standard. Not a part of the name. */
+  readonly nodeFailover?: 'fast';
   /** Default trixie. */
   readonly release?: 'bookworm';
 }
@@ -76,6 +78,7 @@ export function variantFile(labFile: string, variant: Variant, masters = 3): str
       ...(etcd === undefined ? {} : { etcd: { topology: 'external' } }),
       ...(certificates === undefined ? {} : { certificates }),
       ...(profile === undefined ? {} : { profile }),
+      nodeFailover: variant.nodeFailover,
       hosts,
     },
   });

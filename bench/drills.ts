@@ -1,0 +1,51 @@
+/** Records the drills behind the READMEs' table, one cluster for each scheme, and with `picture` their first screen: `node bench/drills.ts [SCHEME…]`. */
+
+import { join } from 'node:path';
+import { drills } from '../src/drill/drills/drills.ts';
+import { everyScheme } from '../src/schemes/schemes.ts';
+import { removeLab } from './parts/bench-lab.ts';
+import { untilHealthy } from './parts/cluster-state.ts';
+import { attempt, interruptible } from './parts/interruptible.ts';
+import { timedRun, trivetProgram } from './parts/timed-run.ts';
+import { type Variant, variantName } from './parts/variant.ts';
+import { labWithVariant } from './parts/variant-lab.ts';
+
+const variants: readonly Variant[] = [
+  ...(['nft', 'proxy'] as const).map((backend) => ({ scheme: 'local-care', backend }) as const),
+  { scheme: 'vip-on-masters', proxy: 'none' },
+  ...(['vip-on-masters', 'external-pair', 'local-proxy'] as const).flatMap((scheme) =>
+    (['haproxy', 'nginx'] as const).map((proxy) => ({ scheme, proxy })),
+  ),
+];
+const wanted = process.argv.slice(2);
+const isWanted = (name: string): boolean => wanted.length === 0 || wanted.includes(name);
+
+await interruptible(180, async (signal) => {
+  const record = async (variant: Variant, runs: readonly (readonly string[])[], use: '--take' | '--proof'): Promise<void> => {
+    const lab = await labWithVariant({ name: 'bench-drills', bundle: undefined, variant, keep: false }, signal);
+    try {
+      for (const args of runs) {
+        await attempt(`${variantName(variant)}: ${args[0]}`, signal, async () => {
+          await untilHealthy(lab.clusterFile, 3, { deadlineSeconds: 180, settleSeconds: 5, signal });
+          const { stdout } = await timedRun([trivetProgram, 'drill', 'run', ...args, '-f', lab.clusterFile, '-y', '-o', 'json'], signal);
+          const [{ recording, reasons }] = JSON.parse(stdout).drills;
+          if (recording === undefined) throw new Error(reasons.join('; '));
+          const taken = await timedRun([process.execPath, join(import.meta.dirname, 'drill-docs.ts'), use, recording], signal);
+          console.error(taken.stdout + taken.stderr, reasons);
+        });
+      }
+    } finally {
+      await removeLab(lab, false);
+    }
+  };
+  for (const variant of variants.filter((one) => isWanted(variantName(one)))) {
+    const claims = everyScheme.find((scheme) => scheme.variant === variantName(variant))?.survives ?? [];
+    await record(
+      variant,
+      drills.flatMap(({ name, refutes }) => (refutes !== undefined && claims.includes(refutes) ? [[name]] : [])),
+      '--take',
+    );
+  }
+  if (isWanted('picture'))
+    await record({ scheme: 'vip-on-masters', proxy: 'none', nodeFailover: 'fast' }, [['machine-power-off', '--application']], '--proof');
+});
