@@ -3,6 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'vitest';
+import { parse } from 'yaml';
 import { onHost, outputOf, quick, trivet, trivetOk } from '../on-lab.ts';
 import { addonLab, charts } from './addon-lab.ts';
 
@@ -77,9 +78,9 @@ export function addonSuite(name: string, step: (what: string, work: () => Promis
   });
 
   step('an add-on that does not become ready fails with its events, and its webhook blocks nobody', async () => {
-    const listed = (await trivetOk('addon', 'list', '-f', file, '-o', 'name')).split('\n').length - 1;
+    const { addons = [] } = parse(readFileSync(file, 'utf8')).spec;
     const manifests = [write('own.yaml', `${pod('image: "trivet.dev/hello:v1", command: [/absent]')}\n---\n${webhook}`)];
-    set(`addons.${listed}`, { name: 'own', manifests, timeoutSeconds: 10 });
+    set('addons', [...addons, { name: 'own', manifests, timeoutSeconds: 10 }]);
     expect(await refusal('up')).toMatch(/last events of default\/own:.*Failed.*\/absent/s);
     expect(await trivet(['status', '-f', file])).toMatchObject({ code: 0, stdout: expect.stringContaining('incomplete: own') });
     await kubectl('create configmap accepted --dry-run=server');
