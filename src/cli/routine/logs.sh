@@ -27,8 +27,8 @@ for component in "$name" "kube-$name"; do
   exit
 done
 for unit in "trivet-$name" "$name"; do
-  systemctl cat -- "$unit" > /dev/null 2>&1 || continue
-  exec journalctl --no-pager --output=short-iso --unit="$unit" --lines="$lines" ${follow:+--follow}
+  ! systemctl cat -- "$unit" > /dev/null 2>&1 ||
+    exec journalctl --no-pager --output=short-iso --unit="$unit" --lines="$lines" ${follow:+--follow}
 done
 {
   systemctl list-unit-files --no-legend --type=service 'trivet-*' kubelet.service containerd.service keepalived.service | sed 's/^trivet-//; s/\.service.*//'

@@ -3,7 +3,7 @@
 #   cordon, cordoned                   the node accepts no new pods
 #   evict, evicted NAMESPACE/NAME/UID  these pods have stopped. Others do not count: a successor may tolerate the cordon
 #   detached VOLUME                    these volumes are no longer attached
-#   returned BOOT UID...               the node is Ready since that boot, and so are these pods
+#   returned BOOT TIME UID...          the node is Ready in that boot; these pods have started after that time, and are ready
 #   uncordon, uncordoned [VERSION]     the node is Ready with this kubelet, and trivet's cordon is gone
 set -u
 : "${node:?}" "${address:?of an apiserver}" "${mark:?annotation of a node that trivet has cordoned}"
@@ -63,12 +63,11 @@ case $verb in
     condition='{.status.conditions[?(@.type=="Ready")].status}'
     state=$(api get node "$node" -o "jsonpath={.status.nodeInfo.bootID},$condition") || exit 1
     [ "$state" = "$1,True" ] || { echo "$node is not Ready" && exit 1; }
-    shift
+    started='{.status.containerStatuses[0].state.running.startedAt}'
     pods=$(api get pods --all-namespaces --field-selector "spec.nodeName=$node" \
-      -o "jsonpath={range .items[*]}{.metadata.uid},$condition,{.metadata.namespace}/{.metadata.name}{\"\\n\"}{end}") || exit 1
-    for uid do
-      if printf '%s\n' "$pods" | sed -n "s/^$uid,False,\(.*\)/the pod \1 is not ready/p" | grep .; then exit 1; fi
-    done
+      -o "jsonpath={range .items[*]}{.metadata.uid},$condition,$started,{.metadata.namespace}/{.metadata.name}{\"\\n\"}{end}") || exit 1
+    printf '%s\n' "$pods" | awk -F , -v since="$2" -v uids="$*" \
+      'NF > 1 && index(uids, $1) && ($2 != "True" || $3 < since) { print "the pod " $4 " is not ready"; exit 1 }'
     ;;
   uncordon | uncordoned)
     read_node

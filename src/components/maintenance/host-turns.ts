@@ -113,7 +113,7 @@ export function servePhase(hosts: readonly Host[], seconds: number): Phase {
   });
 }
 
-/** A node may still count as Ready from before its reboot: its kubelet must have reported this boot. */
+/** A node and its pods may still count as ready from before its reboot. */
 export function returnPhases(
   { hosts, returnSeconds: seconds }: Pick<Turns, 'hosts' | 'returnSeconds'>,
   isAwaited?: (pod: Pod, host: Host) => boolean,
@@ -121,15 +121,16 @@ export function returnPhases(
   const about = { name: 'uncordon-nodes', summary: 'wait until the nodes are ready, and let them accept pods again', usualSeconds: 10 };
   const uncordon = nodePhase(about, drainRules(hosts, 0), async ({ cluster, host, read, api, request }) => {
     const { name } = host;
-    const [{ boot }, pods] = await Promise.all([read(host, maintenanceState(cluster, host)), podsOn(api, [name])]);
+    const [{ boot, record }, pods] = await Promise.all([read(host, maintenanceState(cluster, host)), podsOn(api, [name])]);
     const hint = `kubectl describe node ${name} and trivet logs ${name} kubelet show why; then ${isAwaited ? ways(host) : 'run the same command again'}`;
+    const since = record?.boot ? new Date(record.at * 1000).toISOString() : '';
     const uids = pods.flatMap((pod) => (isAwaited?.(pod, host) ? [pod.uid] : []));
     return [
       request({
         id: '/ready',
         title: `wait for ${name}${isAwaited ? ' and its DaemonSets' : ''}`,
         goal: 'returned',
-        words: [boot, ...uids],
+        words: [boot, since, ...uids],
         seconds,
         hint,
       }),

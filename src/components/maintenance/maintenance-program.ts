@@ -8,6 +8,7 @@ import type { CommandAction, Step } from '../../model/step.ts';
 import { parseRecord } from '../../model/stored-format.ts';
 import { memberAccess } from '../etcd/etcd-paths.ts';
 import { type MaintenanceRecord, maintenancePath } from '../host/maintenance-record.ts';
+import { subnetAddress } from '../host/subnet.ts';
 import { shellProgram } from '../shell-program.ts';
 
 /** They would fail on a host that is out of service. */
@@ -47,6 +48,7 @@ export function maintenanceProgram(cluster: Cluster, host: Host, run = ''): Prog
     apiserver: !host.roles.includes('master') ? '' : masters(cluster).length > 1 ? 'shared' : 'only',
     member: memberHosts(cluster).includes(host) ? host.internalAddress : '',
     run,
+    service: subnetAddress(cluster.network.serviceSubnet, 1) ?? '',
     ...(isHosted && { ca, cert, key }),
   });
   const argv = (...verb: Verb) => ['sh', '-c', program, 'maintenance', ...verb];

@@ -4,7 +4,8 @@
 set -u
 : "${record:?}" "${address:?of this host}" "${services?units that it runs for the cluster}" "${holds:?paths of drop-ins}"
 : "${apiserver?shared, only, or empty}" "${member?address of its etcd member, or empty}" "${run?identifies a reboot}"
-read -r boot < "$proc/sys/kernel/random/boot_id"
+: "${service?address of the Service kubernetes, or empty}"
+read -r boot < "${proc:?}/sys/kernel/random/boot_id"
 
 # save STATE [BOOT]
 save() {
@@ -90,6 +91,8 @@ none() { [ -z "$("$@" 2> /dev/null)" ]; }
 # halt SUCCESSOR: nothing of the cluster runs here afterwards. Without crictl, the shutdown ends the remaining containers.
 halt() {
   stop_unit kubelet || return
+  # It then no longer speaks for this kubelet.
+  systemctl try-restart trivet-node-lease 2> /dev/null
   stop_containers applications
   hand_over "$1"
   end kube-controller-manager kube-scheduler kube-apiserver
@@ -138,18 +141,22 @@ unhold() {
 release() { unhold && resume && rm -f "$record"; }
 released() { [ ! -e "$record" ]; }
 
-kubelet_listens() { curl -sSk --noproxy '*' --max-time 3 -o /dev/null "https://$address:10250/"; }
+answers() { curl -sSk --noproxy '*' --max-time 3 -o /dev/null "https://$1/"; }
+kubelet_listens() { answers "$address:10250"; }
 serves() { resume && is_serving; }
 is_serving() {
   resumed || { echo "one of these units does not run: $services" && return 1; }
   [ -z "$member" ] || etcd_answers || { echo 'its member of etcd does not answer' && return 1; }
   [ -z "$apiserver" ] || apiserver_ready "$address" || { echo 'its apiserver is not ready' && return 1; }
+  # kube-proxy counts as ready before it has written its rules.
+  [ -z "$service" ] || none pod_logs kube-proxy || answers "$service" 2> /dev/null || { echo 'it does not reach Services' && return 1; }
 }
 
 # defragment SUCCESSOR aside|serving MARKER BYTES: the member answers nothing meanwhile. It writes a copy of its data, and crashes on a full disk.
 defragment() {
   data=$(sed -n 's/^ *- --data-dir=//p' /etc/kubernetes/manifests/etcd.yaml 2> /dev/null)
-  lacking=$(($4 / 800000 + 64 - $(df --output=avail -B 1000000 "${data:=/var/lib/trivet-etcd}" | tail -n 1)))
+  data=${data:-/var/lib/trivet-etcd}
+  lacking=$(($4 / 800000 + 64 - $(df --output=avail -B 1000000 "$data" | tail -n 1)))
   [ $lacking -le 0 ] || { echo "free $lacking MB in $data first: the member needs room for a copy of its data" && return 1; }
   trap 'resume; exit 143' HUP INT TERM
   if [ "$2" = aside ]; then step_aside "$1"; else hand_over "$1"; fi
