@@ -17,6 +17,7 @@ import { stateFile } from '../../src/care/state-file.ts';
 import { describeBackup, readBackup } from '../../src/components/backup/read-backup.ts';
 import { restoreState } from '../../src/components/backup/restore-record.ts';
 import { leftEndpoint, moveRecord } from '../../src/components/endpoint-move/move-record.ts';
+import { absenceOf } from '../../src/components/host/maintenance-record.ts';
 import { upgradeRecord } from '../../src/components/kubeadm/upgrade-record.ts';
 import { parseStoredSettings } from '../../src/components/settings/cluster-settings.ts';
 import { settingsOnHost } from '../../src/components/settings/settings-steps.ts';
@@ -167,4 +168,9 @@ test.each(samples('addon.json'))('the record of an add-on, %s', (sample) => {
 
 test.each(samples('manifest.json'))('the manifest %s', (sample) => {
   expect(parseManifest(textOf(sample))).toMatchObject({ contents: { files: JSON.parse(textOf(sample)).files } });
+});
+
+test.each(samples('maintenance.json'))('the record of a host that is out of service, %s', (sample) => {
+  expect(absenceOf(textOf(sample))).toBe('rebooting');
+  expect(() => absenceOf(later(textOf(sample)))).toThrow(expect.objectContaining(newer));
 });

@@ -56,7 +56,9 @@ export const decideStop = guarded(async (site, { days, powerOff }: StopRequest, 
     const message = `the certificate ${first.name} expires on ${timeOf(first.until)}, within ${plural(days, 'day')}, and a stopped cluster renews none: start it before, or run trivet certs renew after trivet start`;
     site.emit({ kind: 'warning', host: first.host, message });
   }
-  const { move: _, upgrade: __, ...exempt } = returning;
+  // A control-plane node that the file lacks would evict the pods of all others.
+  const { move: _, upgrade: __, members: ___, ...checked } = returning;
+  const exempt = begun ? returning : checked;
   const backup = begun ? undefined : { at: new Date(), reason: 'before stopping the cluster' };
   return { cluster, operation: stop(cluster, backup, powerOff), outcome: first, exempt, lockOn: lockable(cluster, states), reboots: true };
 }, options);

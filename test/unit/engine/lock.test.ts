@@ -152,7 +152,7 @@ describe('lockHosts, while hosts reboot', () => {
     const machine: Connection = { ...first.machine, hold: (argv) => (log.length === 0 ? first : second).machine.hold(argv) };
     const lock = await lockHosts({ ...input([machine]), reboots: true });
     first.end();
-    const lost = await Promise.race([lock.lost.then(({ code }) => code), new Promise(setImmediate)]);
+    const lost = await Promise.race([lock.lost.then(({ code }) => code), new Promise(setImmediate).then(() => undefined)]);
     await lock.release();
     return { lost, log };
   }
