@@ -21,7 +21,7 @@ import { firstMaster } from '../components/kubeadm/first-master.ts';
 import { joinMasters } from '../components/kubeadm/join-masters.ts';
 import { joinWorkers } from '../components/kubeadm/join-workers.ts';
 import { addons } from '../components/kubeadm-addons/addons.ts';
-import { nodeLease, noNodeLease, workersFirst } from '../components/node-failover/node-failover.ts';
+import { fastFailover, standardFailover, workersFirst } from '../components/node-failover/node-failover.ts';
 import { finish } from '../components/nodes/finish.ts';
 import { staleLearners } from '../components/nodes/leave-etcd.ts';
 import { registeredNodes } from '../components/nodes/registered-nodes.ts';
@@ -38,12 +38,12 @@ import { endpoint, movableVip } from '../schemes/endpoint.ts';
 
 /** Changed settings, such as the endpoints of an external etcd: first on the nodes, one control-plane node after another; then one worker, and the others. */
 export const settings: readonly Stage[] = [
-  parallel(nodeLease),
+  parallel(fastFailover),
   { ...rolling([workersFirst], []), atOnce: tenthOfWorkers },
   rolling([controlPlaneSettings, kubeletSettings], servingChecks),
   rolling([etcdSettings], [etcdRedundancy, ...servingChecks]),
   { ...rolling([workerSettings], []), atOnce: tenthOfWorkers },
-  parallel(publishSettings, noNodeLease),
+  parallel(publishSettings, standardFailover),
 ];
 
 export const up: Operation = {

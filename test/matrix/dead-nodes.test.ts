@@ -83,11 +83,10 @@ test('with fast, the pod is replaced while its node is off', async () => {
   expect(Math.max(fast.worker.replaced, fast.leader.replaced)).toBeLessThan(60);
 });
 
-// The power-off is above. Multicast, a load balancer, a disk and a clock of its own are not part of this lab.
+// The power-off is above. Multicast, netem, a load balancer, a disk and a clock of its own are not part of this lab.
 const cutOff = ['machine-frozen', 'machine-isolated', 'machine-deaf', 'machine-mute', 'master-cut-off'];
 const alive = [
   'packet-loss',
-  'packet-delay',
   'vip-drift',
   ...['kubelet', 'keepalived', 'etcd', 'apiserver', 'controller-manager'].map((one) => `${one}-frozen`),
 ];

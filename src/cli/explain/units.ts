@@ -47,6 +47,11 @@ export const units: Readonly<Record<string, UnitExplanation>> = {
     stopped:
       'The kernel keeps the last rules: this node still connects to apiservers that have failed since. With `local-care/proxy`, it loses the API.',
   },
+  'trivet-conntrack.service': {
+    does: 'forgets unanswered connections after 3 s',
+    hosts: 'control-plane nodes and workers, with `nodeFailover: fast`',
+    stopped: 'For two minutes after a dead pod has left its Service, a few new connections still go to it.',
+  },
   'trivet-etcd.service': {
     does: 'etcd member',
     hosts: 'hosts with the role `etcd`',

@@ -1,8 +1,9 @@
 /** Phases for `nodeFailover: fast`. Every node must report often enough before the first controller manager expects that, and until the last one has stopped to. */
 
-import { masters } from '../../model/cluster.ts';
+import { nodes } from '../../model/cluster.ts';
 import { unlessUnreadable } from '../../model/failure.ts';
 import type { Phase } from '../../model/phase.ts';
+import type { Step } from '../../model/step.ts';
 import { watcherSteps } from '../etcd/watcher-steps.ts';
 import { watcherUnit } from '../etcd/watcher-unit.ts';
 import { completedMaster } from '../kubeadm/joining.ts';
@@ -10,32 +11,60 @@ import { currentSettings } from '../settings/cluster-settings.ts';
 import { workerSettings } from '../settings/phases.ts';
 import { wantedSettings } from '../settings/settings.ts';
 import { shellProgram } from '../shell-program.ts';
-import { stoppedStep } from '../steps.ts';
+import { fileStep, serviceStep, stoppedStep } from '../steps.ts';
 
 const unitName = 'trivet-node-lease.service';
 const program = '/usr/local/lib/trivet/node-lease';
 
-export const nodeLease: Phase = {
-  name: 'node-lease',
-  summary: 'with nodeFailover: fast, keep control-plane nodes Ready while their apiserver restarts',
+const conntrackName = 'trivet-conntrack.service';
+const sysctl = '/proc/sys/net/netfilter/nf_conntrack_tcp_timeout_syn_sent';
+
+/** For 120 s by default, a client that uses a port again is sent to the dead pod again, although that has left its Service. */
+const conntrackUnit = `# Written by trivet.
+[Unit]
+Description=trivet: forgets unanswered connections after 3 s
+After=systemd-sysctl.service
+
+[Service]
+Type=oneshot
+RemainAfterExit=yes
+RuntimeDirectory=trivet-conntrack
+ExecStart=/bin/sh -ec 'test -e ${sysctl} || modprobe nf_conntrack; cat ${sysctl} > /run/trivet-conntrack/former; echo 3 > ${sysctl}'
+ExecStop=/bin/sh -c 'cat /run/trivet-conntrack/former > ${sysctl}'
+
+[Install]
+WantedBy=multi-user.target
+`;
+
+export const fastFailover: Phase = {
+  name: 'fast-failover',
+  summary: 'with nodeFailover: fast, forget dead pods soon, and keep living nodes Ready',
   usualSeconds: 1,
-  hosts: (cluster) => (cluster.nodeFailover === 'fast' ? masters(cluster) : []),
+  hosts: (cluster) => (cluster.nodeFailover === 'fast' ? nodes(cluster) : []),
   adopted: true,
   plan: async ({ host }) => {
     const title = 'renew the lease of the node while its kubelet is late';
     const unit = watcherUnit({ description: title.replace('renew', 'renews'), program });
     const script = shellProgram('components/node-failover/node-lease.sh', { node: host.name });
-    return watcherSteps(host, { id: 'node-lease', title, program, script, unitName, unit });
+    return [
+      fileStep(host, 'conntrack-unit', `/etc/systemd/system/${conntrackName}`, conntrackUnit, { restarts: conntrackName }),
+      serviceStep(host, conntrackName, 'forget unanswered connections after 3 s'),
+      ...(host.roles.includes('master') ? watcherSteps(host, { id: 'node-lease', title, program, script, unitName, unit }) : []),
+    ].map(own);
   },
 };
 
-export const noNodeLease: Phase = {
-  ...nodeLease,
-  name: 'no-node-lease',
-  summary: "without nodeFailover: fast, leave the nodes' leases to the kubelets",
-  hosts: (cluster) => (cluster.nodeFailover === 'fast' ? [] : masters(cluster)),
-  plan: async ({ host }) => [stoppedStep(host, unitName, 'leave the lease of the node to its kubelet')],
+export const standardFailover: Phase = {
+  ...fastFailover,
+  name: 'standard-failover',
+  summary: 'without nodeFailover: fast, stop its units',
+  hosts: (cluster) => (cluster.nodeFailover === 'fast' ? [] : nodes(cluster)),
+  plan: async ({ host }) => [unitName, conntrackName].map((unit) => own(stoppedStep(host, unit, `stop ${unit}`))),
 };
+
+function own(step: Step): Step {
+  return { ...step, id: step.id.replace(/^[^/]*/, 'node-failover') };
+}
 
 /** Other changes reach the workers after the control plane. */
 export const workersFirst: Phase = {

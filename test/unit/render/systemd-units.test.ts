@@ -68,6 +68,7 @@ describe('trivet explain and docs/reference/units.md', () => {
   /** The wording for hosts, and what it means. */
   const runsOn: Readonly<Record<string, (host: Host, cluster: Cluster) => boolean>> = {
     'control-plane nodes': isMaster,
+    'control-plane nodes and workers, with `nodeFailover: fast`': (host, { nodeFailover }) => isNode(host) && nodeFailover === 'fast',
     'control-plane nodes, with `nodeFailover: fast`': (host, { nodeFailover }) => isMaster(host) && nodeFailover === 'fast',
     'control-plane nodes, with the add-on metrics-server': (host, cluster) => isMaster(host) && hasAddon(cluster, 'metrics-server'),
     'all hosts, with the add-on monitoring': (_, cluster) => hasAddon(cluster, 'monitoring'),
