@@ -148,7 +148,8 @@ while :; do
   case ${3:-} in
     here) set -- "$4" 200 ;;
     kubelet) set -- 200 "$4" ;;
-    etcd) set -- 200 200 && with=1 ;;
+    # It may be the apiserver that has failed.
+    etcd) set -- $(check_here) && with=1 ;;
     *) set -- $(check_here) ;;
   esac
   tick
