@@ -1,4 +1,4 @@
-/** How soon a dead node leaves Services, with both choices of nodeFailover; and that no living node is taken for dead: about 35 minutes. */
+/** How soon a dead node leaves Services, with both choices of nodeFailover; and that no living node is taken for dead: about 40 minutes. */
 
 import { setTimeout as delay } from 'node:timers/promises';
 import { expect, test } from 'vitest';
@@ -55,9 +55,11 @@ async function measure(off: number) {
     expect(result.failing).toBeGreaterThan(0);
     return result;
   };
+  // Before the drills, whose objects take long to be deleted.
+  await delay(15_000);
+  const [first, last] = [await revision(), await delay(30_000).then(revision)];
   const worker = await death('w1');
   const leader = await death((await healthyStatus(file)).leaders[0].holder);
-  const [first, last] = [await revision(), await delay(30_000).then(revision)];
   return { worker, leader, writesPerSecond: (1000 * (last.count - first.count)) / (last.at - first.at) };
 }
 
