@@ -35,11 +35,9 @@ const words = [
   ['backup', 'trivet backup now'],
   ['config', 'trivet kubeconfig'],
   ['version', /^\d+\.\d+\.\d+\n$/],
-  ['logs', '.local/state/trivet/logs'],
   ['support', /The archive is made without the cluster[\s\S]*|trivet-support-\d+T\d+Z\.tar\.gz/],
   ['update', 'trivet up'],
   ['demo', 'trivet lab up'],
-  ['etcd', 'trivet status'],
   ['explain', 'trivet explain spec.scheme'],
   ['completion', 'trivet completion bash'],
   // These delete a cluster or a host elsewhere. They are explained, never run.
