@@ -20,7 +20,7 @@ import { addonSuite } from '../lab/parts/addon-suite.ts';
 import { drillRow } from '../lab/parts/drill-rows.ts';
 import { endLabAfterAll, keptLab } from '../lab/parts/end-lab.ts';
 import { drillFlags, expectDrill } from '../lab/parts/expect-drill.ts';
-import { fill, harmingNothing } from '../lab/parts/in-use.ts';
+import { fill, harmingNothing, type Losses } from '../lab/parts/in-use.ts';
 import { preferHosts } from '../lab/parts/prefer-hosts.ts';
 import { olderPatch, twoPatches } from '../lab/parts/two-patches.ts';
 
@@ -30,7 +30,8 @@ const hosts = ['m1', 'm2', 'm3', 'w1'];
 const named = ['metrics-server', 'monitoring', 'local-path', 'metallb'];
 const patiently = { timeout: 240_000, interval: 2000 };
 const figures: Record<string, unknown> = {};
-const step = (what: string, work: () => Promise<void>) => test(what, async () => void (await harmingNothing(name, work)));
+const step = (what: string, work: () => Promise<void>, losses?: Losses) =>
+  test(what, async () => void (await harmingNothing(name, work, losses)));
 const curl = async (...args: string[]) => (await runInLab(name, ['curl', '-sk', '--noproxy', '*', '-m', '3', ...args])).stdout;
 const addonStates = async () => (await healthyStatus(file)).addons.map(({ state }: { state: string }) => state);
 const expectReady = () => expect.poll(addonStates, patiently).toEqual(named.map(() => 'ready'));
@@ -252,17 +253,21 @@ test('an idle up with add-ons changes nothing', async () => {
   figures.idleWith = await idleSeconds();
 });
 
-step('their removal keeps the volume of the user, and leaves nothing on the hosts', async () => {
-  const { destroys } = JSON.parse(await run('addon', 'remove', ...named, '--delete-data', '-o', 'json'));
-  expect(destroys).toContain('the external address of Service default/front');
-  expect(await starts()).toContain('start\nstart');
-  expect(await kubectl('get crd,apiservices,clusterroles,cm,ds,deploy -A -o name')).not.toMatch(
-    /metallb|prometheus|local-path|metrics-server|trivet-addon/,
-  );
-  const left = 'ls -d /etc/trivet/{metrics,monitoring,approver} /var/lib/trivet-monitoring; grep serverTLS /var/lib/kubelet/config.yaml';
-  for (const host of hosts) expect((await onHost(name, host, left)).stdout).toBe('');
-  await healthyStatus(file);
-});
+step(
+  'their removal keeps the volume of the user, and leaves nothing on the hosts',
+  async () => {
+    const { destroys } = JSON.parse(await run('addon', 'remove', ...named, '--delete-data', '-o', 'json'));
+    expect(destroys).toContain('the external address of Service default/front');
+    expect(await starts()).toContain('start\nstart');
+    expect(await kubectl('get crd,apiservices,clusterroles,cm,ds,deploy -A -o name')).not.toMatch(
+      /metallb|prometheus|local-path|metrics-server|trivet-addon/,
+    );
+    const left = 'ls -d /etc/trivet/{metrics,monitoring,approver} /var/lib/trivet-monitoring; grep serverTLS /var/lib/kubelet/config.yaml';
+    for (const host of hosts) expect((await onHost(name, host, left)).stdout).toBe('');
+    await healthyStatus(file);
+  },
+  { deleted: ['kube-system/metrics-server'] },
+);
 
 test('an idle up without add-ons changes nothing', async () => {
   figures.idleWithout = await idleSeconds();

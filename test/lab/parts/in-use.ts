@@ -14,6 +14,8 @@ export interface Losses {
   readonly removed?: readonly string[];
   /** They get an empty disk. */
   readonly reinstalled?: readonly string[];
+  /** NAMESPACE/NAME of objects that it deletes. */
+  readonly deleted?: readonly string[];
 }
 
 export interface Compared extends WatchedBudgets {
@@ -50,6 +52,7 @@ export async function harmingNothing(lab: string, work: () => Promise<unknown>, 
 
 function isAccepted({ kind, name, host = '', change }: Difference, losses: Losses, printed: string): boolean {
   const { dead = [], removed = [], reinstalled = [] } = losses;
+  if (losses.deleted?.includes(name)) return true;
   if (change === 'unknown') return dead.includes(host);
   if (kind === 'label' || kind === 'taint') return removed.includes(host);
   if (kind === 'Pod' || kind === 'emptyDir') return dead.includes(host) || reinstalled.includes(host) || printed.includes(name);
