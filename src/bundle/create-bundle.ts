@@ -22,6 +22,7 @@ import { hostTools } from './host-tools.ts';
 import { officialFiles } from './official/official-files.ts';
 import type { Sources } from './official/sources.ts';
 import { openContents, type VerifiedDirectory } from './open-bundle.ts';
+import { rcloneFile } from './rclone.ts';
 import { type SourceFile, sourceFile } from './source-file.ts';
 import { writeBundle } from './write-bundle.ts';
 import { isDiskFull } from './write-tar.ts';
@@ -105,7 +106,7 @@ async function clusterFiles(
   }
   const packages = new Map<string, Part>();
   for (const release of releases) packages.set(release, await debianPackages(context, release, architecture, refresh));
-  const packaged: SourceFile[] = [...(await hostTools(context, architecture, refresh))];
+  const packaged: SourceFile[] = [...(await hostTools(context, architecture, refresh)), await rcloneFile(context, architecture, refresh)];
   for (const [release, part] of packages) packaged.push(...(await packageFiles(context, release, part)));
   const parts: VersionFiles[] = [];
   for (const { versions: one, supply } of supplies) {

@@ -1,5 +1,6 @@
 /** Finds a bundle with a Kubernetes version: for an upgrade, and where the operator names none. */
 
+import { existsSync } from 'node:fs';
 import { readdir, readFile, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { Failure } from '../model/failure.ts';
@@ -32,6 +33,11 @@ export async function createdBundle(version: string, releases: readonly string[]
   const candidates = [defaultBundlePath(version, releases), ...(await created()).filter((path) => path.endsWith(end))];
   for (const path of candidates) if (await hasVersion(path, version)) return path;
   return undefined;
+}
+
+/** Of any version, in the cache. */
+export async function bundleWithRclone(): Promise<string | undefined> {
+  return (await created()).findLast((path) => path.endsWith(hostArchitecture()) && existsSync(join(path, 'binaries/rclone.tar.gz')));
 }
 
 /** In the cache. */

@@ -45,7 +45,12 @@ export async function hostTools(context: BuildContext, architecture: Architectur
   const part = await cachedPart(context.parts, 'tools', [recipe, projects, refresh], (directory) =>
     withProgramRoot(context, { part: 'tools', architecture, packages }, async (root) => {
       const files = await toolFiles(root);
-      const notices = await noticesOf(context, root, [...files.values(), root.program('busybox')]);
+      const notices = await noticesOf(
+        context,
+        root,
+        [...files.values(), root.program('busybox')],
+        'patchelf has changed the loader and the library path of the programs, and nothing else.',
+      );
       const folder = `tools-${sha256(JSON.stringify([recipe, notices])).slice(0, 12)}`;
       const staged = join(root.directory, folder);
       for (const [path, source] of files) await place(source, join(staged, path));
@@ -83,13 +88,16 @@ async function toolFiles(root: ProgramRoot): Promise<ReadonlyMap<string, string>
 }
 
 /** The licence of each package from which a file is taken, and where its source is. */
-async function noticesOf(context: BuildContext, { directory, debs }: ProgramRoot, sources: readonly string[]): Promise<TarEntry[]> {
+export async function noticesOf(
+  context: BuildContext,
+  { directory, debs }: ProgramRoot,
+  sources: readonly string[],
+  changes: string,
+): Promise<TarEntry[]> {
   const taken = new Set(sources.map((path) => `./${relative(directory, path)}`));
   const ask = (...argv: readonly string[]) => runBuildTool(context, ['dpkg-deb', ...argv], { remedy: 'see the log' });
   const texts = new Map<string, string>();
-  const origins = [
-    `From Debian ${defaultRelease}. patchelf has changed the loader and the library path of the programs, and nothing else.`,
-  ];
+  const origins = [`From Debian ${defaultRelease}. ${changes}`];
   for (const deb of debs) {
     if (!(await ask('--contents', deb)).split(/\s+/).some((word) => taken.has(word))) continue;
     const format = `\${Package} \${Version} https://snapshot.debian.org/package/\${source:Package}/\${source:Version}/`;

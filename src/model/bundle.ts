@@ -76,3 +76,7 @@ export interface Bundle {
 export function isHelm({ names }: BundleFile): boolean {
   return names?.includes('trivet-helm') === true;
 }
+
+export function isRclone({ names }: BundleFile): boolean {
+  return names?.includes('trivet-rclone') === true;
+}

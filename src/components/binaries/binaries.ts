@@ -1,6 +1,6 @@
 /** Phase: install the Kubernetes programs and the kubelet's unit. */
 
-import { type BundleFile, isHelm } from '../../model/bundle.ts';
+import { type BundleFile, isHelm, isRclone } from '../../model/bundle.ts';
 import { type Cluster, hasHostedMember, nodes } from '../../model/cluster.ts';
 import type { Host } from '../../model/host.ts';
 import type { Phase } from '../../model/phase.ts';
@@ -55,7 +55,7 @@ export const binaries: Phase = {
         mode: 0o755,
       });
     const programs = (bundle?.manifest.files ?? []).filter(
-      (file) => file.part === 'binary' && !isOfRuntime(file) && !isPlugin(file) && !isOfTools(file) && !isHelm(file),
+      (file) => file.part === 'binary' && !isOfRuntime(file) && !isPlugin(file) && !isOfTools(file) && !isHelm(file) && !isRclone(file),
     );
     const uploads = programs.flatMap((file) => {
       const links = linksOf(file, programs, cluster, host);
