@@ -13,9 +13,8 @@ export async function assemble(parts, output, command = [process.execPath]) {
   const scratch = await mkdtemp(join(dirname(output), '.executable-'));
   try {
     const paths = (await readFile(join(parts, 'files.txt'), 'utf8')).trim().split('\n');
-    await node(['-e', warm, 'cli', parts, scratch]);
-    await node(['-e', warm, 'care', parts, scratch]);
-    await node(['-e', warm, 'agent', parts, scratch]);
+    const names = ['cli', 'care', 'agent', 'recorder'];
+    for (const name of names) await node(['-e', warm, name, parts, scratch]);
     const config = {
       main: join(parts, 'main.js'),
       output: join(scratch, 'blob'),
@@ -24,12 +23,7 @@ export async function assemble(parts, output, command = [process.execPath]) {
       useSnapshot: false,
       execArgvExtension: 'none',
       assets: {
-        'cli.js': join(parts, 'cli.js'),
-        'cli.cache': join(scratch, 'cli.cache'),
-        'care.js': join(parts, 'care.js'),
-        'care.cache': join(scratch, 'care.cache'),
-        'agent.js': join(parts, 'agent.js'),
-        'agent.cache': join(scratch, 'agent.cache'),
+...Object.fromEntries(names.flatMap((name) => [[`${name}.js`, join(parts, `${name}.js`)], [`${name}.cache`, join(scratch, `${name}.cache`)]])),
         'files.txt': join(parts, 'files.txt'),
         'files.sha256': join(parts, 'files.sha256'),
         ...Object.fromEntries(paths.map((path) => [`files/${path}`, join(parts, 'files', path)])),
@@ -64,6 +58,8 @@ const keep = () => writeFileSync(scratch + '/' + name + '.cache', script.createC
 if (name === 'cli') {
   process.argv.splice(1, Infinity, 'trivet', '--version');
   part.exports.runCli().then(keep);
+} else if (name === 'recorder') {
+  keep();
 } else if (name === 'agent') {
   const plan = { from: 'here', token: 'none', samples: { vip: '192.0.2.1' }, maximumSeconds: 0.2 };
   writeFileSync(scratch + '/plan.json', JSON.stringify(plan));

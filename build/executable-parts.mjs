@@ -1,4 +1,4 @@
-/** Builds the parts of the single executable: a small main program, trivet care, the drill agent, the CLI, and the files that they read. */
+/** Builds the parts of the single executable: a small main program, the daemons, the CLI, and the files that they read. */
 import { createHash } from 'node:crypto';
 import { globSync } from 'node:fs';
 import { cp, mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
@@ -19,7 +19,7 @@ export const filesAtRunTime = [
 /** Wraps a part in a function expression with the arguments that CommonJS expects. */
 const asFunction = { banner: '(function(require,module){', footer: '})' };
 
-/** Replaces the directory with one that contains main.js, care.js, agent.js, cli.js and files/. */
+/** Replaces the directory with one that contains main.js, care.js, agent.js, recorder.js, cli.js and files/. */
 export async function executableParts(directory) {
   const temporary = `${directory}.${process.pid}`;
   await rm(temporary, { recursive: true, force: true });
@@ -28,6 +28,7 @@ export async function executableParts(directory) {
     bundle('src/cli/executable.ts', join(temporary, 'main.js')),
     bundle('src/cli/care/care-main.ts', join(temporary, 'care.js'), asFunction),
     bundle('src/drill/agent/agent-main.ts', join(temporary, 'agent.js'), asFunction),
+    bundle('src/archive/recorder/recorder-main.ts', join(temporary, 'recorder.js'), asFunction),
     bundle('src/cli/run-cli.ts', join(temporary, 'cli.js'), asFunction),
     ...filesAtRunTime.map((path) => cp(join(root, path), join(temporary, 'files', path), { recursive: true })),
   ]);

@@ -25,12 +25,14 @@ export interface BindOptions {
 export async function bindCluster(spec: ClusterSpec, emit: Emit, { plans = false, files = true }: BindOptions = {}): Promise<Cluster> {
   const openBundle = await openNamedBundle(spec, emit);
   const scheme = schemeOf(spec.schemeOptions);
+  const { storage } = spec.backup;
+  if (plans && storage) await (await import('../archive/recorder/recorder-steps.ts')).readStorageFiles(spec, storage);
   return {
     ...spec,
     scheme,
     etcd: files ? etcdOf(spec, await readEtcdCertificates(spec.etcdOptions)) : foundEtcd(spec),
     openBundle,
-    careExecutable: plans && scheme.balancer === 'trivet-care' ? await findCareExecutable(emit) : undefined,
+    careExecutable: plans && (scheme.balancer === 'trivet-care' || storage) ? await findCareExecutable(emit) : undefined,
     podNetworkManifest: files ? await readManifest(spec) : undefined,
     ...(plans
       ? { controlPlaneFiles: await readControlPlaneFiles(spec), registries: await readRegistries(spec), keptFile: await keptFile(spec) }

@@ -17,6 +17,11 @@ export const flags = {
       '--dry-run',
       'show what would be changed',
     ),
+  storage: (command: Command): Command =>
+    command
+      .option('--storage <url>', 's3://…, sftp://… or a directory (default: spec.backup.copies.url)')
+      .option('--credentials <file>', 'credentials of the storage (default: spec.backup.copies.credentialsFile)')
+      .option('--backup-key <file>', 'private key of the copies (default: backup.key, beside the seal or here)'),
   output: outputOption,
   number: numberFlag,
   /** The value of a repeatable flag. */

@@ -30,6 +30,8 @@ export function addKeptClusterOption(command: Command, { joins = false, finds = 
 async function useKeptCluster(command: Command, joins: boolean): Promise<void> {
   const { file, cluster, master, node, yes = false } = command.opts<Given>();
   if (file !== undefined || (!joins && (master !== undefined || node !== undefined))) return;
+  // It takes the cluster file from the storage.
+  if (cluster === undefined && commandPath(command) === 'restore' && (command.opts().storage || command.args[0]?.includes('://'))) return;
   // drill list is useful without a cluster.
   if (cluster === undefined && (existsSync('cluster.yaml') || commandPath(command) === 'drill list')) return;
   const { keptFile, keptNames, originOf } = await import('./kept-clusters.ts');

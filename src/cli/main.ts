@@ -7,6 +7,9 @@ import { cacheDirectory } from '../local/directories.ts';
 if (process.argv[2] === 'care') {
   const { careMain } = await import('./care/care-main.ts');
   process.exitCode = await careMain(process.argv.slice(3));
+} else if (process.argv[2] === 'recorder') {
+  const { recorderMain } = await import('../archive/recorder/recorder-main.ts');
+  process.exit(await recorderMain(process.argv.slice(3)));
 } else if (process.argv[2] === 'drill-agent') {
   const { agentMain } = await import('../drill/agent/agent-main.ts');
   process.exitCode = await agentMain(process.argv.slice(3));

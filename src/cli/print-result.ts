@@ -45,3 +45,7 @@ export async function formatted(format: 'json' | 'yaml', data: object, oneLine =
   // From JSON, which drops keys without a value and hides secrets.
   return yamlDocument(JSON.parse(json));
 }
+
+export function printWarning(text: string): void {
+  process.stderr.write(`warning: ${text}\n`);
+}

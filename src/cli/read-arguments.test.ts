@@ -54,19 +54,21 @@ test.each([
 ])('readArguments: %s: errors as %s', (given, format) => expect(read(given).format).toBe(format));
 
 test.each([
-  'backup now --to s3://bucket/x',
-  'backup now --to=nas:/backups',
-  'backup now --to me@nas:backups',
+  'backup now --seal s3://bucket/x',
+  'backup now --seal=nas:/backups',
+  'backup now --seal me@nas:backups',
   'kubeconfig -o gs://bucket/config',
   'plan --config https://example.org/cluster.yaml',
 ])('readArguments: %s is refused, as it is no local path', (line) =>
   expect(read(line).refused?.message).toMatch(/takes a path on this computer/),
 );
 
-test.each(['backup now --to /mnt/a:/b', 'backup now --to ./s3://x', 'backup now --to 12:30', 'up --pkg-url https://example.org/b.tar'])(
-  'readArguments: %s is left to its command',
-  (line) => expect(read(line).refused).toBeUndefined(),
-);
+test.each([
+  'backup now --seal /mnt/a:/b',
+  'backup now --seal ./s3://x',
+  'backup now --seal 12:30',
+  'up --pkg-url https://example.org/b.tar',
+])('readArguments: %s is left to its command', (line) => expect(read(line).refused).toBeUndefined());
 
 test.each([
   ['run labring/kubernetes:v1.34.0 labring/helm:v3 --masters a,b,c --nodes=d', 'trivet up --version v1.34.4 --masters a,b,c --nodes d'],

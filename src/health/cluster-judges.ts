@@ -11,6 +11,7 @@ import type { Judge, Problem } from '../model/check.ts';
 import { type Cluster, masters, nodes } from '../model/cluster.ts';
 import type { Host } from '../model/host.ts';
 import { serves } from '../model/serves.ts';
+import { backupProblems } from './backup-problems.ts';
 import type { ClusterFacts } from './cluster-facts.ts';
 import { restoreKernelState, runUnit } from './doctor/fixes.ts';
 import type { HostHealth } from './host-health.ts';
@@ -214,20 +215,7 @@ export const clusterJudges: Readonly<Record<string, Judge<Observed>>> = {
 
   certificates: ({ certificates = new Map() }) => [...certificates].flatMap(([host, seen]) => certificateProblems(host, seen)),
   'missing-files': ({ cluster, certificates = new Map() }) => missingFileProblems(cluster, certificates),
-  backups: ({ cluster, hosts }) =>
-    healthOf(masters(cluster), hosts).flatMap(({ host, health: { backup = '' } }): readonly Problem[] =>
-      backup === '' || backup === 'success'
-        ? []
-        : [
-            {
-              severity: 'warning',
-              check: 'backups',
-              host: host.name,
-              message: `the last backup failed (${backup})`,
-              remedy: 'on that host: journalctl -u trivet-backup',
-            },
-          ],
-    ),
+  backups: ({ cluster, hosts }) => backupProblems(cluster.backup, healthOf(masters(cluster), hosts)),
 
   leaders: ({ leaders }) =>
     leaders

@@ -1,5 +1,6 @@
 /** Reads the state of the Kubernetes components on one host. */
 
+import { recorderStatusPath } from '../archive/recorder/settings.ts';
 import { backupServiceName } from '../components/backup/backup-units.ts';
 import { moveRecordPath } from '../components/host/endpoint-as-built.ts';
 import { absenceOf, type MaintenanceRecord, maintenancePath } from '../components/host/maintenance-record.ts';
@@ -26,6 +27,8 @@ export interface HostHealth {
   readonly kernel: MissingState;
   /** systemd's result of the last backup by the timer: success, exit-code, timeout. Absent or empty: unknown. */
   readonly backup?: string;
+  /** The lines of its status; absent: no recorder runs. */
+  readonly recorder?: readonly string[];
   /** Absent: unknown. */
   readonly cpu?: CpuTime;
   /** The host has the record of a move of the endpoint. */
@@ -53,6 +56,7 @@ get endpoint 3 "https://$2:$3/readyz?exclude=etcd&exclude=etcd-readiness" & wait
         controllers: "echo ports; grep -hoE ':281[13] [0:]+ 0A' /proc/net/tcp /proc/net/tcp6",
         move: `[ ! -e ${moveRecordPath} ] || echo yes`,
         maintenance: `[ ! -e ${maintenancePath} ] || cat ${maintenancePath}`,
+        recorder: `[ ! -e ${recorderStatusPath} ] || cat ${recorderStatusPath}`,
         cpu: cpuTimeCommand,
         kernel: missingStateCommand,
         backup: `[ ! -e /etc/systemd/system/${backupServiceName} ] || systemctl show --property=Result --value ${backupServiceName}`,
@@ -83,6 +87,7 @@ get endpoint 3 "https://$2:$3/readyz?exclude=etcd&exclude=etcd-readiness" & wait
         endpoint: statuses.get('endpoint') ?? 0,
         kernel: missingState(section('kernel')),
         backup: section('backup'),
+        ...(section('recorder') && { recorder: lines(section('recorder')) }),
         ...(section('move') === '' ? {} : { moving: true }),
         ...(cpu === undefined ? {} : { cpu }),
       };

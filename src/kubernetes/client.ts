@@ -1,9 +1,10 @@
-/** A thin client for the Kubernetes API, with client certificates. */
+/** A thin client for the Kubernetes API. */
 
 import { Agent } from 'node:https';
 import * as z from 'zod';
 import type { JsonObject } from '../model/cluster.ts';
 import { Failure } from '../model/failure.ts';
+import type { Secret } from '../model/secret.ts';
 import type { KubernetesAccess } from './kubeconfig.ts';
 import { type ApiRequest, type OpenResponse, openRequest, readBody, startDeadline, Unanswered } from './request.ts';
 import { type WatchEvent, type WatchOptions, watchEvents } from './watch.ts';
@@ -13,6 +14,8 @@ export interface ApiAnswer {
   /** Plain text, such as that of /livez, is returned as { text }. */
   readonly body: JsonObject;
 }
+
+type TokenAccess = Omit<KubernetesAccess, 'cert' | 'key'> & { readonly token: Secret };
 
 interface CallOptions {
   readonly timeoutSeconds?: number;
@@ -42,15 +45,16 @@ export interface KubernetesClient {
 const objectSchema: z.ZodType<JsonObject> = z.record(z.string(), z.json());
 
 /** Connects on the first request. Tries the servers in order, but does not repeat a write that a server may have processed. */
-export function kubernetesClient(access: KubernetesAccess): KubernetesClient {
+export function kubernetesClient(access: KubernetesAccess | TokenAccess): KubernetesClient {
   const agent = new Agent({
     keepAlive: true,
     maxSockets: 16,
     ca: access.ca,
-    cert: access.cert,
-    key: access.key.reveal(),
+    ...('key' in access && { cert: access.cert, key: access.key.reveal() }),
     ...(access.serverName === undefined ? {} : { servername: access.serverName }),
   });
+
+  const token = 'token' in access ? access.token : undefined;
 
   async function onServers<T>(request: ApiRequest, use: (server: string, timeout: AbortSignal) => Promise<T>): Promise<T> {
     const errors: string[] = [];
@@ -73,10 +77,10 @@ export function kubernetesClient(access: KubernetesAccess): KubernetesClient {
   }
 
   const open = (request: ApiRequest): Promise<OpenResponse> =>
-    onServers(request, (server, timeout) => openRequest(server, agent, request, timeout));
+    onServers(request, (server, timeout) => openRequest(server, agent, { ...request, token }, timeout));
   const send = (request: ApiRequest): Promise<ApiAnswer> =>
     onServers(request, async (server, timeout) => {
-      const response = await openRequest(server, agent, request, timeout);
+      const response = await openRequest(server, agent, { ...request, token }, timeout);
       return { status: response.status, body: parseBody(await readBody(server, response, request, timeout)) };
     });
   const expect = async (request: ApiRequest): Promise<JsonObject> => {

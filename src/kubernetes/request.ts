@@ -3,12 +3,14 @@
 import type { IncomingMessage } from 'node:http';
 import { type Agent, request as httpsRequest } from 'node:https';
 import { Failure, messageOf } from '../model/failure.ts';
+import type { Secret } from '../model/secret.ts';
 
 export interface ApiRequest {
   readonly method: 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
   /** With its query: /api/v1/nodes?limit=5. */
   readonly path: string;
   readonly body?: unknown;
+  readonly token?: Secret | undefined;
   /** Default application/json. */
   readonly contentType?: string;
   /** Limits the time to the complete response; for a watch, to its headers. Default 30. */
@@ -60,6 +62,7 @@ export function openRequest(server: string, agent: Agent, request: ApiRequest, t
         headers: {
           accept: 'application/json',
           'user-agent': 'trivet',
+          ...(request.token && { authorization: `Bearer ${request.token.reveal()}` }),
           ...(body === undefined
             ? {}
             : { 'content-type': request.contentType ?? 'application/json', 'content-length': Buffer.byteLength(body) }),

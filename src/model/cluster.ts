@@ -8,6 +8,7 @@ import type { Host, PasswordSource, Role } from './host.ts';
 import type { Scheme, SchemeOptions } from './scheme.ts';
 import type { Secret } from './secret.ts';
 import type { ClusterStep } from './step.ts';
+import type { StorageOptions } from './storage.ts';
 
 export type Json = string | number | boolean | null | readonly Json[] | { readonly [key: string]: Json };
 export type JsonObject = { readonly [key: string]: Json };
@@ -94,6 +95,9 @@ export interface BackupOptions {
   readonly keepDays: number;
   /** Encrypted copies outside the control-plane nodes; undefined: none. */
   readonly copies: { readonly directory: string; readonly certificate: string } | undefined;
+  readonly storage?: StorageOptions;
+  /** Every change goes to the storage too. */
+  readonly archive?: true;
 }
 
 /** existing: the cluster has one that trivet did not install. */

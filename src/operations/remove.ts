@@ -2,6 +2,7 @@
 
 import { approver } from '../addons/metrics-server/approver.ts';
 import { metrics, monitoringNodes } from '../addons/monitoring/phases.ts';
+import { offSite } from '../archive/recorder/phase.ts';
 import { backups } from '../components/backup/backups.ts';
 import { binaries } from '../components/binaries/binaries.ts';
 import { certificateRenewal } from '../components/certificates/certificate-renewal.ts';
@@ -75,7 +76,7 @@ export const remove: Operation = {
     ...settings,
     parallel(podNetwork, fencing, certificateRenewal, backups),
     parallel(restoredKernelState, fencedBalancers),
-    parallel(finishRemoval, clusterFile, monitoringNodes),
+    parallel(finishRemoval, clusterFile, monitoringNodes, offSite),
     parallel(metrics),
   ],
 };

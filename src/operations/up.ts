@@ -3,6 +3,7 @@
 import { installAddons, networkAddons } from '../addons/install/phases.ts';
 import { approver } from '../addons/metrics-server/approver.ts';
 import { metrics, monitoringNodes } from '../addons/monitoring/phases.ts';
+import { offSite } from '../archive/recorder/phase.ts';
 import { backups } from '../components/backup/backups.ts';
 import { binaries } from '../components/binaries/binaries.ts';
 import { certificateRenewal } from '../components/certificates/certificate-renewal.ts';
@@ -69,7 +70,7 @@ export const up: Operation = {
     parallel(podNetwork, fencing, certificateRenewal, backups),
     parallel(restoredKernelState, fencedBalancers, movableVip, networkAddons),
     parallel(finish, clusterFile, monitoringNodes),
-    parallel(metrics),
+    parallel(metrics, offSite),
     parallel(installAddons),
   ],
 };

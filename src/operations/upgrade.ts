@@ -3,6 +3,7 @@
  * interruption, no component is newer than an apiserver that it may reach.
  */
 
+import { offSite } from '../archive/recorder/phase.ts';
 import type { BackupRequest } from '../components/backup/take-backup.ts';
 import { certificateRenewal } from '../components/certificates/certificate-renewal.ts';
 import { clusterFile } from '../components/cluster-file/cluster-file.ts';
@@ -173,7 +174,7 @@ function complete(cluster: ClusterSpec, { bundles }: UpgradeOptions): UpgradePar
     stages: [
       parallel(upgradeDns),
       parallel(publishUpgrade, unpinImages(bundles)),
-      parallel(upgradeRights, certificateRenewal, clusterFile, ...(hasOwnMembers(cluster) ? [etcdAuthority] : [])),
+      parallel(upgradeRights, certificateRenewal, clusterFile, offSite, ...(hasOwnMembers(cluster) ? [etcdAuthority] : [])),
       // The next version begins with a healthy cluster.
       rolling([forgetUpgrade], onEveryHost),
     ],

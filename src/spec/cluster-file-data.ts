@@ -77,8 +77,8 @@ function registry({ host, mirror, login, caFile }: RegistryOptions) {
   return { host, mirror, login: password === undefined ? undefined : { username, password: passwordToFile(password) }, caFile };
 }
 
-function backup({ everyHours, ...rest }: ClusterSpec['backup']) {
-  return { every: everyHours === undefined ? 'never' : `${everyHours}h`, ...rest };
+function backup({ everyHours, copies, storage, ...rest }: ClusterSpec['backup']) {
+  return { every: everyHours === undefined ? 'never' : `${everyHours}h`, ...rest, copies: storage ? { ...storage, ...copies } : copies };
 }
 
 function etcd(options: ClusterSpec['etcdOptions']) {

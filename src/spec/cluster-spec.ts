@@ -7,6 +7,7 @@ import { readBudgetValue } from '../model/drill-budgets.ts';
 import { Failure } from '../model/failure.ts';
 import type { Host, PasswordSource, Ssh } from '../model/host.ts';
 import type { Scheme } from '../model/scheme.ts';
+import { withStoragePaths } from '../model/storage.ts';
 import { schemeOf } from '../schemes/schemes.ts';
 import type { ClusterFile } from './cluster-schema.ts';
 import { serviceSubnetOf, toSchemeOptions } from './scheme-options.ts';
@@ -63,7 +64,7 @@ export function toClusterSpec(file: ClusterFile, context: PathContext): ClusterS
     ...(spec.nodeFailover && { nodeFailover: spec.nodeFailover }),
     certificates: spec.certificates,
     dns: spec.dns,
-    backup: toBackup(spec.backup),
+    backup: toBackup(spec.backup, path),
     network: {
       podSubnet: spec.network.podSubnet,
       serviceSubnet: spec.network.serviceSubnet ?? serviceSubnetOf(scheme),
@@ -168,8 +169,19 @@ function toEtcd(etcd: ClusterFile['spec']['etcd'], path: (text: string) => strin
   };
 }
 
-function toBackup({ every, keep, keepDays, copies }: ClusterFile['spec']['backup']): ClusterSpec['backup'] {
-  return { everyHours: every === 'never' ? undefined : Number.parseInt(every, 10), keep, keepDays, copies };
+function toBackup(
+  { every, keep, keepDays, archive, copies = {} }: ClusterFile['spec']['backup'],
+  path: (text: string) => string,
+): ClusterSpec['backup'] {
+  const { directory, certificate, url, sealFile, credentialsFile } = copies;
+  return {
+    everyHours: every === 'never' ? undefined : Number.parseInt(every, 10),
+    keep,
+    keepDays,
+    copies: directory && certificate ? { directory, certificate } : undefined,
+    ...(url && sealFile && { storage: withStoragePaths({ url, sealFile, credentialsFile }, path) }),
+    ...(archive && { archive }),
+  };
 }
 
 /** The schema accepts valid budgets only. */

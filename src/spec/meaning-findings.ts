@@ -1,5 +1,6 @@
 /** Contradictions in a cluster file whose values are valid by themselves. */
 
+import { backupFindings } from './backup-schema.ts';
 import { addonFindings } from './check-addons.ts';
 import { endpointFindings } from './check-endpoint.ts';
 import { etcdFindings } from './check-etcd.ts';
@@ -26,6 +27,7 @@ export function meaningFindings(data: unknown, allowEven: boolean): Meaning {
       ...networkFindings(draft),
       ...kubeadm.findings,
       ...addonFindings(data, draft),
+      ...backupFindings(data),
     ],
     warnings: [...masters.warnings, ...etcd.warnings, ...kubeadm.warnings],
   };

@@ -6,13 +6,14 @@ import { definitionOf } from '../addons/named-addons.ts';
 import { type Addon, withPaths } from '../model/addon.ts';
 import type { ClusterSpec, EtcdOptions, Json, JsonObject } from '../model/cluster.ts';
 import { isObject } from '../model/json.ts';
+import { withStoragePaths } from '../model/storage.ts';
 import { yamlStyle } from '../model/yaml-style.ts';
 import { clusterFileData } from './cluster-file-data.ts';
 import { record } from './record.ts';
 
 /** With all settings, because a later version may have other defaults. */
 export function portableClusterFile(spec: ClusterSpec): string {
-  const { kubernetes, hosts, network } = spec;
+  const { kubernetes, hosts, network, backup } = spec;
   const { podNetwork } = network;
   const { kubeadm } = kubernetes;
   const portable: ClusterSpec = {
@@ -24,6 +25,7 @@ export function portableClusterFile(spec: ClusterSpec): string {
     bundle: undefined,
     registryOptions: (spec.registryOptions ?? []).map((registry) => ({ ...registry, login: undefined, caFile: undefined })),
     lab: undefined,
+    backup: { ...backup, ...(backup.storage && { storage: withStoragePaths(backup.storage, basename) }) },
     ...(spec.addons && { addons: spec.addons.map(portableAddon) }),
   };
   // JSON drops the keys without a value.

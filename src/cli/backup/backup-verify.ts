@@ -1,6 +1,9 @@
 /** Implements trivet backup verify: rehearses the restore of a backup on a control-plane node. */
 
 import { existsSync } from 'node:fs';
+import { fetchBackup } from '../../archive/open-archive.ts';
+import { rebuildBackup } from '../../archive/rebuild.ts';
+import { chainTo, wholeBackups } from '../../archive/timeline.ts';
 import type { BackupManifest } from '../../components/backup/backup-manifest.ts';
 import { backupDirectory, backupSuffix, snapshotDirectory } from '../../components/backup/backup-paths.ts';
 import { backupArgv } from '../../components/backup/backup-program.ts';
@@ -13,11 +16,30 @@ import type { Host } from '../../model/host.ts';
 import { refuseUserEtcd } from '../../operations/backup.ts';
 import { chooseBackup, knownBackups, localBackupDirectory } from '../../operations/restore/known-backups.ts';
 import { fromControlPlane } from '../../operations/restore/reachable.ts';
-import type { ClusterOptions } from '../cluster-options.ts';
+import { momentName } from '../../operations/restore/stored-source.ts';
+import { pastSpec, withPast } from '../past/past.ts';
 import { type OutputFormat, printResult } from '../print-result.ts';
 import { type Session, withCluster } from '../with-cluster.ts';
+import { withDecrypted } from './decrypted-copy.ts';
+import type { StorageFlags } from './with-storage.ts';
 
-export async function backupVerify(name: string | undefined, options: ClusterOptions & { readonly output?: OutputFormat }): Promise<void> {
+type Options = StorageFlags & { readonly output?: OutputFormat };
+
+/** With --storage or --backup-key, what is in the storage: the copy of that name, or the newest state. */
+export async function backupVerify(name: string | undefined, options: Options): Promise<void> {
+  if (existsSync(name ?? '') || (options.storage ?? options.backupKey) === undefined)
+    return withDecrypted(name, options, (file) => verify(file, options));
+  await withPast(options, await pastSpec(options), [], async (archive) => {
+    if (name === undefined)
+      return verify(await rebuildBackup(archive, undefined, momentName(chainTo(archive.files, undefined).end.at)), options);
+    const copy = wholeBackups(archive.files).find(({ label }) => label === name);
+    if (copy === undefined)
+      throw new Failure('ARCHIVE', `${archive.store.url} has no whole copy ${name}`, { remedy: 'trivet backup list' });
+    await verify(await fetchBackup(archive, copy), options);
+  });
+}
+
+async function verify(name: string | undefined, options: Options): Promise<void> {
   await withCluster(options, { bundle: false }, async (session) => {
     refuseUserEtcd(session.cluster.etcd.name);
     const [onHosts, traces] = await Promise.all([fromControlPlane(session, storedBackups), fromControlPlane(session, clusterTraces)]);

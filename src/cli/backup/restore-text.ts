@@ -7,8 +7,10 @@ import { dataDirectory } from '../../components/backup/restore-program.ts';
 import type { RestoreRecord } from '../../components/backup/restore-record.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import type { Host } from '../../model/host.ts';
+import { alignColumns } from '../../model/text.ts';
 import type { RestoreDecision } from '../../operations/restore/judge-restore.ts';
 import { changesSince } from '../../operations/restore/refuse-hosts.ts';
+import type { Offer } from '../../operations/restore/restore-request.ts';
 import { age } from './backup-lines.ts';
 
 export interface RestoreTextInput {
@@ -18,17 +20,25 @@ export interface RestoreTextInput {
   /** The earlier run that continues. */
   readonly unfinished: RestoreRecord | undefined;
   readonly now: number;
+  readonly offers?: readonly Offer[];
   /** What was created or changed since the backup, as far as a member of etcd still knows it. */
   readonly objects: LostObjects;
 }
 
 /** Ends with a newline. */
-export function restoreText({ cluster, manifest, decision, unfinished, now, objects }: RestoreTextInput): string {
+export function restoreText({ cluster, manifest, decision, unfinished, now, objects, offers = [] }: RestoreTextInput): string {
   const { onto, members, hosts, unreachable, joining, keepsData, fromDisk } = decision;
   const began = unfinished === undefined ? undefined : timeOf(unfinished.id);
   const title =
     began === undefined ? `Restore ${cluster.name}` : `Continue the restore of ${cluster.name} that began ${age(now - began)} ago`;
   const lines: readonly (readonly [what: string, text: string])[] = [
+    ...alignColumns(
+      offers.map(({ source, revision, at }) => [
+        source,
+        `revision ${revision}`,
+        at ? `${age(now - Date.parse(at))} old` : 'as etcd left it',
+      ]),
+    ).map((line, index) => [index === 0 ? 'found' : '', line] as const),
     fromDisk === undefined
       ? ['backup', `${manifest.name}, ${age(now - Date.parse(manifest.at))} old, ${manifest.keys} objects`]
       : ['source', `the disk of ${fromDisk}, ${manifest.keys} objects; kept as a backup`],

@@ -1,12 +1,21 @@
 /** Implements trivet restore: shows the backup and what is lost, asks, and rebuilds etcd on all control-plane nodes. */
 
+import { existsSync } from 'node:fs';
+import { Failure } from '../../model/failure.ts';
 import type { Decision } from '../../operations/decision.ts';
 import { decideDeleteOldData, decideRestore, type RestoreOutcome } from '../../operations/restore/decide.ts';
+import type { StorageWish } from '../../operations/restore/stored-source.ts';
 import { up } from '../actions/up.ts';
 import { changeCluster, type Report, type RunOptions } from '../change-cluster.ts';
+import { printWarning } from '../print-result.ts';
+import { withDecrypted } from './decrypted-copy.ts';
+import { recoverClusterFile } from './recover-cluster-file.ts';
 import { keptData, lossText, restoreText } from './restore-text.ts';
+import { momentFlag, noStorage, type StorageFlags, specWithStorage, withStorageOr } from './with-storage.ts';
 
-export interface RestoreOptions extends RunOptions {
+export interface RestoreOptions extends RunOptions, StorageFlags {
+  readonly at?: string;
+  readonly withoutStorage?: boolean;
   readonly lost?: readonly string[];
   readonly discardChanges?: boolean;
   readonly deleteOldData?: boolean;
@@ -15,11 +24,42 @@ export interface RestoreOptions extends RunOptions {
 /** `name`: of a backup, or the path of its file; undefined: the newest one. New hosts join by `up` afterwards. */
 export async function restore(name: string | undefined, options: RestoreOptions): Promise<void> {
   if (options.deleteOldData) return forgetData(options);
+  if (name?.includes('://')) return restore(undefined, { ...options, storage: name });
+  if (options.at !== undefined && (name !== undefined || options.withoutStorage)) {
+    throw new Failure('USAGE', `--at reads the archive, and cannot be combined with ${name ?? '--without-storage'}`, {
+      remedy: 'leave out one of them',
+    });
+  }
+  if (options.withoutStorage || existsSync(name ?? '')) return withDecrypted(name, options, (file) => restoreFrom(file, options));
+  if (options.storage !== undefined && (options.file ?? options.master) === undefined && !existsSync('cluster.yaml')) {
+    return restore(name, { ...options, file: await recoverClusterFile(options) });
+  }
+  const spec = await specWithStorage(options);
+  const at = momentFlag(options.at);
+  if (spec === undefined && options.at !== undefined) throw noStorage();
+  if (spec === undefined) return restoreFrom(name, options);
+  await withStorageOr(
+    options,
+    spec,
+    (archive) => restoreFrom(name, options, { archive, at, fetched: new Map() }),
+    (error) => {
+      if (at !== undefined) throw error;
+      if (name === undefined)
+        throw new Failure(error.code, error.message, {
+          remedy: `${error.remedy}. To restore from disks and backups, which may be older: --without-storage`,
+        });
+      printWarning(error.message);
+      return restoreFrom(name, options);
+    },
+  );
+}
+
+async function restoreFrom(name: string | undefined, options: RestoreOptions, storage?: StorageWish): Promise<void> {
   const { lost = [], discardChanges = false } = options;
   const { decision } = await changeCluster(options, {
     command: 'restore',
     bundle: false,
-    decide: (session) => decideRestore(session, { name, lost, discardChanges }),
+    decide: (session) => decideRestore(session, { name, lost, discardChanges, storage }),
     present: ({ cluster, outcome: { restoring, warning, ...outcome } }) => {
       const { manifest } = restoring.backup;
       const { fromDisk } = outcome.decision;
@@ -34,13 +74,28 @@ export async function restore(name: string | undefined, options: RestoreOptions)
   if (!options.dryRun && decision.onto === 'existing' && decision.joining.length > 0) await up(options);
 }
 
-function report({ cluster, outcome: { decision, restoring, objects } }: Decision<RestoreOutcome>, seconds: number, log: string): Report {
+function report(
+  { cluster, outcome: { decision, restoring, objects, offers } }: Decision<RestoreOutcome>,
+  seconds: number,
+  log: string,
+): Report {
   const { manifest } = restoring.backup;
   const lost = lossText(manifest, decision);
   const kept = decision.onto === 'new' ? '' : `  kept the replaced data in ${keptData(cluster, decision)}\n`;
   return {
     text: `${cluster.name}: restored from ${manifest.name} in ${seconds.toFixed(1)} s\n  lost ${lost}\n${kept}`,
-    json: { cluster: cluster.name, backup: manifest.name, at: manifest.at, lost, ...objects, joining: decision.joining, seconds, log },
+    json: {
+      cluster: cluster.name,
+      backup: manifest.name,
+      at: manifest.at,
+      revision: manifest.revision,
+      sources: offers,
+      lost,
+      ...objects,
+      joining: decision.joining,
+      seconds,
+      log,
+    },
   };
 }
 

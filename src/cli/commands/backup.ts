@@ -9,7 +9,9 @@ const now: Subcommand = {
   define: (command, flags) =>
     flags
       .cluster(command)
-      .option('--to <directory>', 'directory on this computer (default: ~/.local/state/trivet/backups/CLUSTER)')
+      .option('--to <place>', 'directory on this computer, s3://… or sftp://… (default: ~/.local/state/trivet/backups/CLUSTER)')
+      .option('--credentials <file>', 'credentials of that storage (default: spec.backup.copies.credentialsFile)')
+      .option('--seal <file>', 'seal to encrypt with (default: spec.backup.copies.sealFile, or backup.seal)')
       .addOption(flags.output())
       .action(async (options) => {
         const { backupNow } = await import('../backup/backup-now.ts');
@@ -19,11 +21,11 @@ const now: Subcommand = {
 
 const list: Subcommand = {
   name: 'list',
-  summary: 'list the backups on the control-plane nodes and on this computer',
+  summary: 'list the backups on the control-plane nodes, on this computer and in the storage',
   examples: ['trivet backup list', 'trivet backup list -o json'],
   define: (command, flags) =>
     flags
-      .cluster(command)
+      .storage(flags.cluster(command))
       .addOption(flags.output('name'))
       .action(async (options) => {
         const { backupList } = await import('../backup/backup-list.ts');
@@ -37,7 +39,7 @@ const verify: Subcommand = {
   examples: ['trivet backup verify', 'trivet backup verify ./backup.tar.gz'],
   define: (command, flags) =>
     flags
-      .cluster(command.argument('[backup]', 'name or file of the backup (default: the newest one)'))
+      .storage(flags.cluster(command.argument('[backup]', 'name or file of the backup (default: the newest one)')))
       .addOption(flags.output())
       .action(async (name, options) => {
         const { backupVerify } = await import('../backup/backup-verify.ts');
@@ -45,9 +47,19 @@ const verify: Subcommand = {
       }),
 };
 
+const key: Subcommand = {
+  name: 'key',
+  summary: 'create the private key and the seal for copies in a storage',
+  examples: ['trivet backup key', 'trivet backup key ~/keys/prod.key'],
+  define: (command) =>
+    command
+      .argument('[file]', 'of the private key (default: backup.key)')
+      .action(async (path) => (await import('../backup/backup-key.ts')).backupKey(path)),
+};
+
 export const backup: Subcommand = {
   name: 'backup',
   summary: 'back up etcd and the keys of the cluster',
   examples: ['trivet backup now', 'trivet backup list'],
-  subcommands: [now, list, verify],
+  subcommands: [now, list, verify, key],
 };

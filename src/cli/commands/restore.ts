@@ -8,7 +8,15 @@ export const restore: Subcommand = {
   examples: ['trivet restore --dry-run', 'trivet restore ./backup.tar.gz'],
   define: (command, flags) =>
     flags
-      .run(flags.cluster(command.argument('[backup]', 'name or file of the backup (default: the newest state, in a backup or on a disk)')))
+      .run(
+        flags.storage(
+          flags.cluster(
+            command.argument('[backup]', 'name or file of a backup, or URL of a storage (default: the newest state that is left)'),
+          ),
+        ),
+      )
+      .option('--at <time>', 'a moment of the archive: 2026-12-18T14:03+08:00, 14:03, or 90m for 90 minutes ago')
+      .option('--without-storage', 'do not read the storage, which may hold a newer state')
       .option('--lost <host>', 'control-plane node or etcd host that is gone for good; repeatable', flags.commaList)
       .option('--discard-changes', 'restore a backup although etcd, or the disk of a member, has newer changes')
       .option('--delete-old-data', 'delete the data that earlier restores have replaced; restore nothing')

@@ -19,6 +19,7 @@ import { init } from './init.ts';
 import { join } from './join.ts';
 import { kubeconfig } from './kubeconfig.ts';
 import { lab } from './lab.ts';
+import { past } from './past.ts';
 import { plan } from './plan.ts';
 import { maintenance, reboot, start, stop } from './reboot.ts';
 import { remove } from './remove.ts';
@@ -40,7 +41,7 @@ export const subcommandGroups: Readonly<Record<string, readonly Subcommand[]>> =
   Start: [init, adopt, up, status, kubeconfig],
   Change: [plan, addon, join, remove, replace, renumber, upgrade, endpoint, reset],
   'Routine work': [reboot, maintenance, stop, start, ssh, exec, logs, clusters],
-  'Keep safe': [doctor, certs, etcd, backup, restore],
+  'Keep safe': [doctor, certs, etcd, backup, restore, past],
   'Prove it': [drill, dashboard, lab],
   More: [schemes, explain, versions, support, render, bundle, care, completion],
 };

@@ -31,6 +31,11 @@ export const units: Readonly<Record<string, UnitExplanation>> = {
     hosts: 'control-plane nodes, unless etcd is your own',
     stopped: 'The running backup is cancelled. The timer starts the next one.',
   },
+  'trivet-recorder.service': {
+    does: 'copies backups and changes of etcd to the storage',
+    hosts: 'control-plane nodes, with spec.backup.copies.url',
+    stopped: 'The backups of this host are copied later. Another host records the changes.',
+  },
   'trivet-backup.timer': {
     does: 'backs up etcd and the keys of the cluster',
     hosts: 'control-plane nodes, unless etcd is your own',

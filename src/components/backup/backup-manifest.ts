@@ -15,6 +15,8 @@ const schema = z.object({
   reason: z.string(),
   /** etcd's revision. */
   revision: z.number(),
+  /** Of etcd.db, if that was rebuilt from an archive. */
+  storedRevision: z.number().optional(),
   /** Number of keys that the scratch etcd counted: about one for each Kubernetes object. */
   keys: z.number(),
   /** Size of the snapshot. */

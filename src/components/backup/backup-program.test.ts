@@ -17,6 +17,7 @@ import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { runSync } from '../../../test/fake-host/lasting-shell.ts';
 import { smallCluster } from '../../../test/fake-host/small-operation.ts';
+import { withDecrypted } from '../../cli/backup/decrypted-copy.ts';
 import type { BackupOptions } from '../../model/cluster.ts';
 import { backupProgram } from './backup-program.ts';
 import { describeBackup, readBackup } from './read-backup.ts';
@@ -253,17 +254,15 @@ describe('copies', () => {
   });
 
   const otherDisk = ['/dev/shm', '/var/tmp'].find((path) => existsSync(path) && statSync(path).dev !== statSync(tmpdir()).dev);
-  test.skipIf(otherDisk === undefined)('are readable only with the private key, by the command in docs/backup.md', async () => {
+  test.skipIf(otherDisk === undefined)('are readable only with the private key', async () => {
     const elsewhere = mkdtempSync(`${otherDisk}/trivet-copies-`);
     try {
       expect(run(['take', stamp(1), 'timer'], { copies: { directory: elsewhere, certificate: keyPair() } }).stderr).toBe('');
       expect(readdirSync(join(elsewhere, 'test'))).toEqual([`${stamp(1)}.tar.gz.cms`]);
-      const decrypt = `cms -decrypt -binary -inform DER -inkey ${at('own.key')} -in ${elsewhere}/test/${stamp(1)}.tar.gz.cms -out ${at('b.tar.gz')}`;
-      expect(readFileSync(join(import.meta.dirname, '../../../docs/backup.md'), 'utf8')).toContain(
-        'openssl cms -decrypt -binary -inform DER -inkey ',
-      );
-      expect(runSync('openssl', decrypt.split(' ')).status).toBe(0);
-      expect((await readBackup(at('b.tar.gz'))).sha256).toBe((await readBackup(fileOf(stamp(1)))).sha256);
+      const open = (backupKey: string) =>
+        withDecrypted(`${elsewhere}/test/${stamp(1)}.tar.gz.cms`, { backupKey }, (path = '') => readBackup(path));
+      expect((await open(at('own.key'))).sha256).toBe((await readBackup(fileOf(stamp(1)))).sha256);
+      await expect(open(at('none.key'))).rejects.toThrow('does not open it');
     } finally {
       rmSync(elsewhere, { recursive: true });
     }

@@ -18,7 +18,8 @@ export const backups: Phase = {
   name: 'backups',
   summary: 'back up etcd and the keys of the cluster on a timer',
   usualSeconds: 1,
-  hosts: (cluster) => (cluster.etcd.name === 'foreign' ? [] : masters(cluster)),
+  hosts: (cluster) => (cluster.etcd.name === 'foreign' ? [] : masters(cluster).filter((host) => !host.adopted || cluster.backup.storage)),
+  adopted: true,
   plan: async ({ cluster, host }) => {
     const { everyHours } = cluster.backup;
     const service = (wanted: boolean, title: string): Step => ({

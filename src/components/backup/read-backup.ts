@@ -5,7 +5,6 @@ import { createReadStream, type ReadStream } from 'node:fs';
 import { createGunzip } from 'node:zlib';
 import { extract } from 'tar-stream';
 import { Failure, messageOf } from '../../model/failure.ts';
-import { quote } from '../../model/quote.ts';
 import { Secret } from '../../model/secret.ts';
 import { type BackupManifest, parseManifest } from './backup-manifest.ts';
 
@@ -36,10 +35,6 @@ export async function readBackup(path: string): Promise<LocalBackup> {
   });
   const { manifest, ...content } = await contentOf(source, 'all').catch((cause: unknown) => {
     if (cause instanceof Failure) throw cause;
-    if (path.endsWith('.cms')) {
-      const remedy = `openssl cms -decrypt -binary -inform DER -inkey backup.key -in ${quote([path])} -out backup.tar.gz`;
-      throw new Failure('BACKUP', `${path} is an encrypted copy: decrypt it first, with the key of spec.backup.copies`, { remedy, cause });
-    }
     const message = messageOf(cause);
     throw new Failure('BACKUP', `${path} is damaged, or is not a backup: ${message}`, { remedy: 'trivet backup list shows others', cause });
   });

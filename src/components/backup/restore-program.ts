@@ -63,7 +63,7 @@ export function restoreArgv(
     pki: hosted ? `${etcdPki}/etcd` : '/etc/kubernetes/pki/etcd',
     members: peers.join(','),
     // The new revision is that time in milliseconds: restoreId() chooses one that is larger than all earlier revisions.
-    bump: (timeOf(id) ?? 0) - backup.manifest.revision,
+    bump: (timeOf(id) ?? 0) - (backup.manifest.storedRevision ?? backup.manifest.revision),
     control_plane: masters(cluster).includes(host) ? 'yes' : '',
     unit: hosted ? etcdUnit : '',
     alarms: backup.manifest.alarms ?? '',

@@ -58,7 +58,7 @@ const ofStatus: Readonly<Record<string, Explanation>> = {
   },
   backups: {
     means: 'The backups are getting older: a restore would lose more changes.',
-    see: 'trivet backup list; journalctl -u trivet-backup',
+    see: 'trivet backup list; journalctl -u trivet-backup -u trivet-recorder',
   },
   webhooks: {
     means: 'An admission webhook with failurePolicy: Fail is down, so the apiserver refuses every write that the webhook should see.',

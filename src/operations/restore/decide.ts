@@ -16,10 +16,12 @@ import { refuse, runPreflight } from '../preflight/run-preflight.ts';
 import { refuseUnreachableCluster } from '../refuse-unreachable-cluster.ts';
 import { deleteOldData, restoreMembers, restoreOntoNewHosts } from '../restore.ts';
 import { stateOf } from '../skipped-hosts.ts';
-import { chooseSource, type Source } from './choose-source.ts';
+import { chooseSource } from './choose-source.ts';
 import { judgeRestore, type RestoreDecision, restoreId, stateOfSurvey, unfinishedRestore } from './judge-restore.ts';
 import { compareDisks } from './late-writes.ts';
 import { lossSince } from './loss-since.ts';
+import { type Offer, refused, type Source } from './restore-request.ts';
+import { momentName, refuseLivingCluster, type StorageWish } from './stored-source.ts';
 import { surveyRestore } from './survey-restore.ts';
 import { survivingDisks } from './surviving-disks.ts';
 import { unreadableSecrets } from './unreadable-secrets.ts';
@@ -30,6 +32,7 @@ export interface RestoreWish {
   /** Names of the hosts that are gone for good. */
   readonly lost: readonly string[];
   readonly discardChanges: boolean;
+  readonly storage?: StorageWish | undefined;
 }
 
 export interface RestoreOutcome {
@@ -38,6 +41,7 @@ export interface RestoreOutcome {
   /** The earlier run that continues. */
   readonly unfinished: RestoreRecord | undefined;
   readonly objects: LostObjects;
+  readonly offers: readonly Offer[];
   /** Empty, or lines about Secrets that the cluster could not read afterwards, and about disks that get too full. */
   readonly warning: string;
 }
@@ -86,18 +90,22 @@ const ontoExisting: Exemptions = {
 
 async function choose(
   site: Site,
-  { name, lost, discardChanges }: RestoreWish,
+  { name, lost, discardChanges, storage }: RestoreWish,
 ): Promise<Omit<RestoreOutcome, 'warning'> & { readonly agreedState: string }> {
   const { connect, emit, signal } = site;
   refuseUserEtcd(site.cluster.etcd.name);
   const file = name !== undefined && existsSync(name) ? await readBackup(name) : undefined;
-  const wanted = file?.manifest.name ?? name;
+  const wanted = storage?.at === undefined ? (file?.manifest.name ?? name) : momentName(storage.at);
   emit({ kind: 'progress', task: 'survey', message: 'reading the state of all hosts', usualSeconds: 2 });
   const read = factReader({ connect, signal, mode: 'apply' });
   const survey = await surveyRestore(site.cluster, read);
   if ([...survey.hosts.values()].every((facts) => facts === undefined)) await refuseUnreachableCluster(site.cluster, read);
   refuse(twoEtcds([...survey.hosts].map(([host, facts]) => ({ host, traces: facts?.traces }))));
   const unfinished = unfinishedRestore(survey, wanted);
+  const other = storage?.at === undefined || unfinished ? undefined : unfinishedRestore(survey, undefined)?.backup;
+  // 90m is another moment each time.
+  if (other?.endsWith('-archive'))
+    throw refused(`the restore of ${other} is unfinished`, 'complete it first: run the same command without --at');
   const skipped = site.cluster.hosts.filter((host) => {
     const facts = survey.hosts.get(host);
     return facts === undefined || (unfinished !== undefined && facts.restore.restored === unfinished.id);
@@ -107,7 +115,13 @@ async function choose(
   const disks = survivors?.disks ?? [];
   const source: Source =
     file === undefined
-      ? await chooseSource(site, survey, wanted ?? unfinished?.backup, discardChanges ? undefined : survivors)
+      ? await chooseSource(
+          site,
+          survey,
+          wanted ?? unfinished?.backup,
+          discardChanges ? undefined : survivors,
+          unfinished ? undefined : storage,
+        )
       : { backup: file, stored: [] };
   const decision = judgeRestore({
     survey,
@@ -118,6 +132,8 @@ async function choose(
     discardChanges,
     unfinished,
   });
+  if (storage && storage.archive.store.url === site.cluster.backup.storage?.url && decision.onto === 'new' && !unfinished)
+    await refuseLivingCluster(storage, source.backup.manifest);
   const found = await lossSince(source.backup.manifest, unfinished, survey, disks, read);
   const { backup, stored } = site.agreed && source.save ? await source.save() : source;
   const loss = decision.keepsData ? { ...found, objects: noObjects } : found;
@@ -128,5 +144,6 @@ async function choose(
     unfinished,
     agreedState: stateOfSurvey(survey, unfinished),
     objects: loss.objects,
+    offers: source.offers ?? [],
   };
 }

@@ -135,13 +135,13 @@ const marginMs = 24 * 3_600_000;
  * that they have seen already, and backups would be refused. With fewer than 1000 writes a second on average, the time is larger than all
  * earlier ones, unless the clock of this computer or of an earlier operator was wrong.
  */
-export function restoreId({ hosts }: RestoreSurvey, { revision }: BackupManifest, now: number): string {
+export function restoreId({ hosts }: RestoreSurvey, { revision, storedRevision = revision }: BackupManifest, now: number): string {
   const known = [...hosts.values()].flatMap((facts) =>
     facts === undefined
       ? []
       : [facts.etcd.revision, timeOf(facts.restore.restored ?? ''), ...facts.backups.map(({ manifest }) => manifest?.revision)],
   );
-  const latest = Math.max(revision, ...known.map((one) => one ?? 0));
+  const latest = Math.max(storedRevision, ...known.map((one) => one ?? 0));
   return timeStamp(new Date(latest < now - 1000 ? now : latest + marginMs));
 }
 

@@ -30,3 +30,22 @@ export function refused(message: string, remedy: string): Failure {
 export function list(hosts: readonly Host[]): string {
   return hosts.map((host) => host.name).join(', ');
 }
+
+export interface Source {
+  /** On this computer. */
+  readonly backup: LocalBackup;
+  /** The hosts that have it too. */
+  readonly stored: readonly Host[];
+  /** For a disk, `backup` only describes it, and has no file until this has made one. For a storage, its file is temporary. */
+  readonly save?: () => Promise<Source>;
+  /** The newest state of each kind. */
+  readonly offers?: readonly Offer[];
+}
+
+export interface Offer {
+  /** `the disk of m1` */
+  readonly source: string;
+  readonly revision: number;
+  /** ISO 8601. A disk does not tell. */
+  readonly at?: string;
+}

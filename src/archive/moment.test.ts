@@ -1,0 +1,25 @@
+import { expect, test, vi } from 'vitest';
+import { parseMoment, utc } from './moment.ts';
+
+const now = Date.parse('2026-12-18T17:00:00Z');
+
+test.each([
+  ['2026-12-18T14:03:00+08:00', '2026-12-18T06:03:00Z', 0],
+  ['2026-12-18 14:03 -0330', '2026-12-18T17:33:00Z', 0],
+  ['20261218T140301Z', '2026-12-18T14:03:01Z', 0],
+  ['0:30+08', '2026-12-18T16:30:00Z', 1],
+  ['２３：５９ utc', '2026-12-17T23:59:00Z', 1],
+  ['1h30m ago', '2026-12-18T15:30:00Z', 1],
+  ['2026-12-18 14:03', utc(new Date(2026, 11, 18, 14, 3).getTime()), 1],
+])('parseMoment reads %s, and says what it assumes', (text, moment, notes) => {
+  const assumed = vi.fn();
+  expect(utc(parseMoment(text, now, assumed))).toBe(moment);
+  expect(assumed).toHaveBeenCalledTimes(notes);
+});
+
+test.each(['', '5', 'yesterday', '2026-12-18', '2026-02-30 10:00', '2026-13-01 10:00', '25:00', '14:03 CST', '14:03+99', '99999999999d'])(
+  'parseMoment refuses %j',
+  (text) => {
+    expect(() => parseMoment(text, now, vi.fn())).toThrow('is not a time');
+  },
+);

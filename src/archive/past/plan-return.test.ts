@@ -1,0 +1,51 @@
+import { expect, test } from 'vitest';
+import { changeText, objectChange } from './difference.ts';
+import { planReturn } from './plan-return.ts';
+import { apiObject, objectName } from './resources.ts';
+
+function object(type: string, rest = {}, metadata = {}) {
+  const [kind = '', group = ''] = type.split('.');
+  return apiObject(
+    { kind, group, name: '', apiVersion: 'v1', namespaced: true, verbs: [], shortNames: [] },
+    { metadata: { name: 'a', namespace: 'shop', uid: '1', ...metadata }, ...rest },
+  );
+}
+
+test('planReturn replaces nothing, runs no Job again, and leaves to controllers what holds no data', () => {
+  const owned = { ownerReferences: [{ uid: '2', kind: 'Database', name: 'a', controller: true }] };
+  const job = object('Job.batch', { status: { conditions: [{ type: 'Complete', status: 'True' }] } });
+  const past = [
+    object('ResourceQuota'),
+    object('Deployment.apps'),
+    object('Pod', {}, owned),
+    object('Secret', {}, owned),
+    object('ConfigMap'),
+    job,
+    object('Namespace'),
+  ];
+  const { create, leftOut } = planReturn(past, [object('ConfigMap')]);
+  expect(create.map((one) => objectName(one.past))).toEqual(['namespace/a', 'secret/a', 'deployment.apps/a', 'resourcequota/a']);
+  expect(JSON.stringify(create.map(({ body }) => body))).not.toContain('ownerReferences');
+  expect(leftOut.map(({ reason }) => reason)).toEqual(['made by a controller', 'exists', 'had finished, and would run again']);
+});
+
+test.each([
+  ['Retain', 'shop', 'a', 'retained'],
+  ['Retain', 'other', undefined, 'WITHOUT ITS DATA'],
+  ['Delete', 'shop', undefined, 'WITHOUT ITS DATA'],
+])('a claim whose volume has the policy %s and a claim in %s', (persistentVolumeReclaimPolicy, namespace, volumeName, note) => {
+  const volume = object('PersistentVolume', { spec: { persistentVolumeReclaimPolicy, claimRef: { name: 'a', namespace } } });
+  const [claim] = planReturn([object('PersistentVolumeClaim', { spec: { volumeName: 'a' } })], [volume]).create;
+  expect([claim?.body.spec, claim?.releases, claim?.note]).toEqual([{ volumeName }, volumeName && volume, expect.stringContaining(note)]);
+});
+
+test('objectChange hides the values of a Secret, also in its annotations, unless asked', () => {
+  const after = object(
+    'Secret',
+    { data: { key: 'c2VjcmV0' } },
+    { annotations: { original: 'c2VjcmV0' }, managedFields: [{ manager: 'helm\u001b' }] },
+  );
+  const [hidden, shown] = [false, true].map((shows) => objectChange(object('Secret'), after, shows));
+  expect(JSON.stringify(hidden)).not.toContain('c2VjcmV0');
+  expect(shown && changeText(shown)).toMatch(/^changed +secret\/a in shop, by helm\?\n.*\n +data.key: \(none\) → "c2VjcmV0"\n$/);
+});

@@ -1,0 +1,121 @@
+/** Decides which objects of the past are created again in the running cluster, and in which form. Pure. */
+
+import { type ApiObject, objectName } from './resources.ts';
+
+export interface Return {
+  readonly past: ApiObject;
+  readonly body: ApiObject['body'];
+  /** Shown in the plan. */
+  readonly note?: string;
+  /** A retained volume that still names the deleted claim. */
+  readonly releases?: ApiObject;
+}
+
+export interface ReturnPlan {
+  readonly create: readonly Return[];
+  readonly leftOut: readonly { readonly object: string; readonly reason: string }[];
+}
+
+/** Policies and data come before the pods that need them; a quota refuses everything until it has been counted. */
+const order = [
+  'Namespace',
+  'NetworkPolicy',
+  'ServiceAccount',
+  'Role',
+  'RoleBinding',
+  'Secret',
+  'ConfigMap',
+  'LimitRange',
+  'PersistentVolumeClaim',
+  'Service',
+  '',
+  'ResourceQuota',
+];
+
+export function stageOf({ resource }: ApiObject): number {
+  return order.indexOf(order.includes(resource.kind) ? resource.kind : '');
+}
+
+/** `present`: the objects of the namespace now, and all volumes. `named`: brought back whoever owns it. */
+export function planReturn(past: readonly ApiObject[], present: readonly ApiObject[], named?: ApiObject): ReturnPlan {
+  const living = new Map(present.map((one) => [objectName(one), one]));
+  const judged = past.map((one) => {
+    const found = living.get(objectName(one));
+    const exists = found && (found.body.metadata.deletionTimestamp ? 'still being deleted; run this again when it is gone' : 'exists');
+    return { one, reason: exists ?? (one === named ? undefined : whyNot(one, past)) };
+  });
+  return {
+    create: judged
+      .flatMap(({ one, reason }) => (reason === undefined ? [returned(one, living)] : []))
+      .sort((one, other) => stageOf(one.past) - stageOf(other.past)),
+    leftOut: judged.flatMap(({ one, reason }) => (reason === undefined ? [] : [{ object: objectName(one), reason }])),
+  };
+}
+
+function whyNot(object: ApiObject, all: readonly ApiObject[]): string | undefined {
+  const { metadata, status } = object.body;
+  const name = objectName(object);
+  const { phase, conditions } = Object(status);
+  const isSelected = (one: ApiObject) => objectName(one) === `service/${metadata.name}` && Object(one.body.spec).selector !== undefined;
+  if (metadata.deletionTimestamp !== undefined) return 'was being deleted at that time';
+  // A controller would make these again, but with other data.
+  const holdsData = /^(secret|persistentvolumeclaim|namespace)\//.test(name);
+  const isOwned = !holdsData && metadata.ownerReferences?.some(({ controller }) => controller);
+  if (isOwned || name === 'configmap/kube-root-ca.crt' || (name.startsWith('endpoints/') && all.some(isSelected)))
+    return 'made by a controller';
+  const hasEnded = (one: Readonly<Record<string, string>>) => /^(Complete|Failed)$/.test(one.type ?? '') && one.status === 'True';
+  const isFinished = name.startsWith('pod/')
+    ? /^(Succeeded|Failed)$/.test(phase)
+    : name.startsWith('job.batch/') && conditions?.some(hasEnded);
+  return isFinished ? 'had finished, and would run again' : undefined;
+}
+
+function returned(past: ApiObject, living: ReadonlyMap<string, ApiObject>): Return {
+  const { metadata, status, ...rest } = structuredClone(past.body);
+  const { name, namespace, labels = {}, annotations = {} } = metadata;
+  // Kinds without a subresource for their status keep it; the others drop it.
+  const body: ApiObject['body'] = { ...rest, status, metadata: { name, namespace, labels, annotations, uid: '' } };
+  const spec = Object(body.spec);
+  const drop = (from: Record<string, unknown> | undefined, pattern: RegExp): void => {
+    for (const key of Object.keys(from ?? {})) if (pattern.test(key)) delete from?.[key];
+  };
+  switch (objectName(past).split('/')[0]) {
+    case 'job.batch':
+      if (spec.manualSelector) break;
+      drop(spec, /^selector$/);
+      for (const own of [labels, spec.template.metadata?.labels]) drop(own, /controller-uid$/);
+      break;
+    case 'pod':
+      drop(
+        spec,
+        JSON.stringify(metadata.managedFields ?? []).includes('"f:nodeName"')
+          ? /^ephemeralContainers$/
+          : /^(nodeName|ephemeralContainers)$/,
+      );
+      break;
+    case 'secret':
+      if (body.type !== 'kubernetes.io/service-account-token') break;
+      drop(annotations, /service-account\.uid$/);
+      return { past, body: { ...body, data: {} }, note: 'with a new token' };
+    case 'persistentvolumeclaim': {
+      const former = spec.volumeName;
+      const volume = living.get(`persistentvolume/${former}`);
+      const { claimRef, persistentVolumeReclaimPolicy: policy } = Object(volume?.body.spec);
+      drop(annotations, /^(pv|volume(\.beta)?)\.kubernetes\.io\/(bind-completed|bound-by-controller|selected-node|storage-provisioner)$/);
+      const isOwn = claimRef === undefined || (claimRef.name === name && claimRef.namespace === namespace);
+      if (volume && policy === 'Retain' && isOwn && !volume.body.metadata.deletionTimestamp) {
+        return { past, body, note: `with its retained volume ${former}`, ...(claimRef && { releases: volume }) };
+      }
+      drop(spec, /^volumeName$/);
+      if (former !== undefined) return { past, body, note: `WITHOUT ITS DATA: the volume ${former} is deleted, or has another claim` };
+    }
+  }
+  return { past, body };
+}
+
+/** A StatefulSet that comes back without its claims would make empty ones. */
+export function claimsOf({ body }: ApiObject, past: readonly ApiObject[]): readonly ApiObject[] {
+  const templates: readonly ApiObject['body'][] = body.kind === 'StatefulSet' ? (Object(body.spec).volumeClaimTemplates ?? []) : [];
+  const names = templates.map(({ metadata }) => `persistentvolumeclaim/${metadata.name}-${body.metadata.name}-`);
+  return past.filter((one) => names.includes(objectName(one).replace(/\d+$/, '')));
+}

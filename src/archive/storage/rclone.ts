@@ -1,0 +1,110 @@
+/** Reads and writes files in a storage through one rclone, which speaks HTTP/2 on its standard input and output, and ends with them. */
+
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { stat, writeFile } from 'node:fs/promises';
+import { connect } from 'node:http2';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { Duplex, PassThrough, type Readable } from 'node:stream';
+import { json } from 'node:stream/consumers';
+import { pipeline } from 'node:stream/promises';
+import { setTimeout as delay } from 'node:timers/promises';
+import { runLocal } from '../../local/run-local.ts';
+import { Failure, messageOf } from '../../model/failure.ts';
+import { withPrivateDirectory } from '../guarded-process.ts';
+import type { StorageAccess } from './access.ts';
+
+/** All methods throw STORAGE. */
+export interface Store {
+  readonly url: string;
+  readonly list: (folder: string) => Promise<readonly { readonly name: string; readonly size: number }[]>;
+  readonly get: (path: string) => Promise<Readable>;
+  readonly put: (path: string, bytes: number, content: Chunks) => Promise<void>;
+  readonly remove: (path: string) => Promise<void>;
+}
+
+export type Chunks = AsyncIterable<Uint8Array> | readonly Uint8Array[];
+
+const silentSeconds = 60;
+
+export function withRclone<T>(program: string, access: StorageAccess, work: (store: Store) => Promise<T>): Promise<T> {
+  return withPrivateDirectory(tmpdir(), async (directory) => {
+    const { url, path } = access;
+    const failure = (reason: string) =>
+      new Failure('STORAGE', `the storage ${url} failed: ${reason}`, {
+        remedy: 'check its address, its credentials, its free space, and the way to it',
+      });
+    if (url === path && !(await stat(path).catch(() => undefined))?.isDirectory()) throw failure('there is no such directory');
+    const limits = ['--contimeout=5s', '--timeout=30s', '--low-level-retries=1', '--buffer-size=0', '--cache-objects=false'];
+    const flags = [...limits, ...(await configure(program, access, directory))];
+    const inherited = Object.entries(process.env).filter(([name]) => !/^(RCLONE|AWS)_/.test(name));
+    const child = spawn(program, ['serve', 'restic', '--stdio', ...flags, `storage:${path}`], { env: Object.fromEntries(inherited) });
+    let log = '';
+    const note = (text: unknown) => {
+      log = (log + text).slice(-2000);
+    };
+    child.on('error', note).stderr.on('data', note);
+    const pipe = Duplex.from({ readable: child.stdout, writable: child.stdin });
+    const session = connect('http://rclone', { createConnection: () => pipe, settings: { initialWindowSize: 1 << 20 } });
+    for (const one of [pipe, session]) one.on('error', () => undefined);
+    const send = async (method: string, target: string, bytes = 0, content: Chunks = []): Promise<Readable> => {
+      try {
+        const headers = { ':method': method, ':path': `/${target}`, accept: 'application/vnd.x.restic.rest.v2', 'content-length': bytes };
+        const stream = session.request(headers, { endStream: bytes === 0 }).on('error', () => undefined);
+        stream.setTimeout(silentSeconds * 1000, () => stream.destroy(failure(`no answer within ${silentSeconds} s`)));
+        // At once: a stream that closes before anyone reads it loses its data.
+        const body = new PassThrough();
+        pipeline(stream, body).catch(() => undefined);
+        if (bytes > 0) pipeline(content, stream).catch(() => undefined);
+        const [answer] = await Promise.race([once(stream, 'response'), once(stream, 'close')]);
+        if (answer?.[':status'] === 200 || (method === 'DELETE' && answer?.[':status'] === 404)) return body;
+        stream.destroy();
+        throw new Error(`${method} ${target}: status ${answer?.[':status']}`);
+      } catch (error) {
+        if (error instanceof Failure) throw error;
+        // The reason comes by another pipe.
+        await delay(100);
+        const reason = log
+          .split(/^\d{4}\/\S+ \S+ /m)
+          .at(-1)
+          ?.replace(/^.*?(rcat error|list failed): |&\w+\.\w+\{.*|\s+status code:.*/gs, '');
+        throw failure(
+          (reason || messageOf(error))
+            .replace(/[\s\p{Cc}]+/gu, ' ')
+            .replace(/"https?:\S+"/, '')
+            .trim()
+            .slice(0, 300),
+        );
+      }
+    };
+    try {
+      return await work({
+        url,
+        list: async (folder) => {
+          const found = await json(await send('GET', `${folder}/`));
+          return Array.isArray(found) ? found : [];
+        },
+        get: (target) => send('GET', target),
+        put: async (target, bytes, content) => void (await send('POST', target, bytes, content)).resume(),
+        remove: async (target) => void (await send('DELETE', target)).resume(),
+      });
+    } finally {
+      session.destroy();
+      child.kill('SIGKILL');
+    }
+  });
+}
+
+/** Returns the flags that name the files. */
+async function configure(program: string, { settings, trusted }: StorageAccess, directory: string): Promise<readonly string[]> {
+  const [config, trust] = [join(directory, 'rclone.conf'), join(directory, 'trusted')];
+  const pass = settings.pass && (await runLocal([program, 'obscure', '-'], { stdin: settings.pass })).stdout.trim();
+  const lines = Object.entries({ ...settings, ...(pass && { pass }) }).map(([name, value]) => `${name} = ${value}\n`);
+  await writeFile(config, `[storage]\n${lines.join('')}`);
+  await writeFile(trust, `${trusted}\n`);
+  return [
+    `--config=${config}`,
+    ...(trusted === '' ? [] : [`${settings.type === 's3' ? '--ca-cert' : '--sftp-known-hosts-file'}=${trust}`]),
+  ];
+}

@@ -1,0 +1,63 @@
+/** The storage as a source of a restore. */
+
+import { copyFile, mkdir, rename } from 'node:fs/promises';
+import { basename, join } from 'node:path';
+import { fetchBackup, type OpenArchive } from '../../archive/open-archive.ts';
+import { rebuildBackup } from '../../archive/rebuild.ts';
+import type { SealedFile } from '../../archive/storage/sealed-files.ts';
+import { listSealed } from '../../archive/storage/sealed-files.ts';
+import { chainTo } from '../../archive/timeline.ts';
+import type { BackupManifest } from '../../components/backup/backup-manifest.ts';
+import { timeStamp } from '../../components/backup/backup-paths.ts';
+import { type LocalBackup, readBackup } from '../../components/backup/read-backup.ts';
+import type { Site } from '../decision.ts';
+import { localBackupDirectory } from './known-backups.ts';
+import type { Source } from './restore-request.ts';
+import { refused } from './restore-request.ts';
+
+export interface StorageWish {
+  readonly archive: OpenArchive;
+  /** undefined: the newest state. */
+  readonly at: number | undefined;
+  /** By name. A restore decides twice, and must find the same. */
+  readonly fetched: Map<string, LocalBackup>;
+}
+
+/** Of the backup that is made for a moment. */
+export function momentName(at: number): string {
+  return `${timeStamp(new Date(at))}-archive`;
+}
+
+/** `file`: a backup; undefined: the moment of the wish. It is kept on this computer once the operator has agreed, so that a restore can continue. */
+export async function storedSource(
+  { cluster, emit }: Site,
+  { archive, at, fetched }: StorageWish,
+  file: SealedFile | undefined,
+): Promise<Source> {
+  const name = file?.label ?? momentName(at ?? chainTo(archive.files, at).end.at);
+  if (!fetched.has(name))
+    emit({ kind: 'progress', task: 'download', message: `reading ${name} from ${archive.store.url}`, usualSeconds: 8 });
+  const backup = fetched.get(name) ?? (await readBackup(await (file ? fetchBackup(archive, file) : rebuildBackup(archive, at, name))));
+  fetched.set(name, backup);
+  const save = async (): Promise<Source> => {
+    const path = join(localBackupDirectory(cluster.name), basename(backup.path));
+    await mkdir(localBackupDirectory(cluster.name), { recursive: true, mode: 0o700 });
+    await copyFile(backup.path, `${path}.new`);
+    await rename(`${path}.new`, path);
+    return { backup: { ...backup, path }, stored: [] };
+  };
+  return { backup, stored: [], save };
+}
+
+/** A second cluster with the same keys would take over the archive, and prune the copies of the first. */
+export async function refuseLivingCluster(
+  { archive: { store, files } }: StorageWish,
+  { cluster, caSha256 }: BackupManifest,
+): Promise<void> {
+  const newest = (await listSealed(store, ['recent'], { cluster, ca: caSha256.slice(0, 12) })).at(-1);
+  if (newest === undefined || files.some(({ path }) => path === newest.path)) return;
+  throw refused(
+    `${newest.label} still records the changes of ${cluster}: the former control plane runs`,
+    'turn it off. For a rehearsal in another network, set another spec.backup.copies.url, and name this one with --storage',
+  );
+}

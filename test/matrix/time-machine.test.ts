@@ -1,0 +1,271 @@
+/** Copies in MinIO, the archive and the past, on a cluster that is in use. Needs `minio` in PATH. About 30 minutes. */
+
+import type { ChildProcess } from 'node:child_process';
+import { randomBytes, randomInt } from 'node:crypto';
+import { existsSync, mkdtempSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import { beforeAll, expect, test } from 'vitest';
+import { etcdctl } from '../../bench/parts/cluster-state.ts';
+import { median } from '../../bench/parts/figures.ts';
+import { timeMachineSchema } from '../../bench/parts/time-machine-result.ts';
+import type { EtcdClient } from '../../src/archive/etcd-client.ts';
+import { encode } from '../../src/archive/protobuf.ts';
+import { requireLab } from '../../src/lab/lab-file.ts';
+import { powerOff, powerOn } from '../../src/lab/power.ts';
+import { runInLab } from '../../src/lab/run-in-lab.ts';
+import { packageRoot } from '../../src/local/package-root.ts';
+import { runLocal } from '../../src/local/run-local.ts';
+import { defaultKubernetesVersion } from '../../src/versions/versions.ts';
+import { emit, expectNothingToChange, healthyStatus, outputOf, testBundle, trivet, trivetOk, until } from '../lab/on-lab.ts';
+import { addonLab } from '../lab/parts/addon-lab.ts';
+import { archiveLab, contentOf, expectHashes, type Hash, hashAt, startWriter, storageUrl } from '../lab/parts/archive-lab.ts';
+import { fill, harmingNothing } from '../lab/parts/in-use.ts';
+import { measuredLab } from '../lab/parts/measured-lab.ts';
+import { archivedNow, bringNamespaceBack, timed } from '../lab/parts/past-suite.ts';
+import { reinstall } from '../lab/parts/returning-host.ts';
+import { startSteadyClients } from '../lab/parts/steady-clients.ts';
+import { olderPatch } from '../lab/parts/two-patches.ts';
+
+const name = 'time-machine';
+const masters = ['m1', 'm2', 'm3'];
+const { file, set, run, kubectl, refusal } = addonLab(name);
+const figures = measuredLab(name, timeMachineSchema, { 'kubernetes.version': olderPatch });
+const { startMinio, storedRevision, reachEtcd, withArchive } = archiveLab(name);
+const key = join(dirname(file), 'backup.key');
+let minio: ChildProcess;
+let etcd: EtcdClient;
+
+beforeAll(async () => {
+  expect((await runLocal(['minio', '--version'])).code).toBe(0);
+  minio = startMinio();
+  etcd = await reachEtcd();
+  return etcd.close;
+});
+
+const onAll = (command: string) => Promise.all(masters.map((host) => outputOf(name, host, command)));
+const status = async () => (await trivet(['status', '-f', file])).stdout;
+const settled = () =>
+  until('status has no warning about backups', 60, async () => !/not copied|archive|no host records|last backup/.test(await status()));
+const periods = async () => JSON.parse(await trivetOk('backup', 'list', '-f', file, '-o', 'json')).archive.length;
+const reconnected = () => until('etcd answers', 30, async () => (await etcd.revision()) > 0);
+const compact = async () => etcd.call('KV/Compact', encode({ 1: await etcd.revision(), 2: 1 }), 60);
+
+async function recorder() {
+  let found: string[] = [];
+  await until('one host records', 20, async () => {
+    const states = await onAll('head -n 1 /run/trivet-recorder/status');
+    found = masters.filter((_, index) => states[index] === 'recording');
+    return found.length === 1;
+  });
+  return found.join();
+}
+
+/** The longest time in which an acknowledged write was not in the storage. */
+async function lagDuring(work: () => Promise<unknown>) {
+  const { acknowledged, stop } = startWriter(etcd, 20, true);
+  let most = 0;
+  const timer = setInterval(() => {
+    const stored = storedRevision();
+    most = Math.max(most, Date.now() - (acknowledged.find(({ revision }) => revision > stored)?.at ?? Date.now()));
+  }, 100);
+  await work().finally(() => [stop(), clearInterval(timer)]);
+  expect(acknowledged.length).toBeGreaterThan(100);
+  return most / 1000;
+}
+
+/** Asks etcd for the hashes of random revisions meanwhile, and rebuilds them from the storage afterwards. */
+async function hashed(work: () => Promise<unknown>) {
+  await archivedNow(file);
+  const hashes: Hash[] = [];
+  const ask = async () => {
+    const found = await hashAt(etcd, (await etcd.revision()) - randomInt(10));
+    if (found.revision > (hashes.at(-1)?.revision ?? 0)) hashes.push(found);
+  };
+  const timer = setInterval(() => ask().catch(() => undefined), 3000);
+  await work().finally(() => clearInterval(timer));
+  await archivedNow(file);
+  expect(hashes.length).toBeGreaterThan(2);
+  await withArchive((archive) => expectHashes(archive, hashes));
+  figures.hashes = Number(figures.hashes ?? 0) + hashes.length;
+}
+
+test('up starts the copies and the archive, and no node gets the private key', async () => {
+  await fill(name);
+  if (!existsSync(key)) await trivetOk('backup', 'key', key);
+  set('backup', { archive: true, copies: { url: storageUrl, credentialsFile: 'storage.env', sealFile: 'backup.seal' } });
+  await harmingNothing(name, () => run('up'));
+  await archivedNow(file);
+  await settled();
+  await expectNothingToChange(file);
+  const secrets =
+    "grep -rlsE 'AGE-SECRET-KEY-1[A-Z0-9]{50}|only[/]for.the-lab' /etc /var/lib/trivet /var/log /proc/[0-9]*/cmdline /proc/[0-9]*/environ";
+  expect(await outputOf(name, await recorder(), `${secrets} | xargs stat -c '%a %n'`)).toBe('600 /var/lib/trivet/recorder/settings.json');
+  expect(await trivetOk('backup', 'verify', '--backup-key', key, '-f', file)).toMatch(/-archive: .* has all \d+ objects/);
+});
+
+test('what the recorder costs', async () => {
+  const script = `main=$(systemctl show -p MainPID --value trivet-recorder); all="$main $(cat /proc/$main/task/*/children)"
+ticks() { for p in $all; do cat /proc/$p/stat; done | awk '{ n += $14 + $15 } END { print n }'; }
+before=$(ticks); sleep 125; echo $(($(ticks) - before))
+for field in Pss Pss_Anon; do for p in $all; do grep ^$field: /proc/$p/smaps_rollup; done | awk '{ n += $2 } END { print n }'; done`;
+  const [ticks = 0, all = 0, own = 0] = (await outputOf(name, await recorder(), script)).split('\n').map(Number);
+  figures.idle = { percent: ticks / 125, megabytes: all * 0.001024, own: own * 0.001024 };
+  const times = { own: Array.of<number>(), peer: Array.of<number>() };
+  for (const kind of ['own', 'peer', 'peer', 'own', 'own', 'peer'] as const) {
+    await onAll(`systemctl ${kind === 'own' ? 'start' : 'stop'} trivet-recorder`);
+    if (kind === 'own') await archivedNow(file);
+    const { acknowledged, stop } = startWriter(etcd, 500);
+    await delay(10_000).finally(stop);
+    expect(acknowledged.length).toBeGreaterThan(4000);
+    times[kind].push(...acknowledged.map(({ ms }) => ms));
+  }
+  figures.writeMs = { own: median(times.own), peer: median(times.peer) };
+});
+
+test('changes that etcd has compacted before they were recorded are a gap, which a new backup closes', async () => {
+  await onAll('systemctl stop trivet-recorder');
+  const [before, missed] = [await periods(), await delay(3000).then(() => new Date().toISOString())];
+  expect(await status()).toContain('no host records');
+  await compact();
+  await onAll('systemctl start trivet-recorder');
+  await archivedNow(file);
+  await settled();
+  expect((await onAll('journalctl -u trivet-recorder --since -3min')).join()).toContain('the archive has a gap');
+  expect(await periods()).toBe(before + 1);
+  expect(await refusal('restore', '--at', missed, '--discard-changes')).toContain('is outside the archive');
+  for (const host of masters) await outputOf(name, host, `${etcdctl} defrag`);
+  await trivetOk('backup', 'now', '--to', storageUrl, '-f', file);
+});
+
+test('a deleted namespace comes back while clients use the rest', async () => {
+  const clients = await startSteadyClients(
+    await requireLab(name),
+    { scheme: 'vip-on-masters' },
+    { namespace: `clients-${Date.now()}`, pace: { everyMs: 500, othersEveryMs: 500 } },
+  );
+  await harmingNothing(name, () =>
+    clients.during('', async () => void Object.assign(figures, await bringNamespaceBack(name, true))),
+  ).finally(clients.stop);
+  expect(clients.noticed[0]?.failures).toEqual([]);
+});
+
+test('hashes are equal after kills of the recorder, the leader of etcd and the recorder’s host, and across a compaction', () =>
+  hashed(async () => {
+    figures.lag = await lagDuring(() => delay(30_000));
+    await lagDuring(async () => {
+      await outputOf(name, await recorder(), 'systemctl kill -s KILL trivet-recorder');
+      await archivedNow(file);
+      await compact();
+      await onAll('! curl -s 127.0.0.1:2381/metrics | grep -qx "etcd_server_is_leader 1" || pkill -KILL -x etcd');
+      await healthyStatus(file);
+    });
+    const host = { lab: name, machine: await recorder(), emit };
+    figures.lagAfterDeath = await lagDuring(() => powerOff(host).then(() => archivedNow(file)));
+    await powerOn(host);
+    await healthyStatus(file);
+  }));
+
+test('a storage that hangs, and then is down, harms nothing and leaves no gap', () =>
+  hashed(() =>
+    lagDuring(async () => {
+      minio.kill('SIGSTOP');
+      await delay(15_000);
+      minio.kill('SIGKILL');
+      await compact();
+      const made = JSON.parse(await trivetOk('backup', 'now', '-f', file, '-o', 'json'));
+      await until('status reports it', 30, async () => /^(?=.*not copied)(?=.*not archived).*refused/s.test(await status()));
+      await healthyStatus(file);
+      expect(await refusal('restore')).toContain('--without-storage');
+      minio = startMinio();
+      await settled();
+      expect(await trivetOk('backup', 'list', '-f', file)).toMatch(new RegExp(`${made.name}.*the storage`));
+    }),
+  ));
+
+test('hashes are equal across an upgrade', () => hashed(() => lagDuring(() => run('upgrade', defaultKubernetesVersion))));
+
+test('restore --at goes back to a moment, and the archive continues after it', async () => {
+  const mark = (value: string) => kubectl(`annotate --overwrite namespace default moment=${value}`);
+  await mark('before');
+  const at = await archivedNow(file);
+  await mark('after');
+  expect(await refusal('restore', '--at', at)).toContain('--discard-changes');
+  await run('restore', '--at', at, '--discard-changes');
+  await healthyStatus(file);
+  expect(await kubectl("get namespace default -o 'jsonpath={..moment}'")).toBe('before');
+  await hashed(() => lagDuring(() => delay(15_000)));
+});
+
+test('all control-plane nodes are destroyed under a writer, and a new computer restores the cluster from the storage', () =>
+  harmingNothing(
+    name,
+    async () => {
+      await archivedNow(file);
+      const { acknowledged, stop } = startWriter(etcd, 50, false, 1e9);
+      await delay(10_000);
+      await Promise.all(masters.map((machine) => powerOff({ lab: name, machine, emit }))).finally(stop);
+      for (const machine of masters) await reinstall(await requireLab(name), machine);
+      const cwd = mkdtempSync(join(dirname(file), 'computer-'));
+      const flags = ['--credentials', '../storage.env', '--backup-key', key, '--pkg', await testBundle(), '-y'];
+      const { code, stderr } = await runInLab(name, [join(packageRoot(), 'trivet'), 'restore', storageUrl, ...flags], {
+        cwd,
+        env: { XDG_STATE_HOME: cwd },
+        onLine: console.log,
+      });
+      expect(code, stderr).toBe(0);
+      await healthyStatus(file);
+      await reconnected();
+      const present = await contentOf(etcd, '/writer/');
+      const lost = acknowledged.sort((one, other) => one.revision - other.revision).filter((one) => !present.has(one.key));
+      expect(lost).toEqual(acknowledged.slice(acknowledged.length - lost.length));
+      expect(lost.length).toBeLessThan(acknowledged.length / 2);
+      figures.destroyed = {
+        acknowledged: acknowledged.length,
+        lost: lost.length,
+        seconds: ((lost.at(-1)?.at ?? 0) - (lost[0]?.at ?? 0)) / 1000,
+      };
+      await archivedNow(file);
+    },
+    { dead: masters, removed: masters, reinstalled: masters },
+  ));
+
+test('100 MB and the changes of an hour are restored, beside a plain restore', async () => {
+  for (let part = 0; part < 100; part++)
+    await etcd.call(
+      'KV/Put',
+      encode({
+        1: Buffer.from(`/large/${part}`),
+        2: Buffer.from(
+          randomBytes(125_000)
+            .toString('hex')
+            .replace(/.{250}/g, '$&$&$&$&'),
+        ),
+      }),
+      30,
+    );
+  const { name: backup } = JSON.parse(await trivetOk('backup', 'now', '-f', file, '-o', 'json'));
+  // Five in a second.
+  const { acknowledged, stop } = startWriter(etcd, 500);
+  await until('18,000 writes', 60, async () => acknowledged.length >= 18_000).finally(stop);
+  await archivedNow(file);
+  const content = await contentOf(etcd, '/writer/');
+  const restore = async (...args: string[]) => {
+    await onAll('systemctl stop kubelet trivet-recorder; pkill -KILL -x etcd; pkill -KILL -x kube-apiserver; rm -rf /var/lib/etcd/member');
+    return timed(() => run('restore', ...args));
+  };
+  const own = await restore();
+  await reconnected();
+  expect(await contentOf(etcd, '/writer/')).toEqual(content);
+  await healthyStatus(file);
+  figures.restore = { own, peer: await restore(backup, '--without-storage') };
+  await healthyStatus(file);
+});
+
+test('without the keys, the nodes forget the credentials; reset leaves nothing', async () => {
+  set('backup', {});
+  await run('up');
+  expect(await onAll('ls /var/lib/trivet/recorder /run/trivet-recorder 2> /dev/null || true')).toEqual(['', '', '']);
+  await run('reset');
+  expect(await onAll('ls /usr/local/lib/trivet /opt/trivet 2> /dev/null || true')).toEqual(['', '', '']);
+});
