@@ -64,7 +64,7 @@ test('a full storage is named, and what it has taken does not count', async ({ o
   expect((await runLocal(['mount', '-t', 'tmpfs', '-o', 'size=1m', 'small', place])).code).toBe(0);
   onTestFinished(async () => void (await runLocal(['umount', '-l', place])));
   await withRclone(rclone, await storageAccess(place, undefined), async (store) => {
-    await expect(putSealed(store, key, what, () => [content])).rejects.toThrow('no space left');
+    await expect(putSealed(store, key, what, () => [content])).rejects.toThrow(/no space left|remaining disk space/);
     expect(wholeBackups(await listSealed(store, allFolders, {}))).toEqual([]);
   });
 });

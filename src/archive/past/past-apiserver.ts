@@ -78,7 +78,6 @@ export async function withPastApi<T>(
     'endpoint-reconciler-type': 'none',
     'etcd-compaction-interval': 0,
     'enable-priority-and-fairness': false,
-    'feature-gates': 'APIServerIdentity=false',
     'watch-cache': false,
     profiling: false,
     ...(encryption && { 'encryption-provider-config': 'providers' }),
