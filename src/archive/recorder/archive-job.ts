@@ -25,10 +25,11 @@ export function archiveJob(context: RecorderContext): () => Promise<void> {
     else if (!holds()) return;
     renewed = asked;
   };
-  const term: Term = { holds, isFailing: false };
+  const term: Term = { holds, isFailing: false, failedAt: Number.NEGATIVE_INFINITY };
   return async () => {
     await claim().catch(() => undefined);
     if (!holds()) return;
+    term.isFailing = false;
     const stop = new AbortController();
     // A recorder that cannot store lets another host try.
     const renewing = setInterval(() => term.isFailing || claim().catch(() => undefined), 1500);
@@ -46,6 +47,8 @@ export function archiveJob(context: RecorderContext): () => Promise<void> {
 interface Term {
   readonly holds: () => boolean;
   isFailing: boolean;
+  /** By performance.now(). */
+  failedAt: number;
 }
 
 /** Returns once this host has been without the lease for a while, and its queue is empty. */
@@ -56,7 +59,7 @@ async function record(context: RecorderContext, signal: AbortSignal, term: Term)
   const sendAll = async (store: Store): Promise<void> => {
     const newest = async () => (await listSealed(store, ['recent'], of)).findLast(({ isWhole }) => isWhole)?.last;
     // When the storage returns, the queue of the former recorder comes first: it has the true times.
-    if (follower === undefined && term.isFailing) await newest().then(() => delay(6000));
+    if (follower === undefined && performance.now() - term.failedAt < 20_000) await newest().then(() => delay(6000));
     follower ??= followEtcd(context, await newest(), signal);
     for (let without = 0; without < 5; without = term.holds() ? 0 : without + 1) {
       const second = delay(1000);
@@ -71,7 +74,7 @@ async function record(context: RecorderContext, signal: AbortSignal, term: Term)
     try {
       return await context.withStore(sendAll);
     } catch (error) {
-      term.isFailing = true;
+      [term.isFailing, term.failedAt] = [true, performance.now()];
       report('state', 'waiting');
       if (follower === undefined) throw error;
       report('archive', `changes are not archived: ${messageOf(error)}`);

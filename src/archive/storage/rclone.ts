@@ -36,10 +36,12 @@ export function withRclone<T>(program: string, access: StorageAccess, work: (sto
         remedy: 'check its address, its credentials, its free space, and the way to it',
       });
     if (url === path && !(await stat(path).catch(() => undefined))?.isDirectory()) throw failure('there is no such directory');
-    const limits = ['--contimeout=5s', '--timeout=30s', '--low-level-retries=1', '--buffer-size=0', '--cache-objects=false'];
+    const limits = ['--contimeout=5s', '--timeout=30s', '--low-level-retries=1', '--buffer-size=0'];
     const flags = [...limits, ...(await configure(program, access, directory))];
-    const inherited = Object.entries(process.env).filter(([name]) => !/^(RCLONE|AWS)_/.test(name));
-    const child = spawn(program, ['serve', 'restic', '--stdio', ...flags, `storage:${path}`], { env: Object.fromEntries(inherited) });
+    const env = Object.fromEntries(
+      Object.entries(process.env).map(([name, value]) => [name, /^(RCLONE|AWS)_/.test(name) ? undefined : value]),
+    );
+    const child = spawn(program, ['serve', 'restic', '--stdio', '--cache-objects=false', ...flags, `storage:${path}`], { env });
     let log = '';
     const note = (text: unknown) => {
       log = (log + text).slice(-2000);
@@ -65,17 +67,9 @@ export function withRclone<T>(program: string, access: StorageAccess, work: (sto
         if (error instanceof Failure) throw error;
         // The reason comes by another pipe.
         await delay(100);
-        const reason = log
-          .split(/^\d{4}\/\S+ \S+ /m)
-          .at(-1)
-          ?.replace(/^.*?(rcat error|list failed): |&\w+\.\w+\{.*|\s+status code:.*/gs, '');
-        throw failure(
-          (reason || messageOf(error))
-            .replace(/[\s\p{Cc}]+/gu, ' ')
-            .replace(/"https?:\S+"/, '')
-            .trim()
-            .slice(0, 300),
-        );
+        // The server prints only the Go type of an error in a list.
+        const listed = /list failed.*\n$/.test(log) ? await runLocal([program, 'lsf', ...flags, `storage:${path}`], { env }) : undefined;
+        throw failure(reasonIn(listed?.stderr || log) || messageOf(error));
       }
     };
     try {
@@ -107,4 +101,13 @@ async function configure(program: string, { settings, trusted }: StorageAccess, 
     `--config=${config}`,
     ...(trusted === '' ? [] : [`${settings.type === 's3' ? '--ca-cert' : '--sftp-known-hosts-file'}=${trust}`]),
   ];
+}
+
+/** The last message of rclone, without what differs between requests. */
+function reasonIn(log: string): string {
+  return (log.split(/^\d{4}\/\S+ \S+ /m).at(-1) ?? '')
+    .replace(/^.*(rcat error|ListJSON|caused by): (\w+ "https?:\S+": )?|\s+status code:.*/gs, '')
+    .replace(/[\s\p{Cc}]+/gu, ' ')
+    .trim()
+    .slice(0, 300);
 }
