@@ -5,6 +5,8 @@ import { forgetOldData, restorePhases } from '../components/backup/restore-phase
 import type { Restore } from '../components/backup/restore-steps.ts';
 import { fencing } from '../components/fencing/fencing.ts';
 import { firstMaster } from '../components/kubeadm/first-master.ts';
+import { kubernetesState } from '../components/kubeadm/kubernetes-state.ts';
+import { podNetwork } from '../components/pod-network/pod-network.ts';
 import { type Operation, parallel } from '../model/operation.ts';
 import type { Phase } from '../model/phase.ts';
 import { up } from './up.ts';
@@ -20,6 +22,14 @@ export function restoreMembers(restore: Restore, lastCheck?: Phase): Operation {
   };
 }
 
+/** The webhooks of the restored cluster judge the joins, so the first apiserver must reach their pods before. */
+const networkFirst: Phase = {
+  ...podNetwork,
+  name: 'restored-network',
+  summary: 'connect the first control-plane node to the pods of the workers',
+  plan: async (input) => ((await input.read(input.host, kubernetesState)).completed ? podNetwork.plan(input) : []),
+};
+
 /** The same as `up` on new hosts, except that the first control-plane node starts with the data and keys of the backup. */
 export function restoreOntoNewHosts(restore: Restore): Operation {
   return {
@@ -27,7 +37,9 @@ export function restoreOntoNewHosts(restore: Restore): Operation {
     summary: 'create the control plane on new hosts from a backup',
     needs: 'every-host',
     stages: up.stages.flatMap((stage) =>
-      stage.phases.includes(firstMaster) ? [parallel(foundFromBackup(restore)), stage, parallel(forgetOldNodes(restore))] : [stage],
+      stage.phases.includes(firstMaster)
+        ? [parallel(foundFromBackup(restore)), stage, parallel(networkFirst), parallel(forgetOldNodes(restore))]
+        : [stage],
     ),
   };
 }

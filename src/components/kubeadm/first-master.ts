@@ -87,6 +87,8 @@ again=
 if [ -e /etc/kubernetes/pki/ca.crt ] && { [ ! -e ${keptKubernetesFiles}/pki/ca.crt ] || [ -e /var/lib/kubelet/kubeadm-flags.env ]; }; then
   again=${quote([`--skip-phases=${skipped.join(',')}`])}
 fi
+# A restored cluster has what that phase makes, and may have a webhook for Secrets that this host cannot reach yet.
+if [ -n "$again" ] && [ -e /var/lib/trivet-backup/restore/prepared ]; then again=$again,bootstrap-token,show-join-command; fi
 kubeadm init --config ${initConfigPath} --skip-token-print $again
 `;
 }

@@ -94,7 +94,8 @@ export function judgeRestore(request: RestoreRequest): RestoreDecision {
     keepsData,
     forgotten: names((facts, host) => isNode(host) && (lost.includes(host.name) || facts?.kubernetes.begun === false)),
     joining: names((facts, host) => (isNode(host) && facts?.kubernetes.completed === false) || lacksMember(cluster, host, facts)),
-    newestRevision,
+    // The restored data of an interrupted run are no lost changes.
+    newestRevision: unfinished && (newestRevision ?? 0) >= (timeOf(unfinished.id) ?? 0) ? undefined : newestRevision,
     fromDisk: (newestRevision ?? 0) <= request.backup.revision ? sameDisk(request.disks, request.backup) : undefined,
   };
 }
