@@ -13,7 +13,7 @@ import { brokeSafety, countTests, inconclusiveTests, type TestCount } from './te
 const alone = 'lab';
 
 /** Need the bundle. The most informative first, and one after another, because they measure what clients notice. */
-const withClusters = ['storage', 'life', 'readme', 'bad-hosts'];
+const withClusters = ['life', 'storage', 'readme', 'bad-hosts'];
 
 /** Mostly wait: two at a time, the slowest of them first. */
 const slow = ['care', 'rendered-files', 'drill-faults'];

@@ -12,12 +12,13 @@ import { timeMachineSchema } from '../../bench/parts/time-machine-result.ts';
 import type { EtcdClient } from '../../src/archive/etcd-client.ts';
 import { encode } from '../../src/archive/protobuf.ts';
 import { requireLab } from '../../src/lab/lab-file.ts';
+import { pullCable } from '../../src/lab/network.ts';
 import { powerOff, powerOn } from '../../src/lab/power.ts';
 import { runInLab } from '../../src/lab/run-in-lab.ts';
 import { packageRoot } from '../../src/local/package-root.ts';
 import { runLocal } from '../../src/local/run-local.ts';
 import { defaultKubernetesVersion } from '../../src/versions/versions.ts';
-import { emit, expectNothingToChange, healthyStatus, outputOf, testBundle, trivet, trivetOk, until } from '../lab/on-lab.ts';
+import { emit, expectNothingToChange, healthyStatus, outputOf, trivet, trivetOk, until } from '../lab/on-lab.ts';
 import { addonLab } from '../lab/parts/addon-lab.ts';
 import { archiveLab, contentOf, expectHashes, type Hash, hashAt, startWriter, storageUrl } from '../lab/parts/archive-lab.ts';
 import { fill, harmingNothing } from '../lab/parts/in-use.ts';
@@ -25,7 +26,7 @@ import { measuredLab } from '../lab/parts/measured-lab.ts';
 import { archivedNow, bringNamespaceBack, timed } from '../lab/parts/past-suite.ts';
 import { reinstall } from '../lab/parts/returning-host.ts';
 import { startSteadyClients } from '../lab/parts/steady-clients.ts';
-import { olderPatch } from '../lab/parts/two-patches.ts';
+import { olderPatch, twoPatches } from '../lab/parts/two-patches.ts';
 
 const name = 'time-machine';
 const masters = ['m1', 'm2', 'm3'];
@@ -204,10 +205,10 @@ test('all control-plane nodes are destroyed under a writer, and a new computer r
       await archivedNow(file);
       const { acknowledged, stop } = startWriter(etcd, 50, false, 1e9);
       await delay(10_000);
-      await Promise.all(masters.map((machine) => powerOff({ lab: name, machine, emit }))).finally(stop);
+      await Promise.all(masters.map((machine) => pullCable(name, machine))).finally(stop);
       for (const machine of masters) await reinstall(await requireLab(name), machine);
       const cwd = mkdtempSync(join(dirname(file), 'computer-'));
-      const flags = ['--credentials', '../storage.env', '--backup-key', key, '--pkg', await testBundle(), '-y'];
+      const flags = ['--credentials', '../storage.env', '--backup-key', key, '--pkg', await twoPatches(), '-y'];
       const { code, stderr } = await runInLab(name, [join(packageRoot(), 'trivet'), 'restore', storageUrl, ...flags], {
         cwd,
         env: { XDG_STATE_HOME: cwd },

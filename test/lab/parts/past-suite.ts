@@ -1,7 +1,10 @@
 /** Deletes a namespace on a cluster whose changes are archived, looks at its past, and brings it back. */
 
+import { readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { expect } from 'vitest';
+import { requireHost, requireLab } from '../../../src/lab/lab-file.ts';
 import { quote } from '../../../src/model/quote.ts';
 import { outputOf, trivet, trivetOk, until } from '../on-lab.ts';
 import { addonLab } from './addon-lab.ts';
@@ -115,4 +118,14 @@ export async function bringNamespaceBack(name: string, thorough: boolean) {
   expect(await inside("get cm setting-0 -o 'jsonpath={..manager}'")).toBe('deployer');
   await inside('delete deployment/web statefulset/db');
   return { firstAnswer, namespace: { objects: created.length, seconds } };
+}
+
+/** Sets the keys of the cluster file for an archive on the SFTP server of w1; the next `up` starts it. */
+export async function archiveOnWorker(name: string): Promise<void> {
+  const { file, set, write } = addonLab(name);
+  const { address } = requireHost(await requireLab(name), 'w1');
+  const known = `${address} ${await outputOf(name, 'w1', 'cat /etc/ssh/ssh_host_ed25519_key.pub')}`;
+  await trivetOk('backup', 'key', join(dirname(file), 'backup.key'));
+  const credentialsFile = write('sftp', `${readFileSync(join(dirname(file), 'key'))}${known}`);
+  set('backup', { archive: true, copies: { url: `sftp://root@${address}/srv/copies`, credentialsFile, sealFile: 'backup.seal' } });
 }
