@@ -86,3 +86,11 @@ export async function* changesOf(
     }
   }
 }
+
+/** rclone lists a bucket that does not exist as an empty one. Throws ARCHIVE. */
+export function refuseEmpty({ store, files }: OpenArchive, otherwise = ''): void {
+  if (files.length > 0) return;
+  throw new Failure('ARCHIVE', `${store.url} holds nothing of this cluster, or does not exist`, {
+    remedy: `check its bucket and its path, and trivet status${otherwise}`,
+  });
+}

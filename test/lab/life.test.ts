@@ -27,7 +27,6 @@ import { memberSuite } from './parts/member-suite.ts';
 import { networkSuite } from './parts/network-suite.ts';
 import { expectOldNftToRead } from './parts/old-nft.ts';
 import { expectOldScriptsToWork } from './parts/old-scripts.ts';
-import { archiveOnWorker, bringNamespaceBack } from './parts/past-suite.ts';
 import { routineSuite } from './parts/routine-suite.ts';
 import { settingsSuite } from './parts/settings-suite.ts';
 import { lostWrites, type SteadyClients, startSteadyClients } from './parts/steady-clients.ts';
@@ -165,14 +164,5 @@ if (quick) routineSuite(name, step);
 
 // Without the clients: it destroys a majority of etcd's disks, which alone may have their last write.
 backupSuite({ step, cluster });
-
-// test/matrix/time-machine.test.ts has S3, failures and restores.
-if (quick)
-  test('past restore brings a deleted namespace back from an archive on an SFTP server', async () => {
-    await archiveOnWorker(name);
-    await run('up');
-    await bringNamespaceBack(name, false);
-  });
-
 // Last, as it leaves Secrets encrypted.
 if (!quick) settingsSuite({ step, cluster });

@@ -87,7 +87,7 @@ test('SFTP takes a key or a password from a file that Windows has saved, and onl
       },
     );
   };
-  expect([await copy('password = "a #b$"'), await copy(readFileSync(join(root, 'user'), 'utf8'))]).toEqual([true, true]);
+  expect([await copy('password = "a #b$"  # of the server'), await copy(readFileSync(join(root, 'user'), 'utf8'))]).toEqual([true, true]);
   await expect(copy('password=wrong')).rejects.toThrow('unable to authenticate');
   await expect(copy('password=a #b$', 'user')).rejects.toThrow('key mismatch');
   server.kill();

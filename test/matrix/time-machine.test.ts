@@ -1,4 +1,4 @@
-/** Copies in MinIO, the archive and the past, on a cluster that is in use. Needs `minio` in PATH. About 30 minutes. */
+/** Copies in MinIO, the archive and the past, on a cluster that is in use. Needs `minio` in PATH. About 40 minutes. */
 
 import type { ChildProcess } from 'node:child_process';
 import { randomBytes, randomInt } from 'node:crypto';
@@ -23,7 +23,7 @@ import { addonLab } from '../lab/parts/addon-lab.ts';
 import { archiveLab, contentOf, expectHashes, type Hash, hashAt, startWriter, storageUrl } from '../lab/parts/archive-lab.ts';
 import { fill, harmingNothing } from '../lab/parts/in-use.ts';
 import { measuredLab } from '../lab/parts/measured-lab.ts';
-import { archivedNow, bringNamespaceBack, timed } from '../lab/parts/past-suite.ts';
+import { archivedNow, archiveOnWorker, bringNamespaceBack, timed } from '../lab/parts/past-suite.ts';
 import { reinstall } from '../lab/parts/returning-host.ts';
 import { startSteadyClients } from '../lab/parts/steady-clients.ts';
 import { olderPatch, twoPatches } from '../lab/parts/two-patches.ts';
@@ -145,9 +145,9 @@ test('a deleted namespace comes back while clients use the rest', async () => {
     { scheme: 'vip-on-masters' },
     { namespace: `clients-${Date.now()}`, pace: { everyMs: 500, othersEveryMs: 500 } },
   );
-  await harmingNothing(name, () =>
-    clients.during('', async () => void Object.assign(figures, await bringNamespaceBack(name, true))),
-  ).finally(clients.stop);
+  await harmingNothing(name, () => clients.during('', async () => void Object.assign(figures, await bringNamespaceBack(name)))).finally(
+    clients.stop,
+  );
   expect(clients.noticed[0]?.failures).toEqual([]);
 });
 
@@ -261,6 +261,13 @@ test('100 MB and the changes of an hour are restored, beside a plain restore', a
   await healthyStatus(file);
   figures.restore = { own, peer: await restore(backup, '--without-storage') };
   await healthyStatus(file);
+});
+
+test('the archive moves to the SFTP server of OpenSSH', async () => {
+  await archiveOnWorker(name);
+  await run('up');
+  const at = await archivedNow(file);
+  expect(await trivetOk('past', '--at', at, '-f', file, '--', 'kubectl', 'get', 'namespaces')).toContain('shop');
 });
 
 test('without the keys, the nodes forget the credentials; reset leaves nothing', async () => {

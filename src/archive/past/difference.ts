@@ -13,6 +13,11 @@ export interface ObjectChange {
   readonly fields: readonly FieldChange[];
 }
 
+export interface Shown {
+  readonly showSecrets: boolean;
+  readonly showStatus: boolean;
+}
+
 interface FieldChange {
   readonly path: string;
   readonly from: unknown;
@@ -23,15 +28,19 @@ const ignored =
   /^(apiVersion|metadata\.(resourceVersion|generation|managedFields|uid|creationTimestamp|annotations\.kubectl\.kubernetes\.io\/last-applied-configuration))$/;
 
 /** undefined: nothing. Annotations of Secrets are hidden too: tools keep copies of the values there. */
-export function objectChange(before: ApiObject | undefined, after: ApiObject | undefined, showSecrets: boolean): ObjectChange | undefined {
+export function objectChange(
+  before: ApiObject | undefined,
+  after: ApiObject | undefined,
+  { showSecrets, showStatus }: Shown,
+): ObjectChange | undefined {
   const object = after ?? before;
   if (object === undefined) return undefined;
   const isSame = before?.body.metadata.uid === after?.body.metadata.uid;
   const hides = (path: string) => !showSecrets && object.resource.kind === 'Secret' && /^(data|metadata\.annotations)\b/.test(path);
   const hidden = (value: unknown) => (value === undefined ? value : '«secret»');
-  const fields = (before && after ? fieldChanges('', before.body, after.body) : []).map((field) =>
-    hides(field.path) ? { ...field, from: hidden(field.from), to: hidden(field.to) } : field,
-  );
+  const fields = (before && after ? fieldChanges('', before.body, after.body) : [])
+    .filter(({ path }) => showStatus || !/^status\b/.test(path))
+    .map((field) => (hides(field.path) ? { ...field, from: hidden(field.from), to: hidden(field.to) } : field));
   if (isSame && fields.length === 0) return undefined;
   const [earlier, entries] = [(isSame && before?.body.metadata.managedFields) || [], after?.body.metadata.managedFields ?? []];
   const renewed = entries.filter(

@@ -1,14 +1,16 @@
 /** The versions of one object, and the difference between two moments. An apiserver decodes and decrypts them. */
 
 import { Failure } from '../../model/failure.ts';
+import { everyKey } from '../etcd-client.ts';
 import { utc } from '../moment.ts';
 import type { OpenArchive } from '../open-archive.ts';
 import { changesOf } from '../open-archive.ts';
+import { encode } from '../protobuf.ts';
 import { type Reached, withMoment } from '../rebuild.ts';
 import { withScratch } from '../scratch-etcd.ts';
 import type { KeyChange } from '../segment.ts';
 import { chainTo, periodsOf, wholeBackups } from '../timeline.ts';
-import { type ObjectChange, objectChange } from './difference.ts';
+import { type ObjectChange, objectChange, type Shown } from './difference.ts';
 import { withPastApi } from './past-apiserver.ts';
 import {
   type ApiObject,
@@ -23,10 +25,9 @@ import {
   unknownKind,
 } from './resources.ts';
 
-export interface PastQuery {
+export interface PastQuery extends Shown {
   readonly serviceSubnet: string;
   readonly namespace: string | undefined;
-  readonly showSecrets: boolean;
   readonly from: number;
   /** undefined: the newest state. */
   readonly to: number | undefined;
@@ -60,8 +61,12 @@ export async function changesBetween(archive: OpenArchive, query: PastQuery): Pr
   };
   chainTo(archive.files, query.to);
   const [before, after] = [await read(query.from), await read(query.to)];
+  if (before.size + after.size === 0)
+    throw new Failure('ARCHIVE', `there was no namespace ${query.namespace} at either time`, {
+      remedy: 'trivet past -- kubectl get namespaces',
+    });
   const ids = [...new Map([...before, ...after])].flatMap(([id, { resource }]) => (skipped.has(resource.name) ? [] : id));
-  return ids.sort().flatMap((id) => objectChange(before.get(id), after.get(id), query.showSecrets) ?? []);
+  return ids.sort().flatMap((id) => objectChange(before.get(id), after.get(id), query) ?? []);
 }
 
 export type LogEntry = ObjectChange & { readonly at: string; readonly revision: number };
@@ -77,7 +82,8 @@ export async function objectLog(archive: OpenArchive, wanted: string, query: Pas
   let previous: ApiObject | undefined;
   let isKnown = false;
   for (const [index, period] of periods.entries()) {
-    if (index > 0) warn(`the archive has a gap or a restore before ${utc(period.base.at)}: what changed in it is shown at that time`);
+    if (previous !== undefined)
+      warn(`the archive has a gap or a restore before ${utc(period.base.at)}: what changed in it is shown at that time`);
     const base = wholeBackups(archive.files).findLast(({ at, last }) => at <= from && last >= period.base.last) ?? period.base;
     const versions = new Map<string, KeyChange[]>();
     const definitions = new Map<string, KeyChange>();
@@ -94,6 +100,9 @@ export async function objectLog(archive: OpenArchive, wanted: string, query: Pas
         definitions.set(found.key, change());
     }
     await withScratch(archive, base, undefined, async (scratch) => {
+      // An apiserver takes seconds to start.
+      const keys = Buffer.from(await scratch.etcd.call('KV/Range', encode({ ...everyKey, 8: 1 }), 600));
+      if (versions.size === 0 && previous === undefined && !keys.includes(`/${name}`) && period !== periods.at(-1)) return;
       await scratch.write([...definitions.values()]);
       await withPastApi(archive, scratch, query.serviceSubnet, async ({ client }) => {
         const resource = findResource(await resourcesOf(client), kind);
@@ -102,10 +111,11 @@ export async function objectLog(archive: OpenArchive, wanted: string, query: Pas
         const look = async ({ at, revision }: Reached, counts: boolean): Promise<boolean> => {
           const body = await client.get(apiPath(resource, namespace, name));
           const present = body && apiObject(resource, body);
-          const change = objectChange(previous, present, query.showSecrets);
+          const change = objectChange(previous, present, query);
           if (change !== undefined && counts && at >= from) entries.push({ at: utc(at), revision, ...change });
+          const isOwn = previous?.body.metadata.resourceVersion !== present?.body.metadata.resourceVersion;
           previous = present;
-          return change !== undefined;
+          return isOwn;
         };
         await look({ at: base.at, revision: base.last }, index > 0);
         for (const changes of versions.values()) {

@@ -45,7 +45,7 @@ test('objectChange hides the values of a Secret, also in its annotations, unless
     { data: { key: 'c2VjcmV0' } },
     { annotations: { original: 'c2VjcmV0' }, managedFields: [{ manager: 'helm\u001b' }] },
   );
-  const [hidden, shown] = [false, true].map((shows) => objectChange(object('Secret'), after, shows));
+  const [hidden, shown] = [false, true].map((shows) => objectChange(object('Secret'), after, { showSecrets: shows, showStatus: false }));
   expect(JSON.stringify(hidden)).not.toContain('c2VjcmV0');
   expect(shown && changeText(shown)).toMatch(/^changed +secret\/a in shop, by helm\?\n.*\n +data.key: \(none\) → "c2VjcmV0"\n$/);
 });

@@ -51,8 +51,7 @@ export async function readStorageFiles(
 export async function recorderSteps(cluster: Cluster, host: Host, storage: StorageOptions): Promise<readonly Step[]> {
   const step = stepOf(host, 'off-site');
   const { name, backup, openBundle, careExecutable, keptFile } = cluster;
-  if (keptFile === undefined) return [];
-  const staying: readonly Pick<Host, 'name'>[] = parse(keptFile).spec.hosts;
+  const staying: readonly Pick<Host, 'name'>[] = keptFile === undefined ? cluster.hosts : parse(keptFile).spec.hosts;
   const hosts = cluster.hosts.filter((one) => staying.some((kept) => kept.name === one.name));
   const { seal, access, files } = await readStorageFiles({ ...cluster, hosts }, storage);
   const { keep, keepDays, archive = false } = backup;
@@ -71,9 +70,9 @@ export async function recorderSteps(cluster: Cluster, host: Host, storage: Stora
     step(id, `write ${path}`, { kind: 'file', path, content, mode, owner: 'root:root', restarts });
   /** Runs a script once for each `version`. */
   const once = (id: string, title: string, version: string, script: string, more: Partial<CommandAction> = {}): Step => {
-    const [marker, digest] = [`${recorderDirectory}/${id}.done`, createHmac('sha256', seal.secret.reveal()).update(version).digest('hex')];
-    const argv = ['sh', '-ec', `umask 077; ${script}; sync -f ${recorderDirectory}; echo ${digest} > ${marker}`];
-    const action: CommandAction = { kind: 'command', argv, check: ['grep', '-qsx', digest, marker], timeoutSeconds: 120, ...more };
+    const [marker, digest] = [`${recorderDirectory}/done-${id}-`, createHmac('sha256', seal.secret.reveal()).update(version).digest('hex')];
+    const argv = ['sh', '-ec', `umask 077; ${script}; sync -f ${recorderDirectory}; rm -f ${marker}*; touch ${marker}${digest}`];
+    const action: CommandAction = { kind: 'command', argv, check: ['test', '-e', marker + digest], timeoutSeconds: 120, ...more };
     return { ...step(id, title, action), undo: { removes: [recorderDirectory, rclone] } };
   };
   const upload = (id: string, source: string, path: string, { sha256, bytes }: Pick<BundleFile, 'sha256' | 'bytes'>) =>

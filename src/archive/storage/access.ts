@@ -23,11 +23,18 @@ export async function storageAccess(url: string, file: string | undefined): Prom
   if (place === undefined) throw new Failure('USAGE', 'the address of the storage is not valid', { remedy: `write ${placeText}` });
   const { path } = place;
   if (place.kind === 'directory') return { url, path, settings: { type: 'local' }, trusted: '' };
-  if (file === undefined) throw new Failure('BACKUP_KEY', `there are no credentials for ${url}`, { remedy });
+  if (file === undefined)
+    throw new Failure('BACKUP_KEY', `there are no credentials for ${url}: those of the cluster file go only to their own server`, {
+      remedy: 'add --credentials FILE, with a file as in docs/time-machine.md',
+    });
   const text = (await secretText(file, 'the file of credentials', remedy)).replaceAll('\r', '');
   const lacks = (what: string) => new Failure('BACKUP_KEY', `${file} needs ${what}`, { remedy });
   const value = (name: string): string | undefined => {
-    const found = [...text.matchAll(new RegExp(`^\\s*(?:export +)?(?:aws_)?${name}[ \\t]*[=:][ \\t]*(["']?)(\\S.*?)\\1[ \\t]*$`, 'gim'))];
+    const found = [
+      ...text.matchAll(
+        new RegExp(`^\\s*(?:export +)?(?:aws_)?${name}[ \\t]*[=:][ \\t]*(["']?)(\\S.*?)\\1(?:[ \\t]+#[ \\t].*)?[ \\t]*$`, 'gim'),
+      ),
+    ];
     if (found.length > 1) throw lacks(`one ${name}, and has ${found.length}`);
     return found[0]?.[2];
   };

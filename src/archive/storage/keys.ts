@@ -31,7 +31,7 @@ export async function newKeyText(): Promise<string> {
 
 /** Throws BACKUP_KEY. */
 export async function readBackupKey(path: string): Promise<BackupKey> {
-  const remedy = 'name the file that trivet backup key has written: --backup-key FILE';
+  const remedy = 'name the file backup.key of trivet backup key, not its seal: --backup-key FILE';
   const [first = '', ...others] = (await secretText(path, 'the private key', remedy)).match(/AGE-SECRET-KEY-1\w+/g) ?? [];
   const keyOf = async (identity: string): Promise<BackupKey> => {
     const recipient = await identityToRecipient(identity).catch(() => {
@@ -47,7 +47,7 @@ export function sealText({ id, recipient, secret }: Seal): string {
   return `# Writes copies of trivet's backups, and cannot read them. Keep it secret, like a password.\nTRIVET-SEAL-1 ${recipient} ${secret.reveal()} ${id}\n`;
 }
 
-const sealRemedy = 'trivet backup key writes it; name it in spec.backup.copies.sealFile';
+const sealRemedy = 'name the file backup.seal of trivet backup key in spec.backup.copies.sealFile';
 
 /** Throws BACKUP_KEY. */
 export async function readSeal(path: string): Promise<Seal> {
@@ -77,6 +77,12 @@ function sealOf(recipient: string, secret: string): Seal {
 /** Throws BACKUP_KEY. */
 export function secretText(path: string, what: string, remedy: string): Promise<string> {
   return readFile(path).then(decodeText, (cause: unknown) => {
-    throw new Failure('BACKUP_KEY', `${what} ${path} ${fileProblem(cause)}`, { remedy, cause });
+    throw new Failure(
+      'BACKUP_KEY',
+      /AGE-SECRET-KEY|TRIVET-SEAL|SECRET_ACCESS_KEY|\n/i.test(path)
+        ? `${what} must be the name of a file, not its content`
+        : `${what} ${path} ${fileProblem(cause)}`,
+      { remedy },
+    );
   });
 }

@@ -26,6 +26,7 @@ export async function backupList(options: StorageFlags & { readonly output?: Out
   const [copies, own] = [wholeBackups(files ?? []), filesOfCluster(files ?? [], [])];
   const periods = periodsOf(own).filter(({ segments }) => segments.length > 0);
   const gap = openGap(own);
+  if (files?.length === 0) printWarning('the storage holds nothing of this cluster yet, or its bucket or path is wrong');
   if (gap !== undefined) printWarning(gap);
   await withCluster(options, { bundle: false }, async (session) => {
     const { name } = session.cluster;

@@ -30,6 +30,7 @@ export async function backupVerify(name: string | undefined, options: Options): 
   if (existsSync(name ?? '') || (options.storage ?? options.backupKey) === undefined)
     return withDecrypted(name, options, (file) => verify(file, options));
   await withPast(options, await pastSpec(options), [], async (archive) => {
+    process.stderr.write(`reading ${name ?? 'the newest state'} from ${archive.store.url} with ${(await archive.key()).path}\n`);
     if (name === undefined)
       return verify(await rebuildBackup(archive, undefined, momentName(chainTo(archive.files, undefined).end.at)), options);
     const copy = wholeBackups(archive.files).find(({ label }) => label === name);

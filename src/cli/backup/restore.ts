@@ -1,6 +1,7 @@
 /** Implements trivet restore: shows the backup and what is lost, asks, and rebuilds etcd on all control-plane nodes. */
 
 import { existsSync } from 'node:fs';
+import { refuseEmpty } from '../../archive/open-archive.ts';
 import { Failure } from '../../model/failure.ts';
 import type { Decision } from '../../operations/decision.ts';
 import { decideDeleteOldData, decideRestore, type RestoreOutcome } from '../../operations/restore/decide.ts';
@@ -41,7 +42,10 @@ export async function restore(name: string | undefined, options: RestoreOptions)
   await withStorageOr(
     options,
     spec,
-    (archive) => restoreFrom(name, options, { archive, at, fetched: new Map() }),
+    async (archive) => {
+      if (name === undefined) refuseEmpty(archive, '; to restore from disks and backups: --without-storage');
+      await restoreFrom(name, options, { archive, at, fetched: new Map() });
+    },
     (error) => {
       if (at !== undefined) throw error;
       if (name === undefined)

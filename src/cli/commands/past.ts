@@ -5,6 +5,7 @@ import type { Subcommand } from './subcommand.ts';
 const at = ['--at <time>', '2026-12-18T14:03+08:00, 14:03, or 90m for 90 minutes ago'] as const;
 const to = ['--to <time>', 'the end (default: the newest state)'] as const;
 const secrets = ['--show-secrets', 'show the values of Secrets'] as const;
+const status = ['--show-status', 'also show changes of the status'] as const;
 const actions = () => import('../past/past.ts');
 
 const run: Subcommand = {
@@ -27,9 +28,10 @@ const log: Subcommand = {
     flags
       .storage(flags.cluster(command.argument('<object>', 'KIND/NAME')))
       .option('-n, --namespace <name>', 'namespace of the object', 'default')
-      .option('--from <time>', at[1], '24h')
+      .option('--from <time>', `${at[1]} (default: 24h)`)
       .option(...to)
       .option(...secrets)
+      .option(...status)
       .addOption(flags.output())
       .action(async (object, options) => (await actions()).pastChanges(object, options)),
 };
@@ -45,6 +47,7 @@ const diff: Subcommand = {
       .requiredOption('--from <time>', at[1])
       .option(...to)
       .option(...secrets)
+      .option(...status)
       .addOption(flags.output())
       .action(async (options) => (await actions()).pastChanges(undefined, options)),
 };

@@ -51,7 +51,7 @@ export async function pastRestore(wanted: string | undefined, options: Options):
         const what = only && own ? `${wanted} in ${namespace}` : `the namespace ${namespace}`;
         throw new Failure('ARCHIVE', `at that time, ${what} did not exist, or was being deleted`, {
           findings: unread,
-          remedy: `find an earlier time: trivet past log ${quote(wanted ? [wanted, '-n', namespace] : [`namespace/${namespace}`])}`,
+          remedy: `check the name, or find an earlier time: trivet past log ${quote(wanted ? [wanted, '-n', namespace] : [`namespace/${namespace}`])}`,
         });
       }
       const present = await presentObjects(client, past.resources, past.objects, namespace);
@@ -117,7 +117,9 @@ function returnText(namespace: string, { create, leftOut }: ReturnPlan): string 
     ({ past }) => past.resource,
   );
   const lines = [
-    create.length === 0 ? `${namespace}: nothing to bring back` : `Bring back into ${namespace}; -o json lists every object`,
+    create.length === 0
+      ? `${namespace}: nothing to bring back. To undo a change, delete the object first`
+      : `Plan for the namespace ${namespace}; nothing is changed yet`,
     ...[...plain.values()].map((kind) => `  + ${some(kind.map(({ past }) => objectName(past)))}`),
     ...create.flatMap(({ past, note }) => (note ? `  + ${objectName(past)}, ${note}` : [])),
     ...[...Map.groupBy(leftOut, ({ reason }) => reason)].map(

@@ -5,13 +5,14 @@ import { once } from 'node:events';
 import { constants } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { utc } from '../../archive/moment.ts';
-import { filesOfCluster, type OpenArchive } from '../../archive/open-archive.ts';
+import { filesOfCluster, type OpenArchive, refuseEmpty } from '../../archive/open-archive.ts';
 import { changeText } from '../../archive/past/difference.ts';
 import { changesBetween, objectLog, type PastQuery } from '../../archive/past/history.ts';
 import { withPastApi } from '../../archive/past/past-apiserver.ts';
 import { withMoment } from '../../archive/rebuild.ts';
 import type { ClusterSpec } from '../../model/cluster.ts';
 import { Failure } from '../../model/failure.ts';
+import { quote } from '../../model/quote.ts';
 import { momentFlag, noStorage, type StorageFlags, specWithStorage, withStorage } from '../backup/with-storage.ts';
 import { type OutputFormat, printResult, printWarning } from '../print-result.ts';
 
@@ -21,6 +22,7 @@ export interface PastOptions extends StorageFlags {
   readonly to?: string;
   readonly namespace?: string;
   readonly showSecrets?: boolean;
+  readonly showStatus?: boolean;
   readonly output?: OutputFormat;
 }
 
@@ -44,7 +46,10 @@ export function withPast<T>(
 ): Promise<T> {
   if (process.stderr.isTTY) process.stderr.write('opening the past (usually 10 s)\n');
   const at = momentFlag(options.at ?? options.to, true);
-  return withStorage(options, spec, (archive) => work({ ...archive, files: filesOfCluster(archive.files, authorities, at) }));
+  return withStorage(options, spec, (archive) => {
+    refuseEmpty(archive);
+    return work({ ...archive, files: filesOfCluster(archive.files, authorities, at) });
+  });
 }
 
 /** Exits as the program does. */
@@ -74,16 +79,23 @@ export async function pastRun([name = '', ...args]: readonly string[], options: 
 /** `object`: undefined for a diff. */
 export async function pastChanges(object: string | undefined, options: PastOptions): Promise<void> {
   const spec = await pastSpec(options);
-  const { namespace, showSecrets = false } = options;
-  const [from, to] = [momentFlag(options.from), momentFlag(options.to)];
+  const { namespace, showSecrets = false, showStatus = false } = options;
+  const [from, to] = [momentFlag(options.from ?? '24h', !options.from), momentFlag(options.to)];
   if (from === undefined || from > (to ?? from))
     throw new Failure('USAGE', '--from must be earlier than --to', { remedy: 'for the last hour: --from 1h' });
-  const query: PastQuery = { serviceSubnet: spec.network.serviceSubnet, namespace, showSecrets, from, to, warn: printWarning };
+  const query: PastQuery = { serviceSubnet: spec.network.serviceSubnet, namespace, showSecrets, showStatus, from, to, warn: printWarning };
   const changes = await withPast(options, spec, [], (archive) =>
     object === undefined ? changesBetween(archive, query) : objectLog(archive, object, query),
   );
+  const last = changes.at(-1);
+  const before = last?.change === 'deleted' && 'at' in last && Date.parse(String(last.at)) - 1000;
+  const back =
+    before && last.namespace
+      ? `To bring it back: ${quote(['trivet', 'past', 'restore', '-n', last.namespace, last.object, '--at', utc(before)])}\n`
+      : '';
   await printResult(options.output, {
     data: { changes },
     text: () => changes.map((one) => `${'at' in one ? `${one.at}  ` : ''}${changeText(one)}`).join('') || 'nothing has changed\n',
   });
+  process.stderr.write(back);
 }

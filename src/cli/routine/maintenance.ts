@@ -44,7 +44,11 @@ export async function maintenanceEnd(hosts: readonly string[], options: ReturnOp
     command: 'maintenance',
     bundle: false,
     decide: (session) => decideReturn(session, { hosts, returnSeconds: options.timeout }),
-    present: () => ({ question: `Put ${hosts.join(', ')} back in service?`, shows: 'explanation' }),
+    present: () => ({
+      question: `Put ${hosts.join(', ')} back in service?`,
+      whyEmpty: `${hosts.join(', ')}: not in maintenance`,
+      shows: 'explanation',
+    }),
     report: reporting(({ outcome }) => outcome.map(({ name }) => `${name} is in service`)),
   });
 }

@@ -66,12 +66,12 @@ function objects(namespace: string, count: number) {
   ];
 }
 
-/** `thorough`: 200 objects, and every command that reads the past. Returns the figures. */
-export async function bringNamespaceBack(name: string, thorough: boolean) {
+/** With 200 objects. Returns the figures. */
+export async function bringNamespaceBack(name: string) {
   const { file, run, kubectl } = addonLab(name);
   const namespace = `past-${Date.now()}`;
   const inside = (args: string) => kubectl(`-n ${namespace} ${args}`);
-  const list = JSON.stringify({ apiVersion: 'v1', kind: 'List', items: objects(namespace, thorough ? 193 : 1) });
+  const list = JSON.stringify({ apiVersion: 'v1', kind: 'List', items: objects(namespace, 193) });
   await outputOf(
     name,
     'm1',
@@ -94,19 +94,16 @@ export async function bringNamespaceBack(name: string, thorough: boolean) {
   const finalized = JSON.stringify({ apiVersion: 'v1', kind: 'Namespace', metadata: { name: namespace } });
   await kubectl(`replace --raw /api/v1/namespaces/${namespace}/finalize -f - << END || true\n${finalized}\nEND`);
   const past = (...args: string[]) => trivetOk('past', ...args, '-f', file, '-n', namespace);
-  let firstAnswer = 0;
-  if (thorough) {
-    await delay(2000);
-    const then = (...args: string[]) => trivet(['past', '--at', at, '-f', file, '--', 'kubectl', '-n', namespace, ...args]);
-    firstAnswer = await timed(async () =>
-      expect(await then('get', 'pods')).toMatchObject({ code: 0, stdout: expect.stringMatching(/db-0 +1\/1/) }),
-    );
-    expect(await then('delete', 'secret', 'db')).toMatchObject({ code: 1, stderr: expect.stringContaining('Forbidden') });
-    expect(await past('log', 'secret/db')).toMatch(
-      /created .* by deployer\n.*changed .* by rotation\n +data.password: "«secret»" → "«secret»"\n.*deleted .*\n$/,
-    );
-    expect(await past('diff', '--from', at)).toContain('deleted  statefulset.apps/db');
-  }
+  await delay(2000);
+  const then = (...args: string[]) => trivet(['past', '--at', at, '-f', file, '--', 'kubectl', '-n', namespace, ...args]);
+  const firstAnswer = await timed(async () =>
+    expect(await then('get', 'pods')).toMatchObject({ code: 0, stdout: expect.stringMatching(/db-0 +1\/1/) }),
+  );
+  expect(await then('delete', 'secret', 'db')).toMatchObject({ code: 1, stderr: expect.stringContaining('Forbidden') });
+  expect(await past('log', 'secret/db')).toMatch(
+    /created .* by deployer\n.*changed .* by rotation\n +data.password: "«secret»" → "«secret»"\n.*deleted .*\n$/,
+  );
+  expect(await past('diff', '--from', at)).toContain('deleted  statefulset.apps/db');
   let created: string[] = [];
   const seconds = await timed(async () => {
     ({ created } = JSON.parse(await run('past', 'restore', '-n', namespace, '--at', at, '-o', 'json')));
@@ -125,7 +122,6 @@ export async function archiveOnWorker(name: string): Promise<void> {
   const { file, set, write } = addonLab(name);
   const { address } = requireHost(await requireLab(name), 'w1');
   const known = `${address} ${await outputOf(name, 'w1', 'cat /etc/ssh/ssh_host_ed25519_key.pub')}`;
-  await trivetOk('backup', 'key', join(dirname(file), 'backup.key'));
   const credentialsFile = write('sftp', `${readFileSync(join(dirname(file), 'key'))}${known}`);
   set('backup', { archive: true, copies: { url: `sftp://root@${address}/srv/copies`, credentialsFile, sealFile: 'backup.seal' } });
 }
