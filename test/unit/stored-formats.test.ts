@@ -3,13 +3,18 @@
  * releases, and never change. Those of recordings and of the first receipts are in src/drill/testdata and src/operations/reset/testdata.
  */
 
-import { globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { createReadStream, globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
+import { buffer } from 'node:stream/consumers';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { afterAll, expect, test, vi } from 'vitest';
 import { parse } from 'yaml';
 import { addonRecords } from '../../src/addons/records.ts';
+import { unpackClusterFile } from '../../src/archive/packed-cluster-file.ts';
+import { changesOfSegment } from '../../src/archive/segment.ts';
+import { readBackupKey, readSeal } from '../../src/archive/storage/keys.ts';
+import { allFolders, decrypterFor, getSealed, listSealed } from '../../src/archive/storage/sealed-files.ts';
 import { parseManifest } from '../../src/bundle/parse-manifest.ts';
 import { verifyBundle } from '../../src/bundle/verify-bundle.ts';
 import { readChanges } from '../../src/care/dataplane/host-changes.ts';
@@ -27,6 +32,7 @@ import { labDirectories } from '../../src/lab/lab-directories.ts';
 import { readLabFile } from '../../src/lab/lab-file.ts';
 import { recordText } from '../../src/model/stored-format.ts';
 import { parseClusterFile } from '../../src/spec/parse-cluster-file.ts';
+import { readSpec } from '../../src/spec/read-spec.ts';
 import { renderClusterFile } from '../../src/spec/render-cluster-file.ts';
 
 const releases = join(import.meta.dirname, '../releases');
@@ -173,4 +179,22 @@ test.each(samples('manifest.json'))('the manifest %s', (sample) => {
 test.each(samples('maintenance.json'))('the record of a host that is out of service, %s', (sample) => {
   expect(absenceOf(textOf(sample))).toBe('rebooting');
   expect(() => absenceOf(later(textOf(sample)))).toThrow(expect.objectContaining(newer));
+});
+
+test.each(samples('storage'))('the archive and the cluster file in %s', async (sample) => {
+  const root = join(releases, sample);
+  const list = async (folder: string) =>
+    globSync('*', { cwd: join(root, folder) }).map((name) => ({ name, size: statSync(join(root, folder, name)).size }));
+  const store = { url: root, list, get: async (path: string) => createReadStream(join(root, path)), put: vi.fn(), remove: vi.fn() };
+  const key = await readBackupKey(join(root, 'sample-key.txt'));
+  expect((await readSeal(join(root, 'sample-seal.txt'))).id).toBe(key.id);
+  const [files = Buffer.of(), segment = Buffer.of()] = await Promise.all(
+    (await listSealed(store, allFolders, {})).map((file) => buffer(getSealed(store, key, file))),
+  );
+  expect(changesOfSegment(segment).map((change) => ({ ...change, value: change.value && Buffer.from(change.value).toString() }))).toEqual([
+    { at: 1.8e12, revision: 8, key: '/a', value: 'one', lease: 5n },
+    { at: 1.8e12, revision: 9, key: '/a', value: undefined, lease: 0n },
+  ]);
+  unpackClusterFile(await decrypterFor(key).decrypt(files, 'text'), scratch);
+  expect(await readSpec(join(scratch, 'cluster.yaml'), {})).toMatchObject({ kind: 'ok' });
 });

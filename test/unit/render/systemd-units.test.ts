@@ -25,7 +25,9 @@ const unitDirectory = '/etc/systemd/system/';
 const units = new Map<string, Set<string>>();
 const written: { readonly cluster: Cluster; readonly host: Host; readonly names: ReadonlySet<string> }[] = [];
 for (const name of readdirSync(examples).filter((name) => name.endsWith('.yaml'))) {
-  const cluster = bind(specOf(readFileSync(join(examples, name), 'utf8'), name), undefined);
+  const example = bind(specOf(readFileSync(join(examples, name), 'utf8'), name), undefined);
+  const storage = { url: '/mnt/backups', sealFile: join(examples, '../test/releases/97c97ed/stored/storage/sample-seal.txt') };
+  const cluster = name === 'local-care.yaml' ? { ...example, backup: { ...example.backup, storage } } : example;
   const fake = fakeCluster();
   if (cluster.etcdOptions.kind === 'foreign') fake.userEtcd = { keys: 0 };
   if (cluster.schemeOptions.kind === 'external') fake.ownBalancer = cluster.endpoint.address;
@@ -68,6 +70,7 @@ describe('trivet explain and docs/reference/units.md', () => {
   /** The wording for hosts, and what it means. */
   const runsOn: Readonly<Record<string, (host: Host, cluster: Cluster) => boolean>> = {
     'control-plane nodes': isMaster,
+    'control-plane nodes, with spec.backup.copies.url': (host, { backup }) => isMaster(host) && backup.storage !== undefined,
     'control-plane nodes and workers, with `nodeFailover: fast`': (host, { nodeFailover }) => isNode(host) && nodeFailover === 'fast',
     'control-plane nodes, with `nodeFailover: fast`': (host, { nodeFailover }) => isMaster(host) && nodeFailover === 'fast',
     'control-plane nodes, with the add-on metrics-server': (host, cluster) => isMaster(host) && hasAddon(cluster, 'metrics-server'),
