@@ -23,7 +23,12 @@ export async function assemble(parts, output, command = [process.execPath]) {
       useSnapshot: false,
       execArgvExtension: 'none',
       assets: {
-...Object.fromEntries(names.flatMap((name) => [[`${name}.js`, join(parts, `${name}.js`)], [`${name}.cache`, join(scratch, `${name}.cache`)]])),
+        ...Object.fromEntries(
+          names.flatMap((name) => [
+            [`${name}.js`, join(parts, `${name}.js`)],
+            [`${name}.cache`, join(scratch, `${name}.cache`)],
+          ]),
+        ),
         'files.txt': join(parts, 'files.txt'),
         'files.sha256': join(parts, 'files.sha256'),
         ...Object.fromEntries(paths.map((path) => [`files/${path}`, join(parts, 'files', path)])),

@@ -1,6 +1,6 @@
 /** Reads the state of the Kubernetes components on one host. */
 
-import { recorderStatusPath } from '../archive/recorder/settings.ts';
+import { recorderStatusPath } from '../archive/recorder/paths.ts';
 import { backupServiceName } from '../components/backup/backup-units.ts';
 import { moveRecordPath } from '../components/host/endpoint-as-built.ts';
 import { absenceOf, type MaintenanceRecord, maintenancePath } from '../components/host/maintenance-record.ts';

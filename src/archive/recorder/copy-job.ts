@@ -9,7 +9,8 @@ import { pruneStorage, putBackup } from '../storage/copies.ts';
 import type { Store } from '../storage/rclone.ts';
 import { allFolders, listSealed } from '../storage/sealed-files.ts';
 import { openGap, wholeBackups } from '../timeline.ts';
-import { type RecorderContext, recorderDirectory } from './settings.ts';
+import { recorderDirectory } from './paths.ts';
+import type { RecorderContext } from './settings.ts';
 
 const auditMs = 600_000;
 const manifestPath = '/etc/kubernetes/manifests/kube-apiserver.yaml';

@@ -4,7 +4,7 @@ import { stepOf } from '../../components/backup/restore-steps.ts';
 import { masters } from '../../model/cluster.ts';
 import type { Fact } from '../../model/fact.ts';
 import type { Phase } from '../../model/phase.ts';
-import { recorderDirectory, recorderUnit } from './settings.ts';
+import { recorderDirectory, recorderUnit } from './paths.ts';
 
 export const offSite: Phase = {
   name: 'off-site',

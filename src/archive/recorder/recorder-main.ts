@@ -12,7 +12,8 @@ import { parseSeal } from '../storage/keys.ts';
 import { withRclone } from '../storage/rclone.ts';
 import { archiveJob } from './archive-job.ts';
 import { copyJob } from './copy-job.ts';
-import { type RecorderContext, type RecorderSettings, recorderDirectory, recorderStatusPath } from './settings.ts';
+import { recorderDirectory, recorderStatusPath } from './paths.ts';
+import type { RecorderContext, RecorderSettings } from './settings.ts';
 
 /** With `check`, it only tries the storage. */
 export async function recorderMain([verb]: readonly string[]): Promise<number> {

@@ -14,7 +14,8 @@ import { packedClusterFile } from '../packed-cluster-file.ts';
 import { type StorageAccess, storageAccess } from '../storage/access.ts';
 import { readSeal, type Seal, sealText } from '../storage/keys.ts';
 import { encrypterFor } from '../storage/sealed-files.ts';
-import { type RecorderSettings, recorderDirectory, recorderUnit } from './settings.ts';
+import { recorderDirectory, recorderUnit } from './paths.ts';
+import type { RecorderSettings } from './settings.ts';
 
 const program = '/usr/local/lib/trivet/recorder';
 const rclone = '/usr/local/lib/trivet/rclone';

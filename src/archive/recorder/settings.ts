@@ -8,11 +8,6 @@ import type { Seal } from '../storage/keys.ts';
 import type { Store } from '../storage/rclone.ts';
 import type { Description } from '../storage/sealed-files.ts';
 
-export const recorderUnit = 'trivet-recorder.service';
-export const recorderDirectory = '/var/lib/trivet/recorder';
-/** Its first line is `recording`, `waiting` or `copying`; each other one is a problem. */
-export const recorderStatusPath = '/run/trivet-recorder/status';
-
 export interface RecorderSettings extends Pick<BackupOptions, 'keep' | 'keepDays'> {
   readonly cluster: string;
   readonly host: string;
