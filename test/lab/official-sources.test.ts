@@ -51,7 +51,7 @@ test('an unreachable registry is named, and the next run continues', async () =>
 test('the bundle is complete, and names the digests of the images in the registry', async () => {
   expect(await trivet(['bundle', 'verify', output])).toMatchObject({
     code: 0,
-    stdout: expect.stringContaining(`complete: Kubernetes ${kubernetes}, 20 binaries, 4 image archives`),
+    stdout: expect.stringContaining(`complete: Kubernetes ${kubernetes}, 21 binaries, 4 image archives`),
   });
   const { files } = JSON.parse(await manifestOf(output));
   expect(Object.assign({}, ...files.map(({ digests }: { digests?: object }) => digests))).toEqual(servers.digests);

@@ -41,13 +41,16 @@ export function withRclone<T>(program: string, access: StorageAccess, work: (sto
     const env = Object.fromEntries(
       Object.entries(process.env).map(([name, value]) => [name, /^(RCLONE|AWS)_/.test(name) ? undefined : value]),
     );
-    const child = spawn(program, ['serve', 'restic', '--stdio', '--cache-objects=false', ...flags, `storage:${path}`], { env });
+    const argv = [program, 'serve', 'restic', '--stdio', '--cache-objects=false', ...flags, `storage:${path}`];
+    // One real socket for both directions: over two pipes, Node's HTTP/2 hangs or crashes when rclone ends early.
+    const child = spawn('sh', ['-c', 'exec "$0" "$@" <&3 >&3', ...argv], { env, stdio: ['ignore', 'ignore', 'pipe', 'pipe'] });
     let log = '';
     const note = (text: unknown) => {
       log = (log + text).slice(-2000);
     };
-    child.on('error', note).stderr.on('data', note);
-    const pipe = Duplex.from({ readable: child.stdout, writable: child.stdin });
+    child.on('error', note).stderr?.on('data', note);
+    const pipe = child.stdio[3];
+    if (!(pipe instanceof Duplex)) throw failure('rclone cannot be started');
     const session = connect('http://rclone', { createConnection: () => pipe, settings: { initialWindowSize: 1 << 20 } });
     for (const one of [pipe, session]) one.on('error', () => undefined);
     const send = async (method: string, target: string, bytes = 0, content: Chunks = []): Promise<Readable> => {
