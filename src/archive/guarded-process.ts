@@ -22,7 +22,7 @@ export async function withPrivateDirectory<T>(parent: string, work: (directory: 
   }
 }
 
-/** Runs `work` once `probe` has succeeded. Throws ARCHIVE with the server's last words if it ends before, or takes five minutes. */
+/** Runs `work` once `probe` has succeeded. Throws ARCHIVE with the server's last log line if it ends before, or takes five minutes. */
 export async function withServer<T>(
   argv: readonly string[],
   cwd: string,

@@ -87,7 +87,7 @@ export async function objectLog(archive: OpenArchive, wanted: string, query: Pas
     const base = wholeBackups(archive.files).findLast(({ at, last }) => at <= from && last >= period.base.last) ?? period.base;
     const versions = new Map<string, KeyChange[]>();
     const definitions = new Map<string, KeyChange>();
-    // The key of a kind is the apiserver's secret: nodes are minions.
+    // Matches by name, as a kind does not determine its prefix: Nodes are under /registry/minions.
     const suffix = Buffer.from(`/${name}`).toString('latin1');
     for await (const found of changesOf(archive, { ...period, base }, to)) {
       const change = (): KeyChange => ({ ...found, value: found.value && new Uint8Array(found.value) });

@@ -33,7 +33,7 @@ export function withRclone<T>(program: string, access: StorageAccess, work: (sto
     const { url, path } = access;
     const failure = (reason: string) =>
       new Failure('STORAGE', `the storage ${url} failed: ${reason}`, {
-        remedy: 'check its address, its credentials, its free space, and the way to it',
+        remedy: 'check its address, credentials and free space, and that it is reachable',
       });
     if (url === path && !(await stat(path).catch(() => undefined))?.isDirectory()) throw failure('there is no such directory');
     const limits = ['--contimeout=5s', '--timeout=30s', '--low-level-retries=1', '--buffer-size=0'];

@@ -35,7 +35,7 @@ export async function backupVerify(name: string | undefined, options: Options): 
       return verify(await rebuildBackup(archive, undefined, momentName(chainTo(archive.files, undefined).end.at)), options);
     const copy = wholeBackups(archive.files).find(({ label }) => label === name);
     if (copy === undefined)
-      throw new Failure('ARCHIVE', `${archive.store.url} has no whole copy ${name}`, { remedy: 'trivet backup list' });
+      throw new Failure('ARCHIVE', `${archive.store.url} has no complete copy ${name}`, { remedy: 'trivet backup list' });
     await verify(await fetchBackup(archive, copy), options);
   });
 }

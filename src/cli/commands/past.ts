@@ -12,7 +12,7 @@ const run: Subcommand = {
   name: 'run',
   isDefault: true,
   summary: 'run kubectl or another program against a read-only apiserver of one moment',
-  examples: ['trivet past run --at 14:03 -- kubectl get pods -A', 'trivet past run --at 2h -- bash'],
+  examples: ['trivet past run --at 14:03 -- kubectl get pods -A', 'trivet past run --at 2h -- bash --norc'],
   define: (command, flags) =>
     flags
       .storage(flags.cluster(command.argument('<command...>', 'after --: a program on this computer; it gets KUBECONFIG')))

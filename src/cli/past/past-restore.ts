@@ -118,7 +118,7 @@ function returnText(namespace: string, { create, leftOut }: ReturnPlan): string 
   );
   const lines = [
     create.length === 0
-      ? `${namespace}: nothing to bring back. To undo a change, delete the object first`
+      ? `${namespace}: nothing to bring back; existing objects are not replaced. trivet past diff shows how they have changed`
       : `Plan for the namespace ${namespace}; nothing is changed yet`,
     ...[...plain.values()].map((kind) => `  + ${some(kind.map(({ past }) => objectName(past)))}`),
     ...create.flatMap(({ past, note }) => (note ? `  + ${objectName(past)}, ${note}` : [])),
