@@ -29,3 +29,7 @@ test('initScript: runs the checks on a new host, also if the user has put a CA t
   expect(lastArgument([])).toBe('--skip-token-print');
   expect(lastArgument(['/etc/kubernetes/pki/ca.crt', `${keptKubernetesFiles}/pki/ca.crt`])).toBe('--skip-token-print');
 });
+
+test('initScript: leaves CoreDNS and kube-proxy of a restored cluster as they are', () => {
+  expect(lastArgument(['/etc/kubernetes/pki/ca.crt', '/var/lib/trivet-backup/restore/prepared'])?.split(',')).toContain('addon');
+});
