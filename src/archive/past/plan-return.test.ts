@@ -29,6 +29,13 @@ test('planReturn replaces nothing, runs no Job again, and leaves to controllers 
   expect(leftOut.map(({ reason }) => reason)).toEqual(['made by a controller', 'exists', 'had finished, and would run again']);
 });
 
+test('planReturn refuses while a claim of that time is being deleted', () => {
+  const ending = object('PersistentVolumeClaim', {}, { deletionTimestamp: '2026-12-18T14:03:00Z' });
+  const set = object('StatefulSet.apps');
+  expect(() => planReturn([set, object('PersistentVolumeClaim')], [ending])).toThrow('still being deleted');
+  expect(planReturn([set, ending], [ending]).create).toHaveLength(1);
+});
+
 test.each([
   ['Retain', 'shop', 'a', 'retained'],
   ['Retain', 'other', undefined, 'WITHOUT ITS DATA'],

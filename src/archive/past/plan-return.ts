@@ -1,5 +1,6 @@
 /** Decides which objects of the past are created again in the running cluster, and in which form. Pure. */
 
+import { Failure } from '../../model/failure.ts';
 import { type ApiObject, objectName } from './resources.ts';
 
 export interface Return {
@@ -36,9 +37,10 @@ export function stageOf({ resource }: ApiObject): number {
   return order.indexOf(order.includes(resource.kind) ? resource.kind : '');
 }
 
-/** `present`: the objects of the namespace now, and all volumes. `named`: brought back whoever owns it. */
+/** `present`: the objects of the namespace now, and all volumes. `named`: brought back whoever owns it. Throws KUBERNETES. */
 export function planReturn(past: readonly ApiObject[], present: readonly ApiObject[], named?: ApiObject): ReturnPlan {
   const living = new Map(present.map((one) => [objectName(one), one]));
+  refuseEndingClaims(past, living);
   const judged = past.map((one) => {
     const found = living.get(objectName(one));
     const exists = found && (found.body.metadata.deletionTimestamp ? 'still being deleted; run this again when it is gone' : 'exists');
@@ -50,6 +52,17 @@ export function planReturn(past: readonly ApiObject[], present: readonly ApiObje
       .sort((one, other) => stageOf(one.past) - stageOf(other.past)),
     leftOut: judged.flatMap(({ one, reason }) => (reason === undefined ? [] : [{ object: objectName(one), reason }])),
   };
+}
+
+/** Once they are gone, a StatefulSet or an operator that has come back would make empty ones. */
+function refuseEndingClaims(past: readonly ApiObject[], living: ReadonlyMap<string, ApiObject>): void {
+  const claims = past.filter(({ resource, body }) => resource.kind === 'PersistentVolumeClaim' && !body.metadata.deletionTimestamp);
+  const ending = claims.map(objectName).filter((name) => living.get(name)?.body.metadata.deletionTimestamp);
+  if (ending.length === 0) return;
+  throw new Failure('KUBERNETES', 'claims are still being deleted, and would be replaced by empty ones; nothing was changed', {
+    findings: ending,
+    remedy: `to keep their data, set the reclaim policy of their volumes to Retain now. Then delete the pods that use them, and run this again; kubectl -n ${claims[0]?.body.metadata.namespace} describe pvc names both`,
+  });
 }
 
 function whyNot(object: ApiObject, all: readonly ApiObject[]): string | undefined {
