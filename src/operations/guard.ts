@@ -13,6 +13,7 @@ import { isHostFailure } from '../model/failure.ts';
 import type { Decision, Proposal, Site } from './decision.ts';
 import { writeProblems } from './guard/can-finish.ts';
 import { refuseLivingNodes } from './guard/dead-hosts.ts';
+import { warnOfEndedCopies } from './guard/ended-copies.ts';
 import { type FileCheck, fileChecks, fileProblems, refuseOtherCluster } from './guard/file-fits.ts';
 import { refuseAbsentHosts } from './guard/out-of-service.ts';
 import { withUnlistedAddons } from './guard/unlisted-addons.ts';
@@ -83,6 +84,7 @@ export function guarded<Request, Outcome>(
       removalEffects(cluster, leaving, read, joinedBefore),
       lostLabels(cluster, leaving, read),
       withUnlistedAddons(cluster, read, site.emit, removedAddons),
+      warnOfEndedCopies(cluster, proposal.operation, read, site.emit),
     ]);
     report(site, [...alarms, ...writes, ...drain.problems], 'the cluster would not let this operation finish');
     return { ...proposal, cluster: whole, destroys: [...destroys, ...drain.destroys, ...labels] };
