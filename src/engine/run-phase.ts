@@ -67,6 +67,7 @@ async function runRolling(run: Run, stage: RollingStage): Promise<StageResult> {
   const atOnce = stage.atOnce?.(run.cluster);
   let common = factReader(run, run.shared);
   let changed = false;
+  const spent = new Map<Phase, number>();
   const take = async (host: Host, own: readonly Visit[], { enter, leave }: Place): Promise<void> => {
     let read = common;
     let open = false;
@@ -75,6 +76,7 @@ async function runRolling(run: Run, stage: RollingStage): Promise<StageResult> {
       for (const { phase } of own) {
         if (failures.length > 0 && !begun) return;
         let outdated = false;
+        let start = run.clock.now();
         const result = await visit(run, phase, { cluster: run.cluster, host, read }, async () => {
           if (outdated) return;
           await enter();
@@ -84,7 +86,8 @@ async function runRolling(run: Run, stage: RollingStage): Promise<StageResult> {
           // A drain takes minutes: the gate is passed again before the host itself changes.
           open ||= phase.delegate === undefined;
           outdated = begun = changed = true;
-        });
+          start = run.clock.now();
+        }).finally(() => spent.set(phase, (spent.get(phase) ?? 0) + secondsSince(run.clock, start)));
         hosts.push(result);
         // Facts read before a change, or before the gate waited, may be outdated.
         if (outdated) read = factReader(run);
@@ -108,7 +111,9 @@ async function runRolling(run: Run, stage: RollingStage): Promise<StageResult> {
   } catch (error) {
     failures.push(asFailure(error, run.signal, turns.at(-1)?.[0].name));
   }
-  for (const end of ends) end(failures.length === 0);
+  // Phases that share a stage report their own part of its time.
+  for (const [index, phase] of stage.phases.entries())
+    ends[index]?.(failures.length === 0, ends.length > 1 ? (spent.get(phase) ?? 0) : undefined);
   return { hosts, failures };
 }
 
@@ -143,7 +148,7 @@ async function visit(run: Run, phase: Phase, input: PlanInput, beforeChange: () 
 }
 
 /** Reports that the phase has started; the returned function reports its end. */
-function reportStart(run: Run, phase: Phase): (ok: boolean) => void {
+function reportStart(run: Run, phase: Phase): (ok: boolean, ownSeconds?: number) => void {
   const common = {
     kind: 'phase',
     phase: phase.name,
@@ -153,7 +158,12 @@ function reportStart(run: Run, phase: Phase): (ok: boolean) => void {
   } as const satisfies Partial<EventBody>;
   const start = run.clock.now();
   run.emit({ ...common, state: 'started' });
-  return (ok) => run.emit({ ...common, state: ok ? 'finished' : 'failed', seconds: secondsSince(run.clock, start) });
+  return (ok, ownSeconds = Number.POSITIVE_INFINITY) =>
+    run.emit({
+      ...common,
+      state: ok ? 'finished' : 'failed',
+      seconds: Math.min(Number(ownSeconds.toFixed(3)), secondsSince(run.clock, start)),
+    });
 }
 
 async function sessionOf(run: Run, host: Host, component: string): Promise<HostSession> {
