@@ -9,7 +9,7 @@ interface Named {
 }
 
 /** USAGE. `where`: such as `the cluster file`. People who come from other tools name hosts by their addresses. */
-export function unknownHost(word: string, where: string, hosts: readonly Named[]): Failure {
+export function unknownHost(word: string, where: string, hosts: readonly Named[], roles: readonly string[] = []): Failure {
   const owner = hosts.find(({ address, internalAddress }) => address === word || internalAddress === word);
   if (owner !== undefined) {
     return new Failure('USAGE', `${word} is the address of ${owner.name}; this command takes the names of hosts`, {
@@ -17,5 +17,7 @@ export function unknownHost(word: string, where: string, hosts: readonly Named[]
     });
   }
   const names = new Set(hosts.map(({ name }) => name).filter((name) => name !== ''));
-  return new Failure('USAGE', `there is no host ${word} in ${where}`, { remedy: `its hosts are ${[...names].join(', ')}` });
+  return new Failure('USAGE', `there is no host ${word || 'with an empty name'} in ${where}`, {
+    remedy: `its hosts are ${[...names].join(', ')}${roles.length === 0 ? '' : `; its roles are ${roles.join(', ')}`}`,
+  });
 }

@@ -71,7 +71,7 @@ export async function reboot(hosts: readonly string[], options: RebootOptions): 
       const lines = [
         ...(done.length === 0 ? [] : [`An interrupted reboot continues. Done: ${names(done).join(', ')}`]),
         `In this order: ${names(order).join(', ')}`,
-        `Each host ${acts.join(', ')}, and must be healthy before the next.`,
+        `Each host ${acts.join(', ')}, and must be healthy and back in service before the next.`,
         ...(!drains ? ['Its pods stop with it, whatever their disruption budgets say.'] : []),
         ...(downtime ? ['The API is down while a host without a spare reboots.'] : []),
       ];
@@ -84,7 +84,10 @@ export async function reboot(hosts: readonly string[], options: RebootOptions): 
       const after = await surveyHosts(cluster, [], batchingFactReader(session));
       const rebooted = names(order.filter((host) => (before.get(host)?.record?.boot || before.get(host)?.boot) !== after.get(host)?.boot));
       const result = rebooted.length === 0 ? 'no host required a reboot' : `rebooted ${rebooted.join(', ')} in ${Math.round(seconds)} s`;
-      const output = run === '' ? '' : '  the output of your command: /var/log/trivet/run-work-HOST.log on each host\n';
+      const output =
+        run === '' || order.length === 0
+          ? ''
+          : `  the output of your command: trivet exec${hosts.length === 0 ? '' : ` --on ${hosts.join()}`} -- sh -c 'cat /var/log/trivet/run-work-*.log'\n`;
       return {
         text: `${monitored === undefined ? '' : clientsText(monitored)}${cluster.name}: ${result}\n${output}`,
         json: {
