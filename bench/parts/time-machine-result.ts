@@ -16,7 +16,7 @@ export const timeMachineSchema = z.object({
   firstAnswer: number,
   namespace: z.object({ objects: number, seconds: number }),
   idle: z.object({ percent: number, megabytes: number, own: number }),
-  writeMs: pair,
+  writeMs: pair.extend({ watch: number }),
   hashes: number,
 });
 
@@ -45,6 +45,7 @@ export function timeMachineTable(result: z.infer<typeof timeMachineSchema>): str
     row('idle recorder with its rclone: share of a core', idle.percent, 2, ' %'),
     row('their memory', idle.megabytes, 80, ' MB', ` (${figure(idle.own, 0)} without the pages of their programs)`),
     ratio('median write at 500 a second, with and without the recorder', writeMs, 1.05, ' ms'),
+    ['the same with `etcdctl watch` to /dev/null instead', figure(writeMs.watch / writeMs.peer, 2, ' ×'), '–'],
     ['rebuilt revisions with the hash of the cluster', `${result.hashes} of ${result.hashes}`, 'all'],
   ];
   return `${markdownTable(['', 'measured', 'goal'], rows)}\n\n${describeEnvironment(result.on)}`;

@@ -6,6 +6,8 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { manifestOf } from '../../src/bundle/bundle-tar.ts';
 import { writeImageArchive } from '../../src/bundle/image-archive.ts';
+import { localProgram } from '../../src/bundle/local-program.ts';
+import { openBundle } from '../../src/bundle/open-bundle.ts';
 import { runLocal } from '../../src/local/run-local.ts';
 import { defaultKubernetesVersion, versionsToBuild } from '../../src/versions/versions.ts';
 import { trivet } from './on-lab.ts';
@@ -24,7 +26,10 @@ beforeAll(async () => {
   const program = join(scratch, 'program');
   writeFileSync(program, '#!/bin/sh\necho "$0"\n', { mode: 0o755 });
   const archive = join(scratch, 'images.tar');
-  const layer = { name: 'program', entries: [{ kind: 'file', path: 'program', source: program, mode: 0o755 }] } as const;
+  const layer = {
+    name: 'program',
+    entries: [{ kind: 'file', path: 'usr/local/bin/kube-apiserver', source: program, mode: 0o755 }],
+  } as const;
   await writeImageArchive(archive, process.arch === 'x64' ? 'amd64' : 'arm64', [{ references, layers: [layer] }]);
   mkdirSync(join(scratch, 'servers'));
   servers = await officialServers(join(scratch, 'servers'), { program, archive, references });
@@ -55,6 +60,16 @@ test('the bundle is complete, and names the digests of the images in the registr
   });
   const { files } = JSON.parse(await manifestOf(output));
   expect(Object.assign({}, ...files.map(({ digests }: { digests?: object }) => digests))).toEqual(servers.digests);
+});
+
+test('it has the programs that open the past on this computer', async () => {
+  const unpacked = mkdtempSync(join(scratch, 'unpacked-'));
+  await runLocal(['tar', '-xf', output, '-C', unpacked]);
+  const bundle = await openBundle(unpacked, { emit: () => undefined });
+  for (const name of ['kube-apiserver', 'kubectl', 'etcd', 'etcdutl', 'rclone']) {
+    const path = await localProgram(bundle, name, join(scratch, 'bin'));
+    expect((await runLocal([path ?? 'false', 'version'])).stdout).toContain(name);
+  }
 });
 
 test('a second run needs no server', async () => {

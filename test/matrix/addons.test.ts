@@ -52,7 +52,7 @@ beforeAll(async () => {
       'metrics-server',
       { name: 'monitoring', receivers },
       'local-path',
-      { name: 'metallb', addresses: ['192.0.2.240-192.0.2.250'] },
+      { name: 'metallb', addresses: ['192.0.2.229-192.0.2.239'] },
     ]);
     expect(await refusal('up', '--dry-run')).toContain('--addon metallb');
     await bundle('--helm');
@@ -146,7 +146,8 @@ test('a healthy cluster fires no alert, and has nothing to change', async () => 
 });
 
 test('a LoadBalancer address answers, and a drill measures its gap', async () => {
-  const url = 'http://192.0.2.240/';
+  // MetalLB's hash gives this address to w1. A control-plane node that boots beside the add-ons overloads two cores.
+  const url = 'http://192.0.2.229/';
   await kubectl(`apply -f - <<< 'apiVersion: apps/v1
 kind: DaemonSet
 metadata: { name: front }
@@ -182,7 +183,7 @@ spec: { type: LoadBalancer, externalTrafficPolicy: Local, selector: { app: front
       '--hold',
       '15',
       '--clients-on',
-      'w1',
+      'm2',
       '-f',
       file,
       ...drillFlags,

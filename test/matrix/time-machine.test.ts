@@ -1,4 +1,4 @@
-/** Copies in MinIO, the archive and the past, on a cluster that is in use. Needs `minio` in PATH. About 40 minutes. */
+/** Copies in MinIO, the archive and the past, on a cluster that is in use and encrypts its Secrets. Needs `minio` in PATH. About 40 minutes. */
 
 import type { ChildProcess } from 'node:child_process';
 import { randomBytes, randomInt } from 'node:crypto';
@@ -31,7 +31,12 @@ import { olderPatch, twoPatches } from '../lab/parts/two-patches.ts';
 const name = 'time-machine';
 const masters = ['m1', 'm2', 'm3'];
 const { file, set, run, kubectl, refusal } = addonLab(name);
-const figures = measuredLab(name, timeMachineSchema, { 'kubernetes.version': olderPatch });
+const encryption = '/etc/kubernetes/encryption.yaml';
+const figures = measuredLab(name, timeMachineSchema, {
+  'kubernetes.version': olderPatch,
+  'kubernetes.files': [{ path: encryption, source: join(packageRoot(), 'test/lab/parts/encryption.yaml') }],
+  'kubernetes.kubeadm.clusterConfiguration.apiServer.extraArgs': [{ name: 'encryption-provider-config', value: encryption }],
+});
 const { startMinio, storedRevision, reachEtcd, withArchive } = archiveLab(name);
 const key = join(dirname(file), 'backup.key');
 let minio: ChildProcess;
@@ -112,16 +117,17 @@ before=$(ticks); sleep 125; echo $(($(ticks) - before))
 for field in Pss Pss_Anon; do for p in $all; do grep ^$field: /proc/$p/smaps_rollup; done | awk '{ n += $2 } END { print n }'; done`;
   const [ticks = 0, all = 0, own = 0] = (await outputOf(name, await recorder(), script)).split('\n').map(Number);
   figures.idle = { percent: ticks / 125, megabytes: all * 0.001024, own: own * 0.001024 };
-  const times = { own: Array.of<number>(), peer: Array.of<number>() };
-  for (const kind of ['own', 'peer', 'peer', 'own', 'own', 'peer'] as const) {
+  const times = { own: Array.of<number>(), peer: Array.of<number>(), watch: Array.of<number>() };
+  for (const kind of ['own', 'peer', 'watch', 'peer', 'watch', 'own', 'watch', 'own', 'peer'] as const) {
     await onAll(`systemctl ${kind === 'own' ? 'start' : 'stop'} trivet-recorder`);
     if (kind === 'own') await archivedNow(file);
     const { acknowledged, stop } = startWriter(etcd, 500);
-    await delay(10_000).finally(stop);
+    const watching = kind === 'watch' && outputOf(name, 'm2', `timeout 10 ${etcdctl} watch --prefix / > /dev/null; test $? = 124`);
+    await Promise.all([delay(10_000).finally(stop), watching]);
     expect(acknowledged.length).toBeGreaterThan(4000);
     times[kind].push(...acknowledged.map(({ ms }) => ms));
   }
-  figures.writeMs = { own: median(times.own), peer: median(times.peer) };
+  figures.writeMs = { own: median(times.own), peer: median(times.peer), watch: median(times.watch) };
 });
 
 test('changes that etcd has compacted before they were recorded are a gap, which a new backup closes', async () => {
@@ -263,16 +269,31 @@ test('100 MB and the changes of an hour are restored, beside a plain restore', a
   await healthyStatus(file);
 });
 
-test('the archive moves to the SFTP server of OpenSSH', async () => {
+test('the archive moves to the SFTP server of OpenSSH, and is pruned there', async () => {
   await archiveOnWorker(name);
+  set('backup.keep', 1);
   await run('up');
   const at = await archivedNow(file);
-  expect(await trivetOk('past', '--at', at, '-f', file, '--', 'kubectl', 'get', 'namespaces')).toContain('shop');
+  const past = (time: string) => trivet(['past', '--at', time, '-f', file, '--', 'kubectl', 'get', 'namespaces']);
+  const stored = async () => (await outputOf(name, 'w1', 'ls /srv/copies/backups')).split('\n');
+  const former = await stored();
+  await outputOf(name, 'w1', 'touch /srv/copies/backups/of-the-user');
+  await until('the former copies are pruned', 4, async () => {
+    // A start joins a backup that is under way.
+    await onAll('systemctl start trivet-backup');
+    await delay(10_000);
+    return !(await stored()).some((one) => former.includes(one)) && /outside the archive/.test((await past(at)).stderr);
+  });
+  expect(await stored()).toContain('of-the-user');
+  expect((await past(await archivedNow(file))).stdout).toContain('shop');
 });
 
 test('without the keys, the nodes forget the credentials; reset leaves nothing', async () => {
   set('backup', {});
-  await run('up');
+  expect(await trivet(['up', '-f', file, '-y'])).toMatchObject({
+    code: 0,
+    stderr: expect.stringContaining('nothing is copied to the storage'),
+  });
   expect(await onAll('ls /var/lib/trivet/recorder /run/trivet-recorder 2> /dev/null || true')).toEqual(['', '', '']);
   await run('reset');
   expect(await onAll('ls /usr/local/lib/trivet /opt/trivet 2> /dev/null || true')).toEqual(['', '', '']);
