@@ -16,7 +16,7 @@ export const timeMachineSchema = z.object({
   firstAnswer: number,
   namespace: z.object({ objects: number, seconds: number }),
   idle: z.object({ percent: number, megabytes: number, own: number }),
-  writeMs: pair.extend({ watch: number }),
+  writeMs: pair.extend({ watch: number, perSecond: number }),
   hashes: number,
 });
 
@@ -44,7 +44,7 @@ export function timeMachineTable(result: z.infer<typeof timeMachineSchema>): str
     row(`a namespace of ${namespace.objects} objects is back`, namespace.seconds, 25, ' s'),
     row('idle recorder with its rclone: share of a core', idle.percent, 2, ' %'),
     row('their memory', idle.megabytes, 80, ' MB', ` (${figure(idle.own, 0)} without the pages of their programs)`),
-    ratio('median write at 500 a second, with and without the recorder', writeMs, 1.05, ' ms'),
+    ratio(`median write at ${Math.round(writeMs.perSecond)} of 500 a second, with and without the recorder`, writeMs, 1.05, ' ms'),
     ['the same with `etcdctl watch` to /dev/null instead', figure(writeMs.watch / writeMs.peer, 2, ' ×'), '–'],
     ['rebuilt revisions with the hash of the cluster', `${result.hashes} of ${result.hashes}`, 'all'],
   ];
