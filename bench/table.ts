@@ -35,7 +35,7 @@ import { planningSchema, planningTable } from './parts/planning-result.ts';
 import { restoreSchema, restoreTable } from './parts/restore-result.ts';
 import { loadResult, resultsDirectory } from './parts/results.ts';
 import { deadNodesSchema, deadNodesTable, routineSchema, routineTable, vipTimersSchema, vipTimersTable } from './parts/routine-results.ts';
-import { timeMachineSchema, timeMachineTable } from './parts/time-machine-result.ts';
+import { recorderSchema, recorderTable, timeMachineSchema, timeMachineTable } from './parts/time-machine-result.ts';
 import { tunnelSchema, tunnelTable } from './parts/tunnel-result.ts';
 import { upgradeSchema, upgradeTable } from './parts/upgrade-result.ts';
 
@@ -52,6 +52,7 @@ const tables = {
   routine: (result: unknown) => routineTable(routineSchema.parse(result)),
   'dead-nodes': (result: unknown) => deadNodesTable(deadNodesSchema.parse(result)),
   'time-machine': (result: unknown) => timeMachineTable(timeMachineSchema.parse(result)),
+  recorder: (result: unknown) => recorderTable(recorderSchema.parse(result)),
   'vip-timers': (result: unknown) => vipTimersTable(vipTimersSchema.parse(result)),
   tunnel: (result: unknown) => tunnelTable(tunnelSchema.parse(result)),
   'backup-alarm': (result: unknown) => alarmTable(alarmSchema.parse(result)),

@@ -1,7 +1,7 @@
-/** The figures of test/matrix/time-machine.test.ts, and their table. Times are in seconds. */
+/** The figures of test/matrix/time-machine.test.ts, in seconds, and of bench/recorder.ts, in milliseconds; and their tables. */
 
 import { z } from 'zod';
-import { figure, goal, markdownTable } from './figures.ts';
+import { figure, goal, markdownTable, median } from './figures.ts';
 import { describeEnvironment, environmentSchema } from './surroundings.ts';
 
 const number = z.number();
@@ -16,12 +16,11 @@ export const timeMachineSchema = z.object({
   firstAnswer: number,
   namespace: z.object({ objects: number, seconds: number }),
   idle: z.object({ percent: number, megabytes: number, own: number }),
-  writeMs: pair.extend({ watch: number, perSecond: number }),
   hashes: number,
 });
 
 export function timeMachineTable(result: z.infer<typeof timeMachineSchema>): string {
-  const { destroyed, restore, namespace, idle, writeMs } = result;
+  const { destroyed, restore, namespace, idle } = result;
   const row = (what: string, value: number, limit: number, unit: string, more = '') => [
     what,
     figure(value, unit === ' ×' ? 2 : 1, unit) + more,
@@ -44,9 +43,26 @@ export function timeMachineTable(result: z.infer<typeof timeMachineSchema>): str
     row(`a namespace of ${namespace.objects} objects is back`, namespace.seconds, 25, ' s'),
     row('idle recorder with its rclone: share of a core', idle.percent, 2, ' %'),
     row('their memory', idle.megabytes, 80, ' MB', ` (${figure(idle.own, 0)} without the pages of their programs)`),
-    ratio(`median write at ${Math.round(writeMs.perSecond)} of 500 a second, with and without the recorder`, writeMs, 1.05, ' ms'),
-    ['the same with `etcdctl watch` to /dev/null instead', figure(writeMs.watch / writeMs.peer, 2, ' ×'), '–'],
     ['rebuilt revisions with the hash of the cluster', `${result.hashes} of ${result.hashes}`, 'all'],
   ];
   return `${markdownTable(['', 'measured', 'goal'], rows)}\n\n${describeEnvironment(result.on)}`;
+}
+
+export const recorderSchema = z.object({
+  on: environmentSchema,
+  rounds: z.array(z.object({ alone: number, recorder: number, watch: number })),
+});
+
+export function recorderTable({ on, rounds }: z.infer<typeof recorderSchema>): string {
+  const row = (what: string, kind: keyof (typeof rounds)[number]) => {
+    const ratios = rounds.map((round) => round[kind] / round.alone);
+    return [
+      what,
+      figure(median(rounds.map((round) => round[kind])), 2, ' ms'),
+      kind === 'alone' ? '–' : `${figure(median(ratios), 2)} (${figure(Math.min(...ratios), 2)} to ${figure(Math.max(...ratios), 2)})`,
+      kind === 'recorder' ? goal(median(ratios), 1.05, ' ×') : '–',
+    ];
+  };
+  const rows = [row('etcd alone', 'alone'), row('with the recorder', 'recorder'), row('with `etcdctl watch` to /dev/null', 'watch')];
+  return `${markdownTable(['500 writes a second', 'median write', 'ratio', 'goal'], rows)}\n\n${describeEnvironment(on)}`;
 }

@@ -7,7 +7,6 @@ import { dirname, join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { beforeAll, expect, test } from 'vitest';
 import { etcdctl } from '../../bench/parts/cluster-state.ts';
-import { median } from '../../bench/parts/figures.ts';
 import { timeMachineSchema } from '../../bench/parts/time-machine-result.ts';
 import type { EtcdClient } from '../../src/archive/etcd-client.ts';
 import { encode } from '../../src/archive/protobuf.ts';
@@ -117,20 +116,7 @@ before=$(ticks); sleep 125; echo $(($(ticks) - before))
 for field in Pss Pss_Anon; do for p in $all; do grep ^$field: /proc/$p/smaps_rollup; done | awk '{ n += $2 } END { print n }'; done`;
   const [ticks = 0, all = 0, own = 0] = (await outputOf(name, await recorder(), script)).split('\n').map(Number);
   figures.idle = { percent: ticks / 125, megabytes: all * 0.001024, own: own * 0.001024 };
-  const times = { own: Array.of<number>(), peer: Array.of<number>(), watch: Array.of<number>() };
-  for (const kind of ['own', 'peer', 'watch', 'peer', 'watch', 'own', 'watch', 'own', 'peer'] as const) {
-    await onAll(`systemctl ${kind === 'own' ? 'start' : 'stop'} trivet-recorder`);
-    if (kind === 'own') await archivedNow(file);
-    const { acknowledged, stop } = startWriter(etcd, 500);
-    const watching = kind === 'watch' && outputOf(name, 'm2', `timeout 10 ${etcdctl} watch --prefix / > /dev/null; test $? = 124`);
-    await Promise.all([delay(10_000).finally(stop), watching]);
-    // The last answers. The table shows if the cores did not carry the rate.
-    await delay(2000);
-    console.log(kind, acknowledged.length, median(acknowledged.map(({ ms }) => ms)));
-    expect(acknowledged.length).toBeGreaterThan(0);
-    times[kind].push(...acknowledged.map(({ ms }) => ms));
-  }
-  figures.writeMs = { own: median(times.own), peer: median(times.peer), watch: median(times.watch), perSecond: times.own.length / 30 };
+  expect(Math.min(ticks, own)).toBeGreaterThan(0);
 });
 
 test('changes that etcd has compacted before they were recorded are a gap, which a new backup closes', async () => {
