@@ -1,5 +1,6 @@
 /** Runs the backup program with fake etcd tools; tar, gzip and openssl are real. */
 
+import { parse, stringify } from 'yaml';
 import {
   chmodSync,
   existsSync,
@@ -120,6 +121,17 @@ describe('backup take', () => {
       'etcd at 100',
       '',
     ]);
+  });
+
+  test.each([
+    ['indented lists, as after an upgrade', (text: string) => stringify(parse(text))],
+    ['quotes and four spaces', (text: string) => stringify(parse(text), { indent: 4, defaultStringType: 'QUOTE_DOUBLE', defaultKeyType: 'PLAIN', lineWidth: 0 })],
+    ['comments and CRLF', (text: string) => text.replace(/(enc|yaml)\n/g, '$1 # ours\r\n')],
+  ])('finds the encryption configuration in a manifest with %s', async (_, rewrite) => {
+    put('etc/kubernetes/manifests/kube-apiserver.yaml', rewrite(manifest.replace('ROOT', root)));
+    expect(run(['take', stamp(1), 'timer'])).toMatchObject({ status: 0, stderr: '' });
+    const backup = await readBackup(fileOf(stamp(1)));
+    expect([backup.encryption?.reveal(), backup.manifest.kubernetesVersion]).toEqual(['the encryption keys\n', 'v1.34.4']);
   });
 
   test('keeps a number of backups, and the newest one however old it is', () => {

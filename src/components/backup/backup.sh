@@ -73,13 +73,14 @@ collect() {
   at=$(date -u +%FT%TZ)
   {
     for name in ca.crt ca.key sa.pub sa.key front-proxy-ca.crt front-proxy-ca.key etcd/ca.crt etcd/ca.key; do echo "$pki/$name"; done
-    sed -n '/^  volumes:/,$ s/^      path: //p' "$manifests/kube-apiserver.yaml" |
+    # Upgrades, editors and other tools write the manifest in other layouts than kubeadm.
+    sed -nE "s/\r$//; s/ +(#.*)?$//; /hostPath:/,/ path: / s/^ *path: +[\"']?([^\"']*).*/\1/p" "$manifests/kube-apiserver.yaml" |
       grep -vE "^(/etc/ssl|/etc/ca-certificates|/etc/pki|/usr|/var/log|$pki)(/|$)" |
       while read -r path; do find -L "$path" -type f -size -1024k; done
   } | while read -r path; do [ ! -f "$path" ] || echo "${path#/}"; done > "$work/list"
   grep -q "^${pki#/}/ca.crt$" "$work/list" || fail "$host has no $pki/ca.crt: it is not a complete control-plane node"
   ca_sha256=$(sha256sum < "$pki/ca.crt" | cut -c 1-64)
-  encryption=$(sed -n 's/^ *- --encryption-provider-config=//p' "$manifests/kube-apiserver.yaml")
+  encryption=$(sed -nE "s/^ *- +[\"']?--encryption-provider-config=([^\"'[:space:]]*).*/\1/p" "$manifests/kube-apiserver.yaml")
   if [ -n "$encryption" ]; then
     grep -m 1 "/${encryption##*/}$" "$work/list" | sed 's/^/\//' > "$work/content/encryption"
     [ -s "$work/content/encryption" ] || fail "the apiserver's $encryption was not found on $host: without it, the Secrets in a backup are unreadable"
