@@ -4,6 +4,7 @@
  */
 
 import { offSite } from '../archive/recorder/phase.ts';
+import { backups } from '../components/backup/backups.ts';
 import type { BackupRequest } from '../components/backup/take-backup.ts';
 import { certificateRenewal } from '../components/certificates/certificate-renewal.ts';
 import { clusterFile } from '../components/cluster-file/cluster-file.ts';
@@ -174,7 +175,7 @@ function complete(cluster: ClusterSpec, { bundles }: UpgradeOptions): UpgradePar
     stages: [
       parallel(upgradeDns),
       parallel(publishUpgrade, unpinImages(bundles)),
-      parallel(upgradeRights, certificateRenewal, clusterFile, offSite, ...(hasOwnMembers(cluster) ? [etcdAuthority] : [])),
+      parallel(upgradeRights, certificateRenewal, backups, clusterFile, offSite, ...(hasOwnMembers(cluster) ? [etcdAuthority] : [])),
       // The next version begins with a healthy cluster.
       rolling([forgetUpgrade], onEveryHost),
     ],
