@@ -53,7 +53,9 @@ export function openGap(files: readonly SealedFile[]): string | undefined {
   const [next, cut] = [beyond.find(({ isWhole }) => isWhole), beyond.find(({ isWhole }) => !isWhole)];
   if (next === undefined) return undefined;
   if (end === undefined) return 'the archive has no backup to begin with';
-  return `the archive has a gap after ${utc(end.at)}: it lacks the revisions ${end.last + 1} to ${next.first - 1}${cut ? `, and ${cut.path} is cut` : ''}`;
+  // A restore raises the revision to the time in milliseconds.
+  const excuse = next.first > 1e12 ? ', unless a restore has skipped them' : '';
+  return `the archive has a gap after ${utc(end.at)}: it lacks the revisions ${end.last + 1} to ${next.first - 1}${cut ? `, and ${cut.path} is cut` : excuse}`;
 }
 
 /** `at`: undefined for the newest state. Throws ARCHIVE if the files do not hold that moment. */
