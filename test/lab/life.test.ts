@@ -4,6 +4,7 @@
  */
 
 import { readFile, writeFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { parseDocument } from 'yaml';
 import { labDirectories } from '../../src/lab/lab-directories.ts';
@@ -27,6 +28,7 @@ import { memberSuite } from './parts/member-suite.ts';
 import { networkSuite } from './parts/network-suite.ts';
 import { expectOldNftToRead } from './parts/old-nft.ts';
 import { expectOldScriptsToWork } from './parts/old-scripts.ts';
+import { archivedNow, archiveOnWorker } from './parts/past-suite.ts';
 import { routineSuite } from './parts/routine-suite.ts';
 import { settingsSuite } from './parts/settings-suite.ts';
 import { lostWrites, type SteadyClients, startSteadyClients } from './parts/steady-clients.ts';
@@ -103,6 +105,21 @@ step('upgrade, to a second build of the same source under the next patch number'
   const pinned = await outputOf(name, 'w1', `ctr -n k8s.io images ls -q 'labels."io.cri-containerd.pinned"==pinned'`);
   expect(pinned.match(/kube-proxy:.*/g)).toEqual([`kube-proxy:${defaultKubernetesVersion}`]);
   await healthyStatus(file);
+});
+
+// After the upgrade, whose manifests the backups must read. test/matrix/time-machine.test.ts has the long version.
+step('past restore brings a deleted Secret back from an archive on an SFTP server', async () => {
+  const { kubectl, set } = addonLab(name);
+  await trivetOk('backup', 'key', join(dirname(file), 'backup.key'));
+  await archiveOnWorker(name);
+  await kubectl('create secret generic missed --from-literal=word=kept');
+  await run('up');
+  const at = await archivedNow(file);
+  await kubectl('delete secret missed');
+  await run('past', 'restore', '-n', 'default', 'secret/missed', '--at', at);
+  expect(await get('secret missed', '{.data.word}')).toBe(btoa('kept'));
+  set('backup', {});
+  await run('up');
 });
 
 doctorSuite({ step, cluster, quick });
