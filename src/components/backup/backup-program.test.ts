@@ -1,6 +1,5 @@
 /** Runs the backup program with fake etcd tools; tar, gzip and openssl are real. */
 
-import { parse, stringify } from 'yaml';
 import {
   chmodSync,
   existsSync,
@@ -16,6 +15,7 @@ import {
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { parse, stringify } from 'yaml';
 import { runSync } from '../../../test/fake-host/lasting-shell.ts';
 import { smallCluster } from '../../../test/fake-host/small-operation.ts';
 import { withDecrypted } from '../../cli/backup/decrypted-copy.ts';
@@ -125,7 +125,10 @@ describe('backup take', () => {
 
   test.each([
     ['indented lists, as after an upgrade', (text: string) => stringify(parse(text))],
-    ['quotes and four spaces', (text: string) => stringify(parse(text), { indent: 4, defaultStringType: 'QUOTE_DOUBLE', defaultKeyType: 'PLAIN', lineWidth: 0 })],
+    [
+      'quotes and four spaces',
+      (text: string) => stringify(parse(text), { indent: 4, defaultStringType: 'QUOTE_DOUBLE', defaultKeyType: 'PLAIN', lineWidth: 0 }),
+    ],
     ['comments and CRLF', (text: string) => text.replace(/(enc|yaml)\n/g, '$1 # ours\r\n')],
   ])('finds the encryption configuration in a manifest with %s', async (_, rewrite) => {
     put('etc/kubernetes/manifests/kube-apiserver.yaml', rewrite(manifest.replace('ROOT', root)));

@@ -4,6 +4,7 @@ import { dirname, join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { bind, clusterFile, specOf } from '../../../test/fake-host/rehearsal.ts';
 import { runProgram } from '../../../test/fake-host/run-program.ts';
+import { restoreDirectory } from '../backup/backup-paths.ts';
 import { keptKubernetesFiles } from '../host/kept-files.ts';
 import { initScript } from './first-master.ts';
 
@@ -31,5 +32,5 @@ test('initScript: runs the checks on a new host, also if the user has put a CA t
 });
 
 test('initScript: leaves CoreDNS and kube-proxy of a restored cluster as they are', () => {
-  expect(lastArgument(['/etc/kubernetes/pki/ca.crt', '/var/lib/trivet-backup/restore/prepared'])?.split(',')).toContain('addon');
+  expect(lastArgument(['/etc/kubernetes/pki/ca.crt', `${restoreDirectory}/prepared`])?.split(',')).toContain('addon');
 });

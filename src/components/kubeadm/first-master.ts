@@ -7,7 +7,6 @@ import type { Phase } from '../../model/phase.ts';
 import { quote } from '../../model/quote.ts';
 import { completedMarker } from '../../model/receipt.ts';
 import type { Step } from '../../model/step.ts';
-import { restoreDirectory } from '../backup/backup-paths.ts';
 import { fileSteps } from '../control-plane-files/control-plane-files.ts';
 import { hostEnvironment } from '../host/environment.ts';
 import { keptKubernetesFiles } from '../host/kept-files.ts';
@@ -89,7 +88,7 @@ if [ -e /etc/kubernetes/pki/ca.crt ] && { [ ! -e ${keptKubernetesFiles}/pki/ca.c
   again=${quote([`--skip-phases=${skipped.join(',')}`])}
 fi
 # A restored cluster has what these phases make, with the changes of its users, and may have a webhook for Secrets that this host cannot reach yet.
-if [ -n "$again" ] && [ -e ${restoreDirectory}/prepared ]; then again=$again,bootstrap-token,addon,show-join-command; fi
+if [ -n "$again" ] && [ -e /var/lib/trivet-backup/restore/prepared ]; then again=$again,bootstrap-token,addon,show-join-command; fi
 kubeadm init --config ${initConfigPath} --skip-token-print $again
 `;
 }
