@@ -18,7 +18,6 @@ import { addonSuite } from './parts/addon-suite.ts';
 import { backupSuite } from './parts/backup-suite.ts';
 import { certsSuite } from './parts/certs-suite.ts';
 import { doctorSuite } from './parts/doctor-suite.ts';
-import { drillSuite } from './parts/drill-suite.ts';
 import { endLabAfterAll, keptLab } from './parts/end-lab.ts';
 import { fillSuite } from './parts/fill-suite.ts';
 import { fill, harmingNothing, type Losses } from './parts/in-use.ts';
@@ -79,11 +78,8 @@ networkSuite(name);
 
 test('the nft of Debian 11 and 12 reads the rules of trivet and kube-proxy', () => expectOldNftToRead(name, ['m1', 'w1']));
 
-// test/matrix/cluster.test.ts has their long versions.
-if (quick) {
-  vipSuite(name);
-  drillSuite(plain);
-}
+// test/matrix/cluster.test.ts has its long version, and drills. readme.test.ts powers a node off.
+if (quick) vipSuite(name);
 
 test('scripts for earlier releases work', () => expectOldScriptsToWork(name));
 
@@ -109,7 +105,8 @@ step('upgrade, to a second build of the same source under the next patch number'
 
 // After the upgrade, whose manifests the backups must read. test/matrix/time-machine.test.ts has the long version.
 step('past restore brings a deleted Secret back from an archive on an SFTP server', async () => {
-  const { kubectl, set } = addonLab(name);
+  const { kubectl } = addonLab(name);
+  const before = await readFile(file);
   await trivetOk('backup', 'key', join(dirname(file), 'backup.key'));
   await archiveOnWorker(name);
   await kubectl('create secret generic missed --from-literal=word=kept');
@@ -118,7 +115,7 @@ step('past restore brings a deleted Secret back from an archive on an SFTP serve
   await kubectl('delete secret missed');
   await run('past', 'restore', '-n', 'default', 'secret/missed', '--at', at);
   expect(await get('secret missed', '{.data.word}')).toBe(btoa('kept'));
-  set('backup', {});
+  await writeFile(file, before);
   await run('up');
 });
 
