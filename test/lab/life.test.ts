@@ -18,6 +18,7 @@ import { addonSuite } from './parts/addon-suite.ts';
 import { backupSuite } from './parts/backup-suite.ts';
 import { certsSuite } from './parts/certs-suite.ts';
 import { doctorSuite } from './parts/doctor-suite.ts';
+import { drillSuite } from './parts/drill-suite.ts';
 import { endLabAfterAll, keptLab } from './parts/end-lab.ts';
 import { fillSuite } from './parts/fill-suite.ts';
 import { fill, harmingNothing, type Losses } from './parts/in-use.ts';
@@ -78,8 +79,11 @@ networkSuite(name);
 
 test('the nft of Debian 11 and 12 reads the rules of trivet and kube-proxy', () => expectOldNftToRead(name, ['m1', 'w1']));
 
-// test/matrix/cluster.test.ts has its long version, and drills. readme.test.ts powers a node off.
-if (quick) vipSuite(name);
+// test/matrix/cluster.test.ts has their long versions.
+if (quick) {
+  vipSuite(name);
+  drillSuite(plain);
+}
 
 test('scripts for earlier releases work', () => expectOldScriptsToWork(name));
 

@@ -1,4 +1,4 @@
-/** Runs drills on an existing cluster of the matrix: also refused ones, and one whose operator is killed. */
+/** Runs drills on an existing cluster: one in `npm test`; in the matrix also others, refused drills, and a killed operator. */
 
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -9,7 +9,7 @@ import { readKubeconfig } from '../../../src/kubernetes/kubeconfig.ts';
 import type { Lab } from '../../../src/lab/lab-file.ts';
 import { stateDirectory } from '../../../src/local/directories.ts';
 import { findChromium } from '../../browser/chromium.ts';
-import { healthyStatus, onHost, outputOf, trivet, trivetOk, until } from '../on-lab.ts';
+import { healthyStatus, onHost, outputOf, quick, trivet, trivetOk, until } from '../on-lab.ts';
 import { type Found, searchHost, statusWith } from './drill-credentials.ts';
 import { drillRows } from './drill-rows.ts';
 import { drillFlags, expectDrill } from './expect-drill.ts';
@@ -36,7 +36,7 @@ export function drillSuite({ step, cluster }: DrillSuite): void {
       return (await run(...args)).stdout;
     });
 
-  const first = 'vip-drift';
+  const first = quick ? 'machine-power-off' : 'vip-drift';
   if (findChromium() === undefined) {
     step(`drill ${first}`, () => passes(first, '--hold', '10'));
     test('the dashboard shows the move', ({ skip }) => skip('Chromium is not installed'));
@@ -47,6 +47,8 @@ export function drillSuite({ step, cluster }: DrillSuite): void {
       expect(new Set(seen.holders).size).toBeGreaterThan(1);
       expect(seen.drillShown).toBe(true);
     });
+
+  if (quick) return;
 
   step('refuses drills that cannot run, with the reason', async () => {
     expect(await refusal(file(), 'clock-moved')).toContain('container');
