@@ -174,6 +174,13 @@ describe('hosts', () => {
     return () => outputOf(lab, machine, `kill ${pid}`);
   }
 
+  test('without a terminal and -y nothing is changed', async () => {
+    expectRefusal(await trivet(['up', '-f', oneMaster]), 'CONFIRMATION', /-y/);
+    await expectUntouched();
+  });
+
+  if (quick) return;
+
   test('of role lb or etcd with several problems are refused with all of them', async () => {
     await runInLab(lab, ['ip', 'address', 'add', '192.0.2.100/32', 'dev', 'br0']);
     const services = await Promise.all([listen('m2', 6443), listen('w1', 2379)]);
@@ -305,13 +312,6 @@ printf '[Service]\nType=oneshot\nRemainAfterExit=yes\nExecStart=/bin/true\n' > /
     expectRefusal(await up(labFile, '--only', 'nonsense'), 'USAGE', /no phase nonsense/, /first-master/);
     await expectUntouched();
   });
-
-  test('without a terminal and -y nothing is changed', async () => {
-    expectRefusal(await trivet(['up', '-f', oneMaster]), 'CONFIRMATION', /-y/);
-    await expectUntouched();
-  });
-
-  if (quick) return;
 
   test('a full disk is reported, and up continues once there is space', async () => {
     await outputOf(lab, 'm1', 'mount -t tmpfs -o size=8m,mode=755 full /opt');

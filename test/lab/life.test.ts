@@ -1,10 +1,10 @@
 /**
- * The life of one cluster of mixed hosts on two subnets, in which every changing command runs once; `reset` is in readme.test.ts. Once the cluster is in use, no step may
- * lose an acknowledged write, violate a disruption budget, or change what is not trivet's. The matrix runs a longer version.
+ * The life of one cluster of mixed hosts on two subnets, with the changing commands that must respect a quorum; readme.test.ts has the others.
+ * Once the cluster is in use, no step may lose an acknowledged write, violate a disruption budget, or change what is not trivet's.
+ * The matrix runs a longer version.
  */
 
 import { readFile, writeFile } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { parseDocument } from 'yaml';
 import { labDirectories } from '../../src/lab/lab-directories.ts';
@@ -13,8 +13,8 @@ import { type Lab, requireHost } from '../../src/lab/lab-file.ts';
 import { labUp } from '../../src/lab/lab-up.ts';
 import { defaultKubernetesVersion } from '../../src/versions/versions.ts';
 import { emit, expectNothingToChange, healthyStatus, outputOf, quick, trivetOk, vipHolders } from './on-lab.ts';
-import { addonLab, jobsOf } from './parts/addon-lab.ts';
-import { addonSuite } from './parts/addon-suite.ts';
+import { addonLab } from './parts/addon-lab.ts';
+import { anySizeSuite } from './parts/any-size-suite.ts';
 import { backupSuite } from './parts/backup-suite.ts';
 import { certsSuite } from './parts/certs-suite.ts';
 import { doctorSuite } from './parts/doctor-suite.ts';
@@ -28,7 +28,6 @@ import { memberSuite } from './parts/member-suite.ts';
 import { networkSuite } from './parts/network-suite.ts';
 import { expectOldNftToRead } from './parts/old-nft.ts';
 import { expectOldScriptsToWork } from './parts/old-scripts.ts';
-import { archivedNow, archiveOnWorker } from './parts/past-suite.ts';
 import { routineSuite } from './parts/routine-suite.ts';
 import { settingsSuite } from './parts/settings-suite.ts';
 import { lostWrites, type SteadyClients, startSteadyClients } from './parts/steady-clients.ts';
@@ -58,7 +57,7 @@ async function createHosts(): Promise<Lab> {
   const made = await labUp({ name, shape: { masters: 3, workers: 1, etcd: 0, lb: 0, os, subnets: 2 }, bundle, emit });
   const document = parseDocument(await readFile(file, 'utf8'));
   // Compiles Helm while no cluster needs the cores. The file names this bundle only when add-ons are tested.
-  await addonLab(name).bundle('--addon', 'monitoring', '--helm');
+  if (!quick) await addonLab(name).bundle('--addon', 'monitoring', '--helm');
   document.setIn(['spec', 'kubernetes', 'version'], olderPatch);
   // More files that an interruption may leave incomplete. The README's cluster has the default.
   document.setIn(['spec', 'certificates'], 'copy');
@@ -107,41 +106,11 @@ step('upgrade, to a second build of the same source under the next patch number'
   await healthyStatus(file);
 });
 
-// After the upgrade, whose manifests the backups must read. test/matrix/time-machine.test.ts has the long version.
-step('past restore brings a deleted Secret back from an archive on an SFTP server', async () => {
-  const { kubectl } = addonLab(name);
-  const before = await readFile(file);
-  await trivetOk('backup', 'key', join(dirname(file), 'backup.key'));
-  await archiveOnWorker(name);
-  await kubectl('create secret generic missed --from-literal=word=kept');
-  await run('up');
-  const at = await archivedNow(file);
-  await kubectl('delete secret missed');
-  await run('past', 'restore', '-n', 'default', 'secret/missed', '--at', at);
-  expect(await get('secret missed', '{.data.word}')).toBe(btoa('kept'));
-  await writeFile(file, before);
-  await run('up');
-});
-
 doctorSuite({ step, cluster, quick });
 // Harms the cluster on purpose, and fills it again.
 if (!quick) fillSuite(plain);
 memberSuite({ step, cluster });
-
-step('replace cleans a working node, which joins again', async () => {
-  const before = await get('node w1', '{.metadata.uid}');
-  await run('replace', 'w1');
-  await healthyStatus(file);
-  expect(await get('node w1', '{.metadata.uid}')).not.toBe(before);
-});
-
-step('renumber gives a node another address', async () => {
-  await outputOf(name, 'w1', 'ip address replace 198.51.100.121/24 dev eth0');
-  await run('renumber', 'w1', '198.51.100.121');
-  await healthyStatus(file);
-  expect(await get('node w1', '{.status.addresses[?(@.type=="InternalIP")].address}')).toBe('198.51.100.121');
-});
-
+if (!quick) anySizeSuite(name, step);
 certsSuite({ step, cluster, quick });
 
 // test/matrix/endpoint-move.test.ts has the long version, and the settings below need the VIP.
@@ -158,18 +127,6 @@ if (quick)
     await expectOldNftToRead(name, ['w1']);
     await expectNothingToChange(file);
   });
-
-// test/matrix/addons.test.ts has the add-ons that must be compiled.
-step('addon add monitoring scrapes every host, and addon remove takes it away', async () => {
-  const { bundle, expectTargets } = addonLab(name);
-  await bundle('--addon', 'monitoring', '--helm');
-  await run('addon', 'add', 'monitoring');
-  await expectTargets('w1', jobsOf(3, 4));
-  await run('addon', 'remove', 'monitoring');
-  expect(await outputOf(name, 'w1', 'ls /var/lib/trivet-monitoring')).toContain('prometheus');
-  expect(await get('daemonsets -n trivet-monitoring', '{.items[*].metadata.name}')).toBe('');
-});
-addonSuite(name, step);
 
 test('no acknowledged write is lost', async () => {
   const acknowledged = (await clients?.stop()) ?? [];

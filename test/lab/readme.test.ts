@@ -1,10 +1,13 @@
-/** Runs the commands of the README in their order, on practice hosts; and on the cluster that they create, the examples of the help and trivet care. */
+/**
+ * Runs the commands of the README in their order, on practice hosts. The matrix adds the examples of the help and trivet care.
+ * `npm test` takes one control-plane node, which halves the time, and adds the changing commands that need no more.
+ */
 
 import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from 'vitest';
-import { parse, parseDocument } from 'yaml';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { parse, parseDocument, stringify } from 'yaml';
 import { labDirectories } from '../../src/lab/lab-directories.ts';
 import { labDown } from '../../src/lab/lab-down.ts';
 import { labUp } from '../../src/lab/lab-up.ts';
@@ -14,19 +17,28 @@ import { packageRoot } from '../../src/local/package-root.ts';
 import type { RunResult } from '../../src/model/connection.ts';
 import { onReadmeCluster } from '../parts/help-examples.ts';
 import { readmeCommands } from '../parts/readme-commands.ts';
-import { emit, testBundle, until } from './on-lab.ts';
+import { emit, quick, testBundle, until } from './on-lab.ts';
+import { addonLab } from './parts/addon-lab.ts';
+import { anySizeSuite } from './parts/any-size-suite.ts';
 import { foundByDiscovery } from './parts/care-discovery.ts';
 import { careAsStaticPod } from './parts/care-static-pod.ts';
 import { endLabAfterAll } from './parts/end-lab.ts';
 import { drillFlags, expectDrill } from './parts/expect-drill.ts';
+import { fill, harmingNothing } from './parts/in-use.ts';
+import { stopSuite } from './parts/routine-suite.ts';
 
 const lab = 'readmetest';
+const masters = quick ? 1 : 3;
 const home = mkdtempSync(join(tmpdir(), 'trivet-readme-'));
+const file = join(home, 'cluster.yaml');
+const labFile = labDirectories(lab).clusterFile;
 
 beforeAll(async () => {
   const bundle = await testBundle();
   await labDown(lab, { emit });
-  await labUp({ name: lab, shape: { masters: 3, workers: 1, etcd: 0, lb: 0 }, emit });
+  await labUp({ name: lab, shape: { masters, workers: 1, etcd: 0, lb: 0 }, bundle, emit });
+  // Compiles Helm while no cluster needs the cores.
+  if (quick) await addonLab(lab).bundle('--addon', 'monitoring', '--helm');
   // Simulates a new user's computer: an SSH key, kubectl, and a working directory.
   mkdirSync(join(home, '.ssh'), { mode: 0o700 });
   copyFileSync(labDirectories(lab).key, join(home, '.ssh', 'id_ed25519'));
@@ -77,7 +89,7 @@ const preparations: readonly (readonly [RegExp, string])[] = [
 
 function testExample(example: string): void {
   const prepare = preparations.flatMap(([pattern, command]) => (pattern.test(example) ? [command] : []));
-  // Backups must not end up among those of a real cluster with the same name.
+  // Apart from the backups of earlier runs.
   const script = ['export XDG_STATE_HOME="$HOME/state"', ...prepare, example === 'trivet certs renew' ? `${example} -y` : example];
   const run = async () => {
     const { code, stdout, stderr } = await asNewUser(script.join(' && '));
@@ -94,12 +106,32 @@ function testExample(example: string): void {
   });
 }
 
+/** The suites use the lab's cluster file, which becomes the user's with the way into the lab. */
+function testChanges(): void {
+  const step = (what: string, work: () => Promise<void>) => test(what, async () => void (await harmingNothing(lab, work)));
+  const read = (path: string) => parse(readFileSync(path, 'utf8'));
+  const withSpec = (more: object) => stringify({ ...read(file), spec: { ...read(file).spec, ...more } });
+  describe('in use', () => {
+    beforeAll(async () => {
+      writeFileSync(labFile, withSpec({ lab, ssh: read(labFile).spec.ssh }));
+      await fill(lab);
+      return () => writeFileSync(file, withSpec({ hosts: read(labFile).spec.hosts }));
+    });
+    anySizeSuite(lab, step);
+    stopSuite(lab, step);
+  });
+}
+
 for (const command of commands) {
-  if (command === './trivet reset') {
+  if (command === './trivet reset' && quick) testChanges();
+  if (command === './trivet reset' && !quick) {
     for (const example of onReadmeCluster) testExample(example);
     testCare();
   }
-  test(command, () => runCommand(command));
+  // It needs a spare: life.test.ts has it.
+  if (quick && command.includes(' drill run ')) continue;
+  const typed = quick ? command.replace(/ 192\.0\.2\.1[23]/g, '') : command;
+  test(typed, () => runCommand(typed));
 }
 
 async function runCommand(command: string): Promise<void> {
@@ -110,7 +142,7 @@ async function runCommand(command: string): Promise<void> {
     // 4: only warnings, such as that of the disk, which all hosts of a lab share.
     const good = command.includes(' doctor') ? [0, 4] : [0];
     expect(good, `${result.stdout}\n${result.stderr}`).toContain(result.code);
-    if (command === 'kubectl get nodes') expect(result.stdout.match(/ Ready /g)).toHaveLength(4);
+    if (command === 'kubectl get nodes') expect(result.stdout.match(/ Ready /g)).toHaveLength(masters + 1);
     if (command === './trivet reset') expect(readFileSync(join(home, '.kube', 'config'), 'utf8')).not.toContain('client-key-data');
     return true;
   };
@@ -121,19 +153,19 @@ async function runCommand(command: string): Promise<void> {
 
 async function runDrill(command: string): Promise<void> {
   // Without a power switch the drill isolates the host, whose programs then reconnect in a busy loop: too much for shared cores.
-  const file = join(home, 'cluster.yaml');
   writeFileSync(file, readFileSync(file, 'utf8').replace(/^spec:\n/m, `spec:\n  lab: ${lab}\n`));
   await expectDrill(async () => (await asNewUser(`${command} --hold 10 ${drillFlags.join(' ')}`)).stdout);
 }
 
 /** The hosts of a lab share the control groups and the disk of this computer. The lab's own file has the settings that these need. */
 function acceptThisComputer(): void {
-  const file = join(home, 'cluster.yaml');
   const document = parseDocument(readFileSync(file, 'utf8'));
-  const { kubernetes } = parse(readFileSync(labDirectories(lab).clusterFile, 'utf8')).spec;
+  const { kubernetes } = parse(readFileSync(labFile, 'utf8')).spec;
   for (const key of ['ignorePreflightErrors', 'kubeadm']) {
     if (key in kubernetes) document.setIn(['spec', 'kubernetes', key], kubernetes[key]);
   }
+  // Backups must not end up among those of a real cluster with the same name.
+  document.setIn(['metadata', 'name'], lab);
   writeFileSync(file, String(document));
 }
 

@@ -14,7 +14,7 @@ import { addonLab } from '../lab/parts/addon-lab.ts';
 import { fill, harmingNothing } from '../lab/parts/in-use.ts';
 import { killInPhase } from '../lab/parts/kill-often.ts';
 import { measuredLab } from '../lab/parts/measured-lab.ts';
-import { bootOf, routineSuite } from '../lab/parts/routine-suite.ts';
+import { bootOf, routineSuite, stopSuite } from '../lab/parts/routine-suite.ts';
 import { described, lostWrites, startSteadyClients } from '../lab/parts/steady-clients.ts';
 
 const name = 'routine';
@@ -81,6 +81,7 @@ async function measured(work: () => Promise<Absences>): Promise<Work> {
 const noFailure = { api: { failed: 0 }, writes: { failed: 0 }, application: { failed: 0 } };
 
 routineSuite(name, step);
+stopSuite(name, step);
 
 step('all hosts reboot, and no request fails', async () => {
   const before = await boots();

@@ -6,11 +6,14 @@ import { labStatus } from '../../../src/lab/lab-status.ts';
 import { healthyStatus, outputOf, quick, trivet, trivetOk, until } from '../on-lab.ts';
 import { addonLab } from './addon-lab.ts';
 
+type Step = (what: string, work: () => Promise<void>) => void;
+
+const status = async (file: string) => (await trivet(['status', '-f', file])).stdout;
+
 export const bootOf = (lab: string, host: string) => outputOf(lab, host, 'cat /proc/sys/kernel/random/boot_id');
 
-export function routineSuite(name: string, step: (what: string, work: () => Promise<void>) => void): void {
+export function routineSuite(name: string, step: Step): void {
   const { file, run, kubectl, refusal } = addonLab(name);
-  const status = async () => (await trivet(['status', '-f', file])).stdout;
 
   test('the arguments of exec and ssh reach the hosts as typed', async () => {
     const words = ['a  b', "it's", '$HOME', '*', '`id`;', '', '-o', 'json', '主机\n'];
@@ -24,13 +27,13 @@ export function routineSuite(name: string, step: (what: string, work: () => Prom
 
   step('maintenance takes a host out, and no reboot risks the quorum meanwhile', async () => {
     await run('maintenance', 'start', 'm2');
-    expect(await status()).toMatch(/^m2 .* maintenance /m);
+    expect(await status(file)).toMatch(/^m2 .* maintenance /m);
     expect(await trivetOk('logs', 'm2', 'etcd', '-f', file)).toContain('closed etcd server');
     expect(await refusal('reboot', 'm3', '--allow-downtime')).toContain('1 of 3 members of etcd would be left');
     expect(await refusal('up')).toContain('trivet maintenance end m2');
     if (!quick) {
       await trivetOk('lab', 'power', 'off', 'm2', '--name', name);
-      expect(await status()).toMatch(/^m2 .* maintenance /m);
+      expect(await status(file)).toMatch(/^m2 .* maintenance /m);
       await trivetOk('lab', 'power', 'on', 'm2', '--name', name);
     }
     expect(await outputOf(name, 'm2', 'systemctl start kubelet; systemctl is-active kubelet || true')).toBe('inactive');
@@ -69,6 +72,11 @@ export function routineSuite(name: string, step: (what: string, work: () => Prom
     await kubectl('annotate --overwrite namespace default defragmented=$RANDOM');
     await healthyStatus(file);
   });
+}
+
+/** The short version needs only m1 and w1. */
+export function stopSuite(name: string, step: Step): void {
+  const { file, run, kubectl, refusal } = addonLab(name);
 
   step('stop and start keep every pod', async () => {
     const pods = () => kubectl("-n shop get pods -o 'jsonpath={..metadata.uid}'");
@@ -84,7 +92,7 @@ export function routineSuite(name: string, step: (what: string, work: () => Prom
     }
     for (const host of ['m1', 'w1'])
       expect(await outputOf(name, host, "grep -hsxE 'hello|kubelet|kube-apiserver' /proc/[0-9]*/comm || true")).toBe('');
-    expect(await status()).toMatch(/stopped by trivet stop\n +trivet start\n$/);
+    expect(await status(file)).toMatch(/stopped by trivet stop\n +trivet start\n$/);
     await run('start');
     await healthyStatus(file);
     expect(await pods()).toBe(before);
