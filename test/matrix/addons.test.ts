@@ -1,4 +1,4 @@
-/** The named add-ons on a lab without a registry, through the life of a cluster that is in use: about 25 minutes. Stores its figures for bench/. */
+/** The named add-ons on a lab without a registry, through the life of a cluster that is in use: about 35 minutes. Stores its figures for bench/. */
 
 import { spawn } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
@@ -7,8 +7,6 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { addonsSchema } from '../../bench/parts/addons-result.ts';
 import { saveResult } from '../../bench/parts/results.ts';
 import { surroundings } from '../../bench/parts/surroundings.ts';
-import { readRecording } from '../../src/drill/recording/read-recording.ts';
-import { judged } from '../../src/drill/report/judged.ts';
 import { labDown } from '../../src/lab/lab-down.ts';
 import { labUp } from '../../src/lab/lab-up.ts';
 import { enterLab, runInLab } from '../../src/lab/run-in-lab.ts';
@@ -17,10 +15,9 @@ import { defaultKubernetesVersion } from '../../src/versions/versions.ts';
 import { emit, expectNothingToChange, healthyStatus, onHost, outputOf, trivet, trivetOk, until } from '../lab/on-lab.ts';
 import { addonLab, jobsOf } from '../lab/parts/addon-lab.ts';
 import { addonSuite } from '../lab/parts/addon-suite.ts';
-import { drillRow } from '../lab/parts/drill-rows.ts';
 import { endLabAfterAll, keptLab } from '../lab/parts/end-lab.ts';
-import { drillFlags, expectDrill } from '../lab/parts/expect-drill.ts';
 import { fill, harmingNothing, type Losses } from '../lab/parts/in-use.ts';
+import { drillAnnouncer, expectBalanced, metallb, onMasters } from '../lab/parts/load-balancer.ts';
 import { preferHosts } from '../lab/parts/prefer-hosts.ts';
 import { olderPatch, twoPatches } from '../lab/parts/two-patches.ts';
 
@@ -48,12 +45,7 @@ beforeAll(async () => {
     await preferHosts(lab);
     set('kubernetes.version', olderPatch);
     const receivers = [{ webhook: 'http://192.0.2.1:9999/t0ken' }];
-    set('addons', [
-      'metrics-server',
-      { name: 'monitoring', receivers },
-      'local-path',
-      { name: 'metallb', addresses: ['192.0.2.229-192.0.2.239'] },
-    ]);
+    set('addons', ['metrics-server', { name: 'monitoring', receivers }, 'local-path', metallb]);
     expect(await refusal('up', '--dry-run')).toContain('--addon metallb');
     await bundle('--helm');
   }
@@ -120,7 +112,6 @@ spec: { request: $request, signerName: kubernetes.io/kubelet-serving, usages: [d
   await kubectl('delete csr a-foreign b-own');
 });
 
-const onMasters = 'tolerations: [{ key: node-role.kubernetes.io/control-plane, operator: Exists }], terminationGracePeriodSeconds: 0';
 const starts = () => kubectl('exec keeper-0 -- busybox cat /data/starts');
 
 test('a claim is bound, and its data survive the pod', async () => {
@@ -146,21 +137,7 @@ test('a healthy cluster fires no alert, and has nothing to change', async () => 
 });
 
 test('a LoadBalancer address answers, and a drill measures its gap', async () => {
-  // MetalLB's hash gives this address to w1. A control-plane node that boots beside the add-ons overloads two cores.
-  const url = 'http://192.0.2.229/';
-  await kubectl(`apply -f - <<< 'apiVersion: apps/v1
-kind: DaemonSet
-metadata: { name: front }
-spec:
-  selector: { matchLabels: { app: front } }
-  template: { metadata: { labels: { app: front } }, spec: { ${onMasters}, containers: [{ name: a, image: "trivet.dev/hello:v1" }] } }
----
-apiVersion: v1
-kind: Service
-metadata: { name: front }
-spec: { type: LoadBalancer, externalTrafficPolicy: Local, selector: { app: front }, ports: [{ port: 80, targetPort: 8080 }] }'`);
-  await kubectl('rollout status daemonset front --request-timeout=0');
-  await expect.poll(() => curl(url), patiently).toContain('hello v1');
+  await expectBalanced(name);
   const megabytes = async (programs: string) => {
     const command = `grep -lsE '^(${programs})' /proc/[0-9]*/comm | sed s/comm/status/ | xargs -r awk '/^VmRSS/ { sum += $2 } END { print sum }'`;
     return (await Promise.all(hosts.map((host) => outputOf(name, host, command)))).reduce(
@@ -172,28 +149,7 @@ spec: { type: LoadBalancer, externalTrafficPolicy: Local, selector: { app: front
     memory: await megabytes('prometheus|alertmanager|node-exporter|nginx'),
     apiservers: await megabytes('kube-apiserver'),
   });
-  await expectDrill(async () => {
-    await healthyStatus(file);
-    const { stdout } = await trivet([
-      'drill',
-      'run',
-      'announcer-power-off',
-      '--url',
-      url,
-      '--hold',
-      '15',
-      '--clients-on',
-      'm2',
-      '-f',
-      file,
-      ...drillFlags,
-    ]);
-    const { recording } = drillRow(stdout);
-    if (recording === undefined) return stdout;
-    const { verdict } = judged(await readRecording(recording));
-    figures.gap = Number(verdict.gaps.find(({ probe }) => probe === 'application')?.gapMs) / 1000;
-    return stdout;
-  });
+  await drillAnnouncer(name, 'm2', (gap) => Object.assign(figures, { gap }));
 });
 
 test('the power-off of a control-plane node with a Prometheus fires alerts, which resolve', async () => {
