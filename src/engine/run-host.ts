@@ -41,7 +41,7 @@ export async function runHost(
     planSteps(phase, attempt === 0 ? input : { ...input, read: reader() }),
   );
   const report = reporter(session.emit, phase);
-  const done = new Set(await checkSteps(session, steps));
+  const done = new Set(mode === 'plan' && phase.dueLater ? [] : await checkSteps(session, steps));
   if (mode === 'plan') return reportPlan(session.emit, { phase, steps, done });
   // A change can outdate earlier checks: a package installs a file, a new configuration makes a check fail.
   let checkedUpTo = steps.length;

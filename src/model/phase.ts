@@ -33,6 +33,8 @@ export interface Phase {
   readonly delegate?: (input: PlanInput) => Promise<Host>;
   /** In a rolling stage: the gate is passed again before it, although the host has begun to change. */
   readonly gated?: true;
+  /** Earlier phases make its steps necessary: a plan lists them although their checks hold now. */
+  readonly dueLater?: true;
   /** Called before the phase first changes a host. The host's turn ends once the returned check has passed for some seconds. */
   readonly watch?: (input: PlanInput) => Promise<Watch | undefined>;
 }
@@ -42,6 +44,10 @@ export interface Watch {
   readonly check: Check;
   /** For how long the check must pass without a break. */
   readonly steadySeconds: number;
+}
+
+export function dueLater(phase: Phase): Phase {
+  return { ...phase, dueLater: true };
 }
 
 /** Returns the hosts that a run visits in this phase. */

@@ -16,6 +16,7 @@ import { servingChecks, settledChecks } from '../health/checks.ts';
 import { type Cluster, masters, nodes } from '../model/cluster.ts';
 import type { Host } from '../model/host.ts';
 import { type Operation, parallel, rolling, type Stage, tenthOfWorkers } from '../model/operation.ts';
+import { dueLater } from '../model/phase.ts';
 import { backupFirst } from './backup.ts';
 import { canSpare } from './maintenance/can-spare.ts';
 
@@ -41,7 +42,7 @@ export function reboot(plan: Plan, request: Reboot, all: readonly Host[]): Opera
     const unfinished = async () => plan.unfinished.map(({ name }) => name);
     return { ...rolling(phases, []), unfinished, atOnce: (cluster) => plan.atOnce ?? tenthOfWorkers(cluster) };
   });
-  return { name: 'reboot', summary: 'reboot hosts in turn', needs: 'quorum', stages: [...stages, parallel(forget)] };
+  return { name: 'reboot', summary: 'reboot hosts in turn', needs: 'quorum', stages: [...stages, parallel(dueLater(forget))] };
 }
 
 /** Groups of hosts. Workers come before the control plane: an update that breaks hosts then breaks one of them. */

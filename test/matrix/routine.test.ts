@@ -85,6 +85,7 @@ stopSuite(name, step);
 
 step('all hosts reboot, and no request fails', async () => {
   const before = await boots();
+  expect(await run('reboot', '--dry-run')).toContain('let w1 accept pods again');
   figures.reboot = await measured(async () => {
     const { log, clients } = JSON.parse(await run('reboot', '-o', 'json'));
     expect(clients.lostWrites).toBe(0);

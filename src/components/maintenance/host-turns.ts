@@ -2,7 +2,7 @@
 
 import { nodes } from '../../model/cluster.ts';
 import type { Host } from '../../model/host.ts';
-import type { Phase } from '../../model/phase.ts';
+import { dueLater, type Phase } from '../../model/phase.ts';
 import type { Secret } from '../../model/secret.ts';
 import { cordonPhase, type DrainRules, drainPhase, nodePhase } from '../drain/drain-phases.ts';
 import { type Pod, podsOn } from '../drain/pods.ts';
@@ -54,7 +54,7 @@ export function leavePhases({ hosts, undrained, drainSeconds }: Turns, run = '')
     10,
     hosts,
     async ({ cluster, host, read }) => {
-      const verb = ['leave', await successorOf(cluster, host, read), cluster.scheme.vipHosts(cluster).length > 1 ? 'keepalived' : ''];
+      const verb = ['leave', await successorOf(cluster, host, read)];
       return [maintenanceProgram(cluster, host, run).step('take the host out of service', verb, ['has_left'], { hint: ways(host) })];
     },
   );
@@ -103,7 +103,7 @@ export function rebootPhases(turns: Turns, { run, command, ifRequired, daemons }
   const isAwaited = ({ uid, controller }: Pod, host: Host) =>
     daemons.has(uid) || (controller?.kind === 'DaemonSet' && !turns.undrained.includes(host));
   // Another host may fail while the command runs.
-  return [...leavePhases(turns, run), work, { ...reboot, gated: true }, ...returnPhases(turns, isAwaited), done];
+  return [...leavePhases(turns, run), work, { ...reboot, gated: true }, ...returnPhases(turns, isAwaited).map(dueLater), done];
 }
 
 export function servePhase(hosts: readonly Host[], seconds: number): Phase {

@@ -48,6 +48,7 @@ export function maintenanceProgram(cluster: Cluster, host: Host, run = ''): Prog
     apiserver: !host.roles.includes('master') ? '' : masters(cluster).length > 1 ? 'shared' : 'only',
     member: memberHosts(cluster).includes(host) ? host.internalAddress : '',
     run,
+    vip: services.keepalived && cluster.scheme.vipHosts(cluster).length > 1 ? cluster.endpoint.address : '',
     service: subnetAddress(cluster.network.serviceSubnet, 1) ?? '',
     ...(isHosted && { ca, cert, key }),
   });

@@ -4,7 +4,7 @@
 set -u
 : "${record:?}" "${address:?of this host}" "${services?units that it runs for the cluster}" "${holds:?paths of drop-ins}"
 : "${apiserver?shared, only, or empty}" "${member?address of its etcd member, or empty}" "${run?identifies a reboot}"
-: "${service?address of the Service kubernetes, or empty}"
+: "${service?address of the Service kubernetes, or empty}" "${vip?if another host can take it over}"
 read -r boot < "${proc:?}/sys/kernel/random/boot_id"
 
 # save STATE [BOOT]
@@ -38,16 +38,32 @@ release_lease() {
   admin_kubectl patch "$@" --type=json -p "[{\"op\":\"test\",$field:\"$holder\"},{\"op\":\"replace\",$field:\"\"}]"
 }
 
-# step_aside SUCCESSOR [keepalived]: no client and no leadership stays here. The member of etcd keeps its vote.
-step_aside() {
-  hand_over "$1"
-  if [ "$apiserver" = shared ]; then
-    stop_unit kubelet || return
-    end kube-controller-manager kube-scheduler
-    release_lease
-    end kube-apiserver
+# A request that is under way when the address moves is never answered. So none begins just before: TCP tries again after a second, and
+# reaches the next holder. The rule expires by itself.
+pass_vip() {
+  if [ -n "$(ip -o address show to "$vip")" ]; then
+    nft -f - << END && sleep 0.7
+table ip trivet-hand-over {
+  set held { type ipv4_addr; flags timeout; elements = { $vip timeout 4s }; }
+  chain input { type filter hook input priority -10; ip daddr @held tcp flags & (syn | ack) == syn drop; }
+}
+END
   fi
-  [ -z "${2:-}" ] || stop_unit "$2"
+  stop_unit keepalived
+  stopped=$?
+  nft delete table ip trivet-hand-over 2> /dev/null
+  return $stopped
+}
+
+# step_aside SUCCESSOR: no client and no leadership stays here. The member of etcd keeps its vote.
+step_aside() {
+  [ -z "$vip" ] || pass_vip || return
+  hand_over "$1"
+  [ "$apiserver" = shared ] || return 0
+  stop_unit kubelet || return
+  end kube-controller-manager kube-scheduler
+  release_lease
+  end kube-apiserver
 }
 # Whoever has deleted the record by hand has left the drop-ins.
 leave() { unhold && save drained && step_aside "$@"; }

@@ -13,7 +13,7 @@ import { type Cluster, reachableHosts } from '../../model/cluster.ts';
 import type { ReadFact } from '../../model/fact.ts';
 import { Failure } from '../../model/failure.ts';
 import { parallel, rolling } from '../../model/operation.ts';
-import type { Phase } from '../../model/phase.ts';
+import { dueLater, type Phase } from '../../model/phase.ts';
 import { backupFirst } from '../backup.ts';
 import { everyCheck, type Guarded, guarded } from '../guard.ts';
 import { canSpare, isEndpoint } from '../maintenance/can-spare.ts';
@@ -79,7 +79,10 @@ export const decideDefrag = guarded(
           return [maintenanceProgram(cluster, host).step('defragment etcd', verb, ['test', '-e', marker], long)];
         },
       );
-      return rolling([defragment, servePhase(aside, 600)], aside.length === 0 ? [allMembers] : [allMembers, canSpare, ...servingChecks]);
+      return rolling(
+        [defragment, dueLater(servePhase(aside, 600))],
+        aside.length === 0 ? [allMembers] : [allMembers, canSpare, ...servingChecks],
+      );
     };
     const stages = [
       backupFirst({ at, reason: 'before defragmenting etcd' }),
