@@ -83,7 +83,7 @@ export async function runLabTests(root: string, bundle: Promise<number>, print: 
     print('FAILED to create the bundle; the other end-to-end tests need it');
     results.push({ name: 'bundle', seconds: 0, count: { passed: 0, failed: 1, skipped: 0 } });
   }
-  if (!failed()) print('— Tests on clusters (usually 40 min)');
+  if (!failed()) print('— Tests on clusters (usually 40 to 55 min)');
   for (const name of files.withClusters) if (!failed()) results.push(await run(name, 'live'));
 
   print('— Durations in minutes');
