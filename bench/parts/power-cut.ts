@@ -71,7 +71,7 @@ export interface PowerCutWords {
 }
 
 /** Shorter gaps are the usual interval of probes. */
-const noticedMs = 200;
+const noticedMs = 350;
 
 /** Markdown: the time line, the picture, and how it was measured. */
 export function powerCutProof(cut: PowerCut, words: PowerCutWords): string {

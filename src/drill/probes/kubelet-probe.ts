@@ -22,7 +22,6 @@ export interface KubeletOptions {
   readonly signal: AbortSignal;
 }
 
-const checkMs = 150;
 const listSchema = z.object({
   items: z.array(z.object({ metadata: z.object({ name: z.string() }), status: z.object({ phase: z.string().optional() }).optional() })),
 });
@@ -44,7 +43,7 @@ export async function kubeletProbe(target: KubeletTarget, options: KubeletOption
       const { ok } = await attempt(api, { path: collection, method: 'POST', body: podOf(name, target), timeoutMs: options.timeoutMs });
       if (ok) bound.set(name, lastMs);
     }
-    for (const name of await answered(api, collection, target.run, options.timeoutMs)) {
+    for (const name of bound.size === 0 ? [] : await answered(api, collection, target.run, options.timeoutMs)) {
       const startedMs = bound.get(name);
       if (startedMs === undefined) continue;
       bound.delete(name);
@@ -52,7 +51,7 @@ export async function kubeletProbe(target: KubeletTarget, options: KubeletOption
       // Not awaited: it only keeps the list short.
       void attempt(api, { path: `${collection}/${name}?gracePeriodSeconds=0`, method: 'DELETE', timeoutMs: options.timeoutMs });
     }
-    await new Promise((resolve) => setTimeout(resolve, checkMs));
+    await new Promise((resolve) => setTimeout(resolve, options.everyMs / 4));
   }
 }
 

@@ -28,7 +28,7 @@ export const probePlanSchema = z.object({
     )
     .readonly(),
   everyMs: z.number().positive(),
-  /** Interval of linearizable reads, writes and the reused connection; default everyMs. */
+  /** Interval of linearizable reads, writes, the counter and the reused connection; default everyMs. */
   othersEveryMs: z.number().positive().exactOptional(),
   timeoutMs: z.number().positive(),
   /** Clients on new connections repeat a failed request once, after this pause. */

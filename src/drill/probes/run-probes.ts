@@ -14,9 +14,6 @@ import type { Pace } from './start-every.ts';
 import { watchProbe } from './watch-probe.ts';
 import { writeProbe } from './write-probe.ts';
 
-const counterMs = 100;
-const podMs = 500;
-
 /**
  * Ends after the plan's maximumSeconds or when the signal aborts, and waits for pending attempts. Keeps the priority of the process: on a busy
  * computer, the control plane must come first. `own delay` events show when a probe had to wait.
@@ -53,6 +50,8 @@ function startProbe(
   const { namespace, run } = plan;
   const connectionTimeouts = plan.connectionTimeouts ?? clientGoDefaults;
   const others = { ...options, everyMs: plan.othersEveryMs ?? options.everyMs };
+  const counterMs = Math.max(100, others.everyMs);
+  const podMs = 5 * counterMs;
   switch (probe) {
     case 'new connections':
       return newConnectionProbe(plan.api, options, emit);

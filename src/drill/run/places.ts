@@ -54,9 +54,8 @@ export interface ApplicationPlace {
   readonly dns: NonNullable<ProbePlan['dns']>;
 }
 
-/** For new connections. The other probes run half as often, to limit the load on small clusters. */
+/** For new connections. The other probes run less often, to limit the load on small clusters. */
 const everyMs = 50;
-const othersEveryMs = 100;
 const timeoutMs = 1000;
 /** More outside, so that a load balancer spreads them over all apiservers. */
 const watches = { outside: 4, onMachines: 1 };
@@ -79,6 +78,8 @@ export function placesOf(input: PlacesInput): Places {
   const observer = observedNode(cluster, plan);
   const nodePort = application && observer && `http://${observer.address}:${application.nodePort}/`;
   const applicationUrl = nodePort ?? input.url;
+  const small = cluster.lab !== undefined && input.cores < cluster.hosts.length;
+  const othersEveryMs = small ? 250 : 100;
   const base = {
     everyMs,
     othersEveryMs,
@@ -109,7 +110,7 @@ export function placesOf(input: PlacesInput): Places {
     ...(applicationUrl !== undefined && { applicationUrl }),
   };
   const [worker] = workers(cluster);
-  const clients = input.clientsOn ?? clientHosts(cluster, input.cores);
+  const clients = input.clientsOn ?? clientHosts(cluster, small);
   const machines = cluster.hosts.flatMap((host): readonly MachinePlace[] => {
     const client = clients.includes(host.name);
     const samples = samplesOn(cluster, host);
@@ -129,7 +130,7 @@ export function placesOf(input: PlacesInput): Places {
     return [{ host, probes, samples }];
   });
   const planned = [outsidePlan, ...machines.flatMap(({ probes }) => (probes === undefined ? [] : [probes]))].flatMap(({ from, probes }) =>
-    probes.map((probe) => ({ probe, from, ...paceOf(probe) })),
+    probes.map((probe) => ({ probe, from, ...paceOf(probe, othersEveryMs) })),
   );
   return { outside: outsidePlan, machines, planned };
 }
@@ -138,13 +139,12 @@ export function placesOf(input: PlacesInput): Places {
  * A worker and all control-plane nodes. In a lab with fewer cores than hosts only the worker: the clients would take the CPU time that the
  * cluster needs to recover.
  */
-function clientHosts(cluster: Cluster, cores: number): readonly string[] {
+function clientHosts(cluster: Cluster, small: boolean): readonly string[] {
   const [worker] = workers(cluster);
-  const small = cluster.lab !== undefined && cores < cluster.hosts.length;
   return [worker, ...(small && worker !== undefined ? [] : masters(cluster))].flatMap((host) => (host === undefined ? [] : [host.name]));
 }
 
-function paceOf(probe: ProbeKind): Pick<PlannedProbe, 'everyMs'> {
+function paceOf(probe: ProbeKind, othersEveryMs: number): Pick<PlannedProbe, 'everyMs'> {
   switch (probe) {
     case 'watch':
     case 'counter':

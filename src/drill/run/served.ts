@@ -21,7 +21,7 @@ interface Client {
   detail: string | undefined;
 }
 
-/** Required successes. A kubelet answers only twice a second. */
+/** Required successes. A kubelet answers at most twice a second. */
 const enough = 20;
 const enoughPods = 2;
 /** Required time without failures. */
