@@ -164,6 +164,7 @@ is_serving() {
   resumed || { echo "one of these units does not run: $services" && return 1; }
   [ -z "$member" ] || etcd_answers || { echo 'its member of etcd does not answer' && return 1; }
   [ -z "$apiserver" ] || apiserver_ready "$address" || { echo 'its apiserver is not ready' && return 1; }
+  [ -z "$vip" ] || ! grep -qsx -e -254 /run/trivet-vip/serves || { echo 'it may not hold the virtual IP yet' && return 1; }
   # kube-proxy counts as ready before it has written its rules.
   [ -z "$service" ] || none pod_logs kube-proxy || answers "$service" 2> /dev/null || { echo 'it does not reach Services' && return 1; }
 }
