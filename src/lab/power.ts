@@ -1,5 +1,6 @@
 /** Powers practice hosts off and on, and freezes them. */
 
+import { setTimeout as delay } from 'node:timers/promises';
 import type { Emit } from '../model/event.ts';
 import { Failure } from '../model/failure.ts';
 import { killHost } from './kill-host.ts';
@@ -36,6 +37,8 @@ export async function powerOff({ lab: name, machine, emit, signal, onActed }: Po
     await pullCable(name, host.name);
     onActed?.();
     emit({ kind: 'progress', task: 'power', message: `${host.name} is disconnected` });
+    // In a drill, ending its processes would take the cores from the others just while they take over.
+    if (onActed !== undefined) await Promise.allSettled([cgroups.freeze(id), delay(1500)]);
     const wasOn = (await cgroups.pids(id)).length > 0;
     const dead = await killHost(id, cgroups);
     await disconnectHost(name, host.name);
