@@ -8,7 +8,7 @@ import { type Lane, probedUntil } from '../../src/drill/judge/lanes.ts';
 import { seconds } from '../../src/drill/judge/reason.ts';
 import { readRecording } from '../../src/drill/recording/read-recording.ts';
 import { type Judged, judged } from '../../src/drill/report/judged.ts';
-import { headline } from '../../src/drill/report/summary.ts';
+import { headline, noticedFromMs } from '../../src/drill/report/summary.ts';
 import { loadResult, resultsDirectory } from './results.ts';
 import { environmentSchema } from './surroundings.ts';
 
@@ -70,9 +70,6 @@ export interface PowerCutWords {
   }) => string;
 }
 
-/** Shorter gaps are the usual interval of probes. */
-const noticedMs = 350;
-
 /** Markdown: the time line, the picture, and how it was measured. */
 export function powerCutProof(cut: PowerCut, words: PowerCutWords): string {
   const { on, drill } = cut;
@@ -104,13 +101,14 @@ function timeLine(cut: PowerCut, words: PowerCutWords): readonly string[] {
     ...(moved?.kind === 'vip' && moved.owner !== undefined ? [[moved.atMs, words.vipMoved(moved.owner)] as const] : []),
     ...requests.flatMap((probe) => {
       const gaps = clients.filter((lane) => lane.probe === probe).map((lane) => whileOff(lane, cut).gap);
+      const noticedMs = noticedFromMs(recording, probe);
       const longestMs = Math.max(0, ...gaps.map(({ gapMs }) => gapMs));
       const endMs = Math.max(...gaps.filter(({ gapMs }) => gapMs > noticedMs).map((gap) => gap.endMs ?? restoredMs));
       return longestMs > noticedMs ? [[endMs, words.again[probe](seconds(longestMs))] as const] : [];
     }),
     ...(application === undefined ? [] : [[cutMs + application.failedUntilMs, words.lastFailure] as const]),
     ...(application?.replicas?.backMs ? [[cutMs + application.replicas.backMs, words.replicasBack] as const] : []),
-    [restoredMs, words.restored(host, laterMs > noticedMs ? seconds(laterMs) : undefined)],
+    [restoredMs, words.restored(host, laterMs > noticedFromMs(recording, 'writes') ? seconds(laterMs) : undefined)],
     [healthyMs, words.healthy(verdict.writes.reduce((sum, { acknowledged }) => sum + acknowledged, 0))],
   ];
   const times = moments.map(([ms]) => `${ms > cutMs ? '+' : ''}${seconds(ms - cutMs)}`);

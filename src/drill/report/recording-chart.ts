@@ -10,6 +10,7 @@ import type { Verdict } from '../verdict.ts';
 import { type Chart, type ChartGap, type ChartLane, type ChartMark, type ChartState, compareLanes, type Tone } from './chart.ts';
 import { faultText } from './event-lines.ts';
 import type { Judged } from './judged.ts';
+import { noticedFromMs } from './summary.ts';
 import { encodeTrack, type TrackAttempt } from './track.ts';
 
 export function recordingChart({ recording, lanes, verdict }: Judged): Chart {
@@ -18,7 +19,7 @@ export function recordingChart({ recording, lanes, verdict }: Judged): Chart {
     title: recording.name,
     zeroMs: Math.round(verdict.fault.injectedMs ?? 0),
     endMs: Math.round(recording.endMs),
-    lanes: [...places].map(([title, clients]) => chartLane(title, clients, verdict)),
+    lanes: [...places].map(([title, clients]) => chartLane(title, clients, verdict, recording)),
     states: chartStates(recording),
     marks: recording.lines.flatMap(({ event }) => markOf(event) ?? []),
   };
@@ -30,7 +31,7 @@ export function markOf(event: Recording['lines'][number]['event']): ChartMark | 
   return { ms: Math.round(event.atMs), text: faultText(event), kind: event.state === 'injected' ? 'fault' : 'recovered' };
 }
 
-function chartLane(title: string, lanes: readonly Lane[], verdict: Verdict): ChartLane {
+function chartLane(title: string, lanes: readonly Lane[], verdict: Verdict, recording: Recording): ChartLane {
   const reasons: string[] = [];
   const numbers = new Map<string, number>();
   const numberOf = ({ event }: Attempt): number => {
@@ -57,7 +58,7 @@ function chartLane(title: string, lanes: readonly Lane[], verdict: Verdict): Cha
     tracks: lanes.map((lane) => encodeTrack(trackOf(lane, numberOf))),
     spans: probe === ownDelay,
     reasons,
-    gap: gapOf(worst, verdict),
+    gap: gapOf(worst, verdict, noticedFromMs(recording, probe)),
     bad: verdict.budgets.some(({ kept, reason }) => kept === 'missed' && reason?.text.startsWith(`${probe} from ${from}`) === true),
   };
 }
@@ -74,10 +75,7 @@ export function trackOf({ client, attempts }: Lane, numberOf: (attempt: Attempt)
     .toSorted((a, b) => a.at - b.at);
 }
 
-/** Shorter gaps are the usual interval of probes. */
-const shownMs = 200;
-
-function gapOf(worst: Verdict['gaps'][number] | undefined, { fault, gaps }: Verdict): ChartGap | undefined {
+function gapOf(worst: Verdict['gaps'][number] | undefined, { fault, gaps }: Verdict, shownMs: number): ChartGap | undefined {
   if (worst === undefined || worst.gapMs < shownMs || fault.injectedMs === undefined) return undefined;
   const untilMs = gaps.reduce((latest, { endMs }) => Math.max(latest, endMs ?? 0), 0);
   const fromMs = Math.round(worst.beginMs ?? 0);

@@ -5,6 +5,7 @@ import { type ChartState, compareLanes } from './chart.ts';
 import { columnsOf, failed, type Span, served } from './columns.ts';
 import type { Judged } from './judged.ts';
 import { chartStates, trackOf } from './recording-chart.ts';
+import { noticedFromMs } from './summary.ts';
 import { trackFrom } from './track.ts';
 
 const beforeMs = 1000;
@@ -72,7 +73,7 @@ function scale({ recording, lanes, verdict }: Judged, room: number): Scale {
   const zeroMs = verdict.fault.injectedMs;
   const firstMs = lanes.reduce((least, { attempts }) => Math.min(least, attempts[0]?.event.startedMs ?? 0), 0);
   const ends = verdict.gaps
-    .filter(({ gapMs, endMs }) => gapMs > 200 && (endMs ?? 0) > (zeroMs ?? 0))
+    .filter(({ probe, gapMs, endMs }) => gapMs > noticedFromMs(recording, probe) && (endMs ?? 0) > (zeroMs ?? 0))
     .map(({ endMs }) => endMs ?? recording.endMs);
   const fromMs = zeroMs === undefined ? firstMs : zeroMs - beforeMs;
   const toMs = zeroMs === undefined ? recording.endMs : Math.min(recording.endMs, Math.max(zeroMs + 3000, ...ends.map((ms) => ms + 1500)));

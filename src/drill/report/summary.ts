@@ -29,8 +29,8 @@ export function subjectOfFault({ recording: { header } }: Judged): string {
 }
 
 /** Shorter gaps are the usual interval of probes. */
-function noticedFromMs({ recording }: Judged): number {
-  const everyMs = recording.header.probes.find(({ probe }) => probe === 'new connections')?.everyMs ?? 0;
+export function noticedFromMs({ header }: Judged['recording'], probe: string): number {
+  const everyMs = header.probes.find((one) => one.probe === probe)?.everyMs ?? 0;
   return Math.max(200, 1.5 * everyMs);
 }
 
@@ -40,7 +40,7 @@ export function headline(one: Judged): string {
   // An inconclusive recording can prove an outage, but not its absence.
   const proves = result !== 'inconclusive';
   const connections = gaps.filter(({ probe }) => budgetName(probe) === 'new-connections').map(({ gapMs }) => gapMs);
-  const noticedMs = noticedFromMs(one);
+  const noticedMs = noticedFromMs(one.recording, 'new connections');
   const longestMs = Math.max(0, ...connections);
   const lost = writes.reduce((sum, write) => sum + write.lost.length, 0);
   const noticed = [
