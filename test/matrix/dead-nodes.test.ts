@@ -1,4 +1,4 @@
-/** How soon a dead node leaves Services, with both choices of nodeFailover; and that no living node is taken for dead: about 40 minutes. */
+/** How soon a dead node leaves Services, with both choices of nodeFailover; and that no living node is taken for dead: about 60 minutes. */
 
 import { setTimeout as delay } from 'node:timers/promises';
 import { expect, test } from 'vitest';
