@@ -20,6 +20,11 @@ describe('vipEvents', () => {
     ]);
   });
 
+  it('does not return the VIP to a dead host when its successor releases it', () => {
+    const events = vipEvents([machine('m1', 1000, 10), machine('m2', 9000, -10, 3000, -5000), machine('m3', 9000, -12, 5200)]);
+    expect(events.map(({ owner }) => owner)).toEqual(['m1', 'm2', undefined, 'm3']);
+  });
+
   it('reports no holder between a release and a takeover', () => {
     expect(vipEvents([machine('m1', 9000, 10, -1000), machine('m2', 9000, -10, 1500)])).toEqual([
       { kind: 'vip', atMs: 10, owner: 'm1' },

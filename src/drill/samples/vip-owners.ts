@@ -38,8 +38,8 @@ export function vipEvents(machines: readonly HostObservations[]): readonly VipEv
 function ownersAt(holdings: readonly Holding[], atMs: number): VipEvent {
   const begun = holdings.filter(({ fromMs, lostMs }) => fromMs <= atMs && atMs < lostMs).toSorted((a, b) => b.fromMs - a.fromMs);
   const certain = begun.filter(({ untilMs }) => atMs <= untilMs).map(({ machine }) => machine);
-  // The host that got it last and is not known to have lost it.
-  const owner = begun[0]?.machine;
+  // The host that got it last and is not known to have lost it. A silent one has lost it if another got it since.
+  const owner = begun.find((one) => !holdings.some(({ fromMs }) => Math.max(one.fromMs, one.untilMs) < fromMs && fromMs <= atMs))?.machine;
   const owners = [...new Set(certain)].toSorted();
   return { kind: 'vip', atMs, owner, ...(owners.length > 1 ? { owners } : {}) };
 }
