@@ -27,7 +27,7 @@ export function labPower(lab: string, { emit }: { readonly emit: Emit }): LabPow
       await arm({ lab, machine, power, seconds: limitSeconds }, signal);
       // Disarmed last, so that the armed process undoes the fault if this one is killed.
       const undo = async (undoSignal?: AbortSignal) => {
-        await powerOn({ lab, machine, emit, signal: undoSignal });
+        await powerOn({ lab, machine, emit, signal: undoSignal, aside: true });
         await cancelUndo(lab, machine);
       };
       let actedAtMs = monotonicMs();

@@ -21,6 +21,8 @@ export interface PowerInput {
   readonly signal?: AbortSignal | undefined;
   /** Called when the fault takes effect: the network is disconnected, or all processes are frozen. */
   readonly onActed?: () => void;
+  /** The host boots with a small share of the processors, as a real one takes none from the others. */
+  readonly aside?: boolean;
 }
 
 /**
@@ -38,7 +40,7 @@ export async function powerOff({ lab: name, machine, emit, signal, onActed }: Po
     onActed?.();
     emit({ kind: 'progress', task: 'power', message: `${host.name} is disconnected` });
     // In a drill, ending its processes would take the cores from the others just while they take over.
-    if (onActed !== undefined) await Promise.allSettled([cgroups.freeze(id), delay(1500)]);
+    if (onActed !== undefined) await Promise.allSettled([cgroups.freeze(id), cgroups.share(id, 'small'), delay(1500)]);
     const wasOn = (await cgroups.pids(id)).length > 0;
     const dead = await killHost(id, cgroups);
     await disconnectHost(name, host.name);
@@ -66,7 +68,7 @@ export async function freezeHost({ lab: name, machine, emit, signal, onActed }: 
 }
 
 /** Boots a host from its disk, or resumes a frozen one, and waits until it is reachable. Returns false if it was already on. */
-export async function powerOn({ lab: name, machine, emit, signal }: PowerInput): Promise<boolean> {
+export async function powerOn({ lab: name, machine, emit, signal, aside }: PowerInput): Promise<boolean> {
   requireRoot();
   const lab = await requireLab(name);
   const host = requireHost(lab, machine);
@@ -80,6 +82,7 @@ export async function powerOn({ lab: name, machine, emit, signal }: PowerInput):
       await claimLab(name);
       await ensureSwitch(name);
       await startHost(lab, host, cgroups);
+      if (aside) await cgroups.share(labHostId(name, host.name), 'small');
     }
     await waitForSsh(name, host, { deadlineSeconds: 600, signal });
     return !on;
