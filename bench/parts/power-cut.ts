@@ -134,7 +134,7 @@ export const englishPowerCut: PowerCutWords = {
   healthy: (writes) => `cluster healthy; none of ${writes} acknowledged writes lost`,
   picture: (text) => `The drill's page: ${text}`,
   measured: ({ date, scheme, hosts, on }) =>
-    `Recorded on ${date} by \`trivet drill run machine-power-off\`: ${hosts} practice hosts on one computer with ${on.cores} cores (${on.processor}), scheme \`${scheme}\`. [Judge the recording yourself](docs/drills.md#results).`,
+    `Recorded on ${date} by \`trivet drill run machine-power-off --application\`: ${hosts} practice hosts on one computer with ${on.cores} cores (${on.processor}), scheme \`${scheme}\`, \`nodeFailover: fast\`. [Judge the recording yourself](docs/drills.md#results).`,
 };
 
 export const chinesePowerCut: PowerCutWords = {
@@ -152,5 +152,5 @@ export const chinesePowerCut: PowerCutWords = {
   healthy: (writes) => `集群恢复健康；${writes} 次已确认的写入无一丢失`,
   picture: () => '故障演练的报告页面：断电前后各类请求是否成功',
   measured: ({ date, scheme, hosts, on }) =>
-    `${date} 由 \`trivet drill run machine-power-off\` 录制：${hosts} 台练习主机运行在同一台 ${on.cores} 核电脑（${on.processor}）上，方案为 \`${scheme}\`。您可以[自行核验录制数据](docs/drills.md#results)（英文）。`,
+    `${date} 由 \`trivet drill run machine-power-off --application\` 录制：${hosts} 台练习主机运行在同一台 ${on.cores} 核电脑（${on.processor}）上，方案为 \`${scheme}\`，\`nodeFailover: fast\`。您可以[自行核验录制数据](docs/drills.md#results)（英文）。`,
 };
