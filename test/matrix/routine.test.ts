@@ -1,4 +1,4 @@
-/** Reboots, maintenance, a planned power cut and defragmentation on a cluster that is in use, beside the documented commands: about 25 minutes. */
+/** Reboots, maintenance, a planned power cut and defragmentation on a cluster that is in use, beside the documented commands: about 40 minutes. */
 
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
