@@ -121,7 +121,7 @@ function timeLine(cut: PowerCut, words: PowerCutWords): readonly string[] {
 
 export const englishPowerCut: PowerCutWords = {
   cut: (host, heldVip) => `${host} loses power${heldVip ? '; it had the virtual IP' : ''}`,
-  lastFailure: 'the last request fails to an application with one of its two replicas there',
+  lastFailure: 'requests stop failing for an application that had one of two replicas there',
   replicasBack: 'it has two replicas again',
   firstError: 'a client sees the first error',
   vipMoved: (host) => `${host} takes over the virtual IP`,
