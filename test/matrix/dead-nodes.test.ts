@@ -1,4 +1,4 @@
-/** How soon a dead node leaves Services, with both choices of nodeFailover; and that no living node is taken for dead: about 60 minutes. */
+/** How soon a dead node leaves Services on a cluster in use, with both choices of nodeFailover; and that no living node is taken for dead: about 60 minutes. */
 
 import { setTimeout as delay } from 'node:timers/promises';
 import { expect, test } from 'vitest';
@@ -8,6 +8,7 @@ import { defaultKubernetesVersion } from '../../src/versions/versions.ts';
 import { expectNothingToChange, healthyStatus, outputOf, trivet } from '../lab/on-lab.ts';
 import { addonLab } from '../lab/parts/addon-lab.ts';
 import { drillFlags } from '../lab/parts/expect-drill.ts';
+import { fill } from '../lab/parts/in-use.ts';
 import { measuredLab } from '../lab/parts/measured-lab.ts';
 import { olderPatch } from '../lab/parts/two-patches.ts';
 
@@ -30,7 +31,7 @@ async function expectOthersReady(work: () => Promise<string[]>) {
   const since = async () =>
     (
       await kubectl(
-        `get nodes -o 'jsonpath={range .items[*]}{.metadata.name} {.status.conditions[?(@.type=="Ready")].lastTransitionTime}{"\\n"}{end}'`,
+        `get nodes -l kubernetes.io/os -o 'jsonpath={range .items[*]}{.metadata.name} {.status.conditions[?(@.type=="Ready")].lastTransitionTime}{"\\n"}{end}'`,
       )
     ).split('\n');
   await healthyStatus(file);
@@ -41,6 +42,7 @@ async function expectOthersReady(work: () => Promise<string[]>) {
 }
 
 async function measure(off: number) {
+  await fill(name);
   const revision = async () => ({
     at: Date.now(),
     count: Number(JSON.parse(await outputOf(name, 'm1', `${etcdctl} get none -w json`)).header.revision),
