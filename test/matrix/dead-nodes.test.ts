@@ -22,6 +22,8 @@ async function drill(...args: string[]) {
   const [row] = JSON.parse((await trivet(['drill', 'run', ...args, '-f', file, ...drillFlags])).stdout).drills;
   console.log(JSON.stringify(row));
   expect(row).toMatchObject({ writesLost: 0 });
+  // The aggregated API that is down keeps deleted namespaces, which must not pile up.
+  expect((await kubectl('get namespaces -l trivet.dev/drill -o name')).split('\n').length).toBeLessThanOrEqual(4);
   await healthyStatus(file);
   return row;
 }

@@ -2,6 +2,7 @@
 
 import type { KubernetesClient } from '../../kubernetes/client.ts';
 import { Failure, messageOf } from '../../model/failure.ts';
+import { apiIsDown, obstaclesOf } from '../run/namespace.ts';
 import { type ApiCalls, apiCalls } from './api-calls.ts';
 import { drillOf, uncordon } from './cordon.ts';
 import { applicationLabel, namespaceOf } from './objects.ts';
@@ -65,7 +66,9 @@ function removeNamespace(client: KubernetesClient, namespace: string, limits: Wa
     if (object === undefined) return undefined;
     if (!isGoing(object)) await api.remove(path);
     // A terminating namespace gets no new pods. Without a grace period, pods on a dead node are deleted too.
-    for (const pod of await api.list(`${path}/pods`)) {
+    const pods = await api.list(`${path}/pods`);
+    if (pods.length === 0 && obstaclesOf(object).includes(apiIsDown)) return undefined;
+    for (const pod of pods) {
       const name = nameOf(pod);
       if (name !== undefined) await api.remove(`${path}/pods/${name}`, { gracePeriodSeconds: 0 });
     }

@@ -1,6 +1,6 @@
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import type { JsonObject } from '../../model/cluster.ts';
-import { makeNamespace, removeNamespace } from './namespace.ts';
+import { makeNamespace, removeLeftovers, removeNamespace } from './namespace.ts';
 
 const signal = new AbortController().signal;
 
@@ -13,6 +13,7 @@ function fakeApi(left: readonly string[] = []) {
       created.set(`${path} ${object.kind} ${created.size}`, object);
       return { status: { token: `token of ${path.split('/').at(-2)}` } };
     },
+    update: vi.fn(async () => ({})),
     async delete(path: string) {
       deleted.push(path);
       return true;
@@ -48,4 +49,18 @@ it('makeNamespace: removes leftovers of killed drills; removeNamespace invalidat
   expect(deleted).toEqual([old, `${old}/serviceaccounts`]);
   await removeNamespace(client, 'trivet-drill-d1');
   expect(deleted).toContain('/api/v1/namespaces/trivet-drill-d1/serviceaccounts');
+});
+
+it('removeLeftovers: releases a namespace only if an API that is down is all that keeps it', async () => {
+  const held = (name: string, ...types: string[]) => ({
+    metadata: { name, deletionTimestamp: 'now' },
+    spec: { finalizers: ['example.com/audit', 'kubernetes'] },
+    status: { conditions: [...types.map((type) => ({ type, status: 'True' })), { type: 'NamespaceFinalizersRemaining', status: 'False' }] },
+  });
+  const down = 'NamespaceDeletionDiscoveryFailure';
+  const left = [held('empty', down), held('full', down, 'NamespaceContentRemaining'), held('new')];
+  const { client } = fakeApi();
+  await removeLeftovers({ ...client, list: async () => left }, signal);
+  const released = { ...left[0], spec: { finalizers: ['example.com/audit'] } };
+  expect(client.update.mock.calls).toEqual([['/api/v1/namespaces/empty/finalize', released, { signal }]]);
 });

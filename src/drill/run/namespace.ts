@@ -17,7 +17,7 @@ export interface ClientTokens {
   readonly onHosts: Secret;
 }
 
-type Api = Pick<KubernetesClient, 'list' | 'create' | 'delete'>;
+type Api = Pick<KubernetesClient, 'list' | 'create' | 'delete' | 'update'>;
 
 export interface NamespaceInput {
   readonly name: string;
@@ -50,10 +50,22 @@ export async function makeNamespace(client: Api, { name, run, seconds, signal }:
 /** Deletes the namespaces of all clients. The caller must hold the cluster's lock. */
 export async function removeLeftovers(client: Api, signal: AbortSignal): Promise<void> {
   for (const left of await client.list(`/api/v1/namespaces?labelSelector=${encodeURIComponent(label)}`, { signal })) {
-    const parsed = namespaceSchema.safeParse(left);
-    if (parsed.success && parsed.data.metadata.deletionTimestamp === undefined)
-      await removeNamespace(client, parsed.data.metadata.name, signal);
+    const { name, deletionTimestamp } = namespaceSchema.parse(left).metadata;
+    if (deletionTimestamp === undefined) await removeNamespace(client, name, signal);
+    else if (obstaclesOf(left).join() === apiIsDown) {
+      // Drills store nothing in such an API. If this fails, the next drill does it.
+      const finalizers = namespaceSchema.parse(left).spec?.finalizers?.filter((one) => one !== 'kubernetes') ?? [];
+      await client.update(`/api/v1/namespaces/${name}/finalize`, { ...left, spec: { finalizers } }, { signal }).catch(() => undefined);
+    }
   }
+}
+
+/** While an aggregated API is down, Kubernetes empties a deleted namespace, but keeps it and searches it again every minute. */
+export const apiIsDown = 'NamespaceDeletionDiscoveryFailure';
+
+/** The conditions that keep a deleted namespace. */
+export function obstaclesOf(namespace: JsonObject): readonly string[] {
+  return namespaceSchema.parse(namespace).status?.conditions?.flatMap(({ type, status }) => (status === 'True' ? [type] : [])) ?? [];
 }
 
 /** Kubernetes deletes the objects later; the accounts are deleted at once to invalidate their tokens. */
@@ -95,5 +107,9 @@ function identity(namespace: string, account: string, rules: readonly JsonObject
   ];
 }
 
-const namespaceSchema = z.object({ metadata: z.object({ name: z.string(), deletionTimestamp: z.string().optional() }) });
+const namespaceSchema = z.object({
+  metadata: z.object({ name: z.string(), deletionTimestamp: z.string().optional() }),
+  spec: z.object({ finalizers: z.array(z.string()).optional() }).optional(),
+  status: z.object({ conditions: z.array(z.object({ type: z.string(), status: z.string() })).optional() }).optional(),
+});
 const tokenSchema = z.object({ status: z.object({ token: z.string().min(1) }) });

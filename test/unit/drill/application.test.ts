@@ -52,6 +52,14 @@ describe('installApplication', loaded, () => {
     expect(of(cluster)).toEqual([]);
   });
 
+  it('remove waits for the pods, but not for an aggregated API that is down', async () => {
+    const cluster = simulatedCluster({ masters: 3, workers: 2 });
+    const application = await install(cluster);
+    Object.assign(cluster.faults, { namespaceStays: true, obstacle: 'NamespaceDeletionDiscoveryFailure' });
+    await application.remove();
+    expect(of(cluster)).toEqual([]);
+  });
+
   it('refuses if the image is missing on a node, unless the kubelet lists only the largest images', async () => {
     const cluster = simulatedCluster({ masters: 3, workers: 2 });
     const [worker1, worker2] = cluster.nodes.slice(3);

@@ -41,6 +41,8 @@ export interface SimulatedCluster {
     brokenImage?: string;
     /** The namespace is never deleted. */
     namespaceStays?: boolean;
+    /** The condition that says why. */
+    obstacle?: string;
     /** The disruption budget that forbids the eviction of this pod. */
     protectedPod?: string;
     /** Answers the next `times` matching requests like this. */
@@ -169,7 +171,9 @@ export function simulatedCluster({ masters, workers }: { readonly masters: numbe
         if (found === undefined) return 404;
         if (method === 'DELETE' && found.going) return 409;
         if (method === 'DELETE') found.going = true;
-        return { metadata: { name, ...(found.going ? { deletionTimestamp: 'now' } : {}) } };
+        const { obstacle }: SimulatedCluster['faults'] = cluster.faults;
+        const conditions = found.going && obstacle ? [{ type: obstacle, status: 'True' }] : [];
+        return { metadata: { name, ...(found.going ? { deletionTimestamp: 'now' } : {}) }, status: { conditions } };
       },
     ],
     [
