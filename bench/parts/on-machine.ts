@@ -32,7 +32,7 @@ export function masterNames(lab: Lab): readonly string[] {
 }
 
 /** Accesses the API through kubectl on a control-plane node, as the lab's network cannot be reached from here. */
-export function apiThrough(lab: Lab, machine: string): Pick<KubernetesClient, 'list' | 'create' | 'delete'> {
+export function apiThrough(lab: Lab, machine: string): Pick<KubernetesClient, 'list' | 'create' | 'update' | 'delete'> {
   const kubectl = async (verb: string, path: string, object?: unknown) => {
     const argv = [
       'kubectl',
@@ -48,6 +48,7 @@ export function apiThrough(lab: Lab, machine: string): Pick<KubernetesClient, 'l
   return {
     list: async (path) => (await kubectl('get', path)).items,
     create: (path, object) => kubectl('create', path, object),
+    update: (path, object) => kubectl('replace', path, object),
     delete: async (path) => (await kubectl('delete', path)) !== undefined,
   };
 }
