@@ -13,7 +13,6 @@ import { type Lab, requireHost } from '../../src/lab/lab-file.ts';
 import { labUp } from '../../src/lab/lab-up.ts';
 import { defaultKubernetesVersion } from '../../src/versions/versions.ts';
 import { emit, expectNothingToChange, healthyStatus, outputOf, quick, trivetOk, vipHolders } from './on-lab.ts';
-import { addonLab } from './parts/addon-lab.ts';
 import { anySizeSuite } from './parts/any-size-suite.ts';
 import { backupSuite } from './parts/backup-suite.ts';
 import { certsSuite } from './parts/certs-suite.ts';
@@ -56,8 +55,6 @@ async function createHosts(): Promise<Lab> {
   const os = ['bullseye', 'stripped', 'trixie', 'bookworm'];
   const made = await labUp({ name, shape: { masters: 3, workers: 1, etcd: 0, lb: 0, os, subnets: 2 }, bundle, emit });
   const document = parseDocument(await readFile(file, 'utf8'));
-  // Compiles Helm while no cluster needs the cores. The file names this bundle only when add-ons are tested.
-  if (!quick) await addonLab(name).bundle('--addon', 'monitoring', '--helm');
   document.setIn(['spec', 'kubernetes', 'version'], olderPatch);
   // More files that an interruption may leave incomplete. The README's cluster has the default.
   document.setIn(['spec', 'certificates'], 'copy');

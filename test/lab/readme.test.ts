@@ -37,8 +37,8 @@ beforeAll(async () => {
   const bundle = await testBundle();
   await labDown(lab, { emit });
   await labUp({ name: lab, shape: { masters, workers: 1, etcd: 0, lb: 0 }, bundle, emit });
-  // Compiles Helm while no cluster needs the cores.
-  if (quick) await addonLab(lab).bundle('--addon', 'monitoring', '--helm');
+  // Builds its images while no cluster needs the cores.
+  if (quick) await addonLab(lab).bundle('--addon', 'monitoring');
   // Simulates a new user's computer: an SSH key, kubectl, and a working directory.
   mkdirSync(join(home, '.ssh'), { mode: 0o700 });
   copyFileSync(labDirectories(lab).key, join(home, '.ssh', 'id_ed25519'));

@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'vitest';
 import { parse } from 'yaml';
-import { onHost, outputOf, quick, trivet, trivetOk } from '../on-lab.ts';
+import { onHost, outputOf, trivet, trivetOk } from '../on-lab.ts';
 import { addonLab, charts } from './addon-lab.ts';
 
 const definition = `apiVersion: apiextensions.k8s.io/v1
@@ -40,21 +40,17 @@ export function addonSuite(name: string, step: (what: string, work: () => Promis
     expect(await refusal(...add)).toMatch(/does not render.*set a password/);
     await run(...add, '--values', write('values.json', JSON.stringify({ password })));
     expect(await kubectl(`-n greeter get secret greeter -o 'jsonpath={.data.password}' | base64 -d`)).toBe(password);
-    if (!quick) {
-      write('values.json', JSON.stringify({ password, image: 'trivet.dev/hello:v2' }));
-      expect(await trivetOk('plan', '-f', file)).toContain('update the add-on greeter (change Deployment greeter)');
-      await run('up');
-      expect(await run('up')).toContain('nothing to change');
-    }
-    expect(JSON.parse(await helm('list -o json'))).toMatchObject([{ name: 'greeter', revision: quick ? '1' : '2', status: 'deployed' }]);
+    write('values.json', JSON.stringify({ password, image: 'trivet.dev/hello:v2' }));
+    expect(await trivetOk('plan', '-f', file)).toContain('update the add-on greeter (change Deployment greeter)');
+    await run('up');
+    expect(await run('up')).toContain('nothing to change');
+    expect(JSON.parse(await helm('list -o json'))).toMatchObject([{ name: 'greeter', revision: '2', status: 'deployed' }]);
     expect((await onHost(name, 'm1', 'grep -rls s3cr3t /var/log/trivet /var/lib/trivet /run/trivet')).stdout).toBe('');
     expect(await refusal('addon', 'remove', 'greeter')).toContain('PersistentVolumeClaim greeter/greeter');
     const { destroys } = JSON.parse(await run('addon', 'remove', 'greeter', '--delete-data', '-o', 'json'));
     expect(destroys).toContain('PersistentVolumeClaim greeter/greeter, with its data');
     expect([await helm('list -q'), await kubectl('-n greeter get deploy,secret -o name')]).toEqual(['', '']);
   });
-
-  if (quick) return;
 
   const own = (text: string) => ['addon', 'add', 'own', '--manifest', write('own.yaml', text)];
 

@@ -6,7 +6,6 @@ import { expect } from 'vitest';
 import { requireHost, requireLab } from '../../../src/lab/lab-file.ts';
 import { healthyStatus, outputOf, trivetOk } from '../on-lab.ts';
 import { addonLab, jobsOf } from './addon-lab.ts';
-import { addonSuite } from './addon-suite.ts';
 import { archivedNow, archiveOnWorker } from './past-suite.ts';
 
 export function anySizeSuite(name: string, step: (what: string, work: () => Promise<void>) => void): void {
@@ -43,15 +42,14 @@ export function anySizeSuite(name: string, step: (what: string, work: () => Prom
     expect(await get('node w1', '{.status.addresses[?(@.type=="InternalIP")].address}')).toBe(address);
   });
 
-  // test/matrix/addons.test.ts has the add-ons that must be compiled.
+  // test/matrix/addons.test.ts has charts, and the add-ons that must be compiled.
   step('addon add monitoring scrapes every host, and addon remove takes it away', async () => {
     const { length } = (await requireLab(name)).machines;
-    await bundle('--addon', 'monitoring', '--helm');
+    await bundle('--addon', 'monitoring');
     await run('addon', 'add', 'monitoring');
     await expectTargets('w1', jobsOf(length - 1, length));
     await run('addon', 'remove', 'monitoring');
     expect(await outputOf(name, 'w1', 'ls /var/lib/trivet-monitoring')).toContain('prometheus');
     expect(await get('daemonsets -n trivet-monitoring', '{.items[*].metadata.name}')).toBe('');
   });
-  addonSuite(name, step);
 }
