@@ -12,15 +12,27 @@ lease() {
     "$@" "$server/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases/$node" | grep -o '"renewTime":"[^"]*'
 }
 
-last='' own='' due=0
+# Its own times are whole milliseconds.
+renew() {
+  lease "$@" -X PATCH -H 'Content-Type: application/merge-patch+json' -d "{\"spec\":{\"renewTime\":\"$(date -u +%FT%T.%3N)000Z\"}}" > /dev/null
+}
+
+# Short attempts get past a frozen apiserver; a patient one beside them gets through if all are slow.
+failed() {
+  if ! passed "$due" && passed "$next"; then
+    next=$(deadline 4)
+    renew --max-time 10 &
+  fi
+  sleep 0.5
+}
+
+last='' due=0 next=0
 while :; do
-  seen=$(lease) || { sleep 0.5 && continue; }
-  if [ "$seen" = "$last" ] || [ "${seen##*\"}" = "$own" ]; then
+  seen=$(lease) || { failed && continue; }
+  if [ "$seen" = "$last" ] || [ -z "${seen##*000Z}" ]; then
     if ! passed "$due"; then
-      [ "${seen##*\"}" = "$own" ] || echo 'the kubelet is late; renewing its lease'
-      own=$(date -u +%FT%T.%6NZ) last=$seen
-      lease -X PATCH -H 'Content-Type: application/merge-patch+json' -d "{\"spec\":{\"renewTime\":\"$own\"}}" > /dev/null ||
-        { sleep 0.5 && continue; }
+      [ -z "${seen##*000Z}" ] || echo 'the kubelet is late; renewing its lease'
+      renew || { failed && continue; }
     fi
   elif [ -n "$last" ]; then
     due=$(deadline 120)
