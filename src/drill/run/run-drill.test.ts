@@ -166,6 +166,18 @@ describe('runDrill', () => {
     expect(idle.calls).not.toContain('rest m2');
   });
 
+  it('ends the clients within seconds if writes stall while an overloaded cluster recovers', async () => {
+    const problems = [...Array.from({ length: 10 }, () => ['m2: the apiserver is not ready (no answer)']), []];
+    const { lines } = (await run(fakeDrill())).judged.recording;
+    const [healedMs = 0] = lines.flatMap(({ event }) => (event.kind === 'fault' && event.state === 'healed' ? [event.atMs] : []));
+    const outcome = async (tasksPerCore: number) => {
+      const fake = fakeDrill({ problems: [...problems], tasksPerCore, diesAfterMs: healedMs + 7000 });
+      return [(await run(fake)).judged.verdict.result, fake.calls.includes('rest w1')];
+    };
+    expect(await outcome(20)).toEqual(['inconclusive', true]);
+    expect(await outcome(2)).toEqual(['fail', false]);
+  });
+
   it('injects no fault if clients are no longer served shortly before it', async () => {
     const fake = fakeDrill({ diesAfterMs: 6000, tasksPerCore: 20 });
     expect(await failed(fake)).toMatchObject({

@@ -3,7 +3,6 @@
 import type { ClusterStatus } from '../../health/cluster-status.ts';
 import { Failure } from '../../model/failure.ts';
 import type { Application } from '../application/exercise.ts';
-import { overloadText } from '../judge/overload.ts';
 import type { DrillContext } from './context.ts';
 import type { DrillFaults } from './drill-faults.ts';
 import { type DrillPlan, exerciseSeconds, servedWithinSeconds, writesAgainSeconds } from './plan-drill.ts';
@@ -15,6 +14,7 @@ const watchedMs = 6000;
 const afterMs = 3000;
 const healthyWithinSeconds = 300;
 const pollMs = 2000;
+const stalledMs = 4000;
 
 export interface SequenceInput {
   readonly plan: DrillPlan;
@@ -30,6 +30,7 @@ export async function runSequence(input: SequenceInput): Promise<void> {
   const watching = watchReplicas(input, end.signal);
   await sequence(input).finally(() => {
     end.abort();
+    input.run.restWhen(() => undefined);
     return watching;
   });
 }
@@ -56,7 +57,9 @@ async function sequence(input: SequenceInput): Promise<void> {
   if (unserved.length > 0) throw notServed(unserved, run.overload(quietSinceMs));
   let trouble: unknown;
   try {
+    const faultMs = run.clock.nowMs();
     await duringFault(input);
+    restIfStalled(run, faultMs);
   } catch (error) {
     trouble = error;
     if (plan.fault !== undefined) run.report('undoing the fault first; Ctrl-C cannot skip this');
@@ -156,12 +159,20 @@ async function untilHealthy(readStatus: DrillContext['readStatus'], run: Running
 }
 
 function restIfOverloaded(run: Running, healedMs: number): void {
-  const overload = run.resting() ? undefined : run.overload(healedMs);
+  const overload = run.overload(healedMs);
   if (overload === undefined) return;
   const nowMs = run.clock.nowMs();
   if (nowMs - healedMs < servedWithinSeconds * 1000 && run.served.notSince(healedMs, nowMs).length > 0) return;
-  run.record({ kind: 'warning', atMs: nowMs, message: `${overloadText(overload)}; stopped the clients, so that the cluster can recover` });
-  run.rest();
+  run.rest(overload);
+}
+
+/** Writes that work after the fault and then stall show a cluster that is falling behind. Nodes would soon miss their leases too. */
+function restIfStalled(run: Running, faultMs: number): void {
+  const recoveryMs = run.clock.nowMs();
+  run.restWhen(() => {
+    const writtenMs = run.served.writtenMs();
+    return writtenMs >= recoveryMs && run.clock.nowMs() - writtenMs > stalledMs ? run.overload(faultMs) : undefined;
+  });
 }
 
 async function tryStatus(readStatus: DrillContext['readStatus']): Promise<Pick<ClusterStatus, 'healthy' | 'problems'>> {

@@ -25,7 +25,9 @@ export interface Running {
   /** Returns the busiest host if it was overloaded since then, for at least 10 s. Victims may be busy because of the fault. */
   readonly overload: (sinceMs: number) => Overload | undefined;
   /** Ends the clients, to leave the hosts their CPU time. */
-  readonly rest: () => void;
+  readonly rest: (why: Overload) => void;
+  /** Does so as soon as `why` returns one, also while the drill waits for a host. */
+  readonly restWhen: (why: () => Overload | undefined) => void;
   readonly resting: () => boolean;
   /** Starts writing events to this file. */
   readonly open: (file: RecordingFile) => void;
@@ -59,6 +61,7 @@ export function running({
   const early: RecordedEvent[] = [];
   const loads: RecordedEvent[] = [];
   let resting = false;
+  let guard: (() => Overload | undefined) | undefined;
   let file: RecordingFile | undefined;
   let broken: unknown;
 
@@ -67,6 +70,8 @@ export function running({
     if (broken !== undefined) return;
     try {
       add(clients.news());
+      const why = guard?.();
+      if (why !== undefined) run.rest(why);
     } catch (error) {
       broken = error;
     }
@@ -87,7 +92,7 @@ export function running({
     if (broken !== undefined) throw broken;
   }
 
-  return {
+  const run: Running = {
     clock,
     signal,
     served,
@@ -122,9 +127,15 @@ export function running({
       const untilMs = clock.nowMs();
       return untilMs - sinceMs < overloadedForMs ? undefined : busiest(loads, { fromMs: sinceMs, untilMs });
     },
-    rest() {
+    rest(why) {
+      if (resting) return;
       resting = true;
+      const message = `${overloadText(why)}; stopped the clients, so that the cluster can recover`;
+      run.record({ kind: 'warning', atMs: clock.nowMs(), message });
       clients.rest();
+    },
+    restWhen(why) {
+      guard = why;
     },
     resting: () => resting,
     open(opened) {
@@ -133,6 +144,7 @@ export function running({
     },
     end: () => clearInterval(timer),
   };
+  return run;
 }
 
 /** Drills start only when all clients are served. */

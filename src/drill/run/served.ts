@@ -9,6 +9,8 @@ export interface Served {
   readonly notYet: () => readonly string[];
   /** Returns probes (default: of all) with a client that was not served since `sinceMs`, or that failed shortly before `nowMs`. */
   readonly notSince: (sinceMs: number, nowMs: number, probes?: readonly string[]) => readonly string[];
+  /** When the last acknowledged write began. */
+  readonly writtenMs: () => number;
 }
 
 interface Client {
@@ -54,6 +56,7 @@ export function servedClients(planned: readonly PlannedProbe[]): Served {
         client.detail = event.detail;
       }
     },
+    writtenMs: () => Math.max(...[...clients.values()].flatMap((client) => (client.planned.probe === 'writes' ? [client.servedMs] : []))),
     notYet() {
       return planned
         .filter((one) => clientsOf(one).reduce((sum, { served }) => sum + served, 0) < (one.probe === 'kubelet' ? enoughPods : enough))
