@@ -1,4 +1,4 @@
-/** How soon a dead node leaves Services on a cluster in use, with both choices of nodeFailover; and that no living node is taken for dead: about 60 minutes. */
+/** How soon a dead node leaves Services on a cluster in use, with both choices of nodeFailover; and that no living node is taken for dead: about 80 minutes. */
 
 import { setTimeout as delay } from 'node:timers/promises';
 import { expect, test } from 'vitest';
