@@ -18,7 +18,7 @@ export function freeSpace(directory: string): string {
   return `free some space (df -h ${directory}), or set XDG_CACHE_HOME to a larger disk; the next run continues`;
 }
 
-/** Returns standard output. Throws DISK_FULL, or BUNDLE_BUILD with the end of standard error if the program fails; the log has all output. */
+/** Returns standard output. Throws DISK_FULL, or BUNDLE_BUILD with the end of standard error if the program fails. */
 export async function runBuildTool(
   context: BuildContext,
   argv: readonly string[],

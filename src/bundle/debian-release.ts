@@ -18,28 +18,29 @@ export interface Apt {
 export async function debianRelease(context: BuildContext, directory: string, release: string, architecture: Architecture): Promise<Apt> {
   const remedy = 'check the log, the network and the mirror in /etc/apt, then run the same command again';
   const own = join(directory, 'apt.conf');
-  const settings = await runBuildTool(context, ['apt-config', 'dump', '--no-empty', '--format', '%F "%v";%n', 'Acquire'], { remedy });
+  // The addresses of proxies and mirrors may have passwords.
+  const query = (...argv: readonly string[]) => runBuildTool(context, argv, { remedy, isQuery: true });
+  const settings = await query('apt-config', 'dump', '--no-empty', '--format', '%F "%v";%n', 'Acquire');
+  const targets = await query('apt-get', 'indextargets', '--format', '$(LABEL) $(REPO_URI)', 'Created-By: Packages');
   for (const folder of ['etc/trusted.gpg.d', 'state/lists/partial', 'cache/archives/partial', 'log']) {
     await mkdir(join(directory, folder), { recursive: true });
   }
   await writeFile(join(directory, 'empty'), '');
   await writeDebianKeys(join(directory, 'etc/trusted.gpg.d/debian.gpg'));
-  await writeFile(join(directory, 'etc', 'sources.list'), sources(release, await mirrors(context, remedy)));
+  await writeFile(join(directory, 'etc', 'sources.list'), sources(release, mirrors(targets)));
   await writeFile(own, configuration(directory, architecture, settings));
   const run: Apt['run'] = ([program = '', ...rest], { status = join(directory, 'empty'), cwd = directory } = {}) =>
     runBuildTool(context, [program, '-o', `Dir::State::status=${status}`, ...rest], {
       cwd,
       env: { APT_CONFIG: own, LC_ALL: 'C', DEBIAN_FRONTEND: 'noninteractive' },
+      isQuery: program === 'apt-cache',
       remedy,
     });
   await run(['apt-get', 'update', '--error-on=any']);
   return { run };
 }
 
-async function mirrors(context: BuildContext, remedy: string): Promise<typeof defaultMirrors> {
-  const lines = await runBuildTool(context, ['apt-get', 'indextargets', '--format', '$(LABEL) $(REPO_URI)', 'Created-By: Packages'], {
-    remedy,
-  });
+function mirrors(lines: string): typeof defaultMirrors {
   const found = (label: string) => new RegExp(`^${label} (\\S+)$`, 'm').exec(lines)?.[1];
   return { main: found('Debian') ?? defaultMirrors.main, security: found('Debian-Security') ?? defaultMirrors.security };
 }

@@ -16,6 +16,8 @@ export interface LocalOptions {
   readonly signal?: AbortSignal;
   /** Standard output and standard error are appended to it. */
   readonly logFile?: string;
+  /** Standard output is data, which may be large or secret: it is not logged. */
+  readonly isQuery?: boolean;
   /** Called for each line of standard output and standard error. */
   readonly onLine?: (line: string) => void;
 }
@@ -36,7 +38,7 @@ export async function runLocal(argv: readonly string[], options: LocalOptions = 
   let partial = '';
   const take = (stream: 'stdout' | 'stderr') => (chunk: string) => {
     output[stream] += chunk;
-    log?.write(chunk);
+    if (stream === 'stderr' || !options.isQuery) log?.write(chunk);
     if (options.onLine === undefined) return;
     const lines = (partial + chunk).split('\n');
     partial = lines.pop() ?? '';

@@ -69,7 +69,7 @@ async function buildUnlessThere(directory: string, { emit, signal }: Context): P
   for (const path of [work, mounted, build, join(upper, 'etc/apt/apt.conf.d')]) await mkdir(path, { recursive: true });
   await writeFile(join(build, 'wanted'), `${kernelConfiguration.join('\n')}\n`);
   await writeFile(join(build, 'build'), buildScript);
-  await writeFile(join(upper, 'etc/apt/apt.conf.d/99box'), await howTheBoxReachesMirrors());
+  await writeFile(join(upper, 'etc/apt/apt.conf.d/99box'), await howTheBoxReachesMirrors(), { mode: 0o600 });
   await writeFile(join(upper, 'etc/resolv.conf'), await readFile('/etc/resolv.conf', 'utf8').catch(() => ''));
   await writeLayer(join(build, 'kernel/layer'));
   emit({ kind: 'progress', task: 'kernel', message: 'building the kernel for practice hosts with their own kernel', usualSeconds: 400 });
