@@ -129,6 +129,11 @@ describe('backup take', () => {
       'quotes and four spaces',
       (text: string) => stringify(parse(text), { indent: 4, defaultStringType: 'QUOTE_DOUBLE', defaultKeyType: 'PLAIN', lineWidth: 0 }),
     ],
+    ['flow style', (text: string) => stringify(parse(text), { collectionStyle: 'flow' })],
+    ['single quotes', (text: string) => stringify(parse(text), { defaultStringType: 'QUOTE_SINGLE', lineWidth: 0 })],
+    ['JSON on one line', (text: string) => JSON.stringify(parse(text))],
+    ['indented JSON', (text: string) => JSON.stringify(parse(text), undefined, 2)],
+    ['the value of the flag as an item', (text: string) => text.replace('config=', 'config\n    - ')],
     ['comments and CRLF', (text: string) => text.replace(/(enc|yaml)\n/g, '$1 # ours\r\n')],
   ])('finds the encryption configuration in a manifest with %s', async (_, rewrite) => {
     put('etc/kubernetes/manifests/kube-apiserver.yaml', rewrite(manifest.replace('ROOT', root)));

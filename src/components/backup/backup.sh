@@ -17,6 +17,11 @@ fail() {
   exit 1
 }
 
+# entries POD: prints each key or item of its manifest on a line, without quotes. Editors and other tools also write flow style and JSON.
+entries() {
+  sed -E "s/\r$//; s/(^| )#.*//; s/[][{}]|,([ \"']|$)/\n/g; s/[\"']//g" "$manifests/$1.yaml" | sed -E 's/^[[:space:]]*(- +)?//; s/ +$//; /^$/d'
+}
+
 # begin [image]: creates $work, and removes what killed runs left. With "image", prefers the programs of the member's image to the host's.
 begin() {
   mkdir -p "$directory"
@@ -27,7 +32,7 @@ begin() {
   trap end EXIT
   trap 'exit 143' HUP INT TERM PIPE
   mkdir "$work/content"
-  image=$(sed -n 's/^ *\(- \)\{0,1\}image: *//p' "$manifests/etcd.yaml" 2> /dev/null | tr -d "\"'" | head -n 1)
+  image=$(entries etcd 2> /dev/null | sed -n 's/^image: *//p' | head -n 1)
   if [ -n "$image" ] && { [ $# -gt 0 ] || ! command -v etcdutl > /dev/null || [ -z "$(processes etcd)" ]; }; then mount_image "$image" "$directory/image" || true; fi
   find_etcdctl
   for program in etcdctl etcdutl; do command -v "$program" > /dev/null || fail "$program is not installed on $host"; done
@@ -73,14 +78,13 @@ collect() {
   at=$(date -u +%FT%TZ)
   {
     for name in ca.crt ca.key sa.pub sa.key front-proxy-ca.crt front-proxy-ca.key etcd/ca.crt etcd/ca.key; do echo "$pki/$name"; done
-    # Upgrades, editors and other tools write the manifest in other layouts than kubeadm.
-    sed -nE "s/\r$//; s/ +(#.*)?$//; /hostPath:/,/ path: / s/^ *path: +[\"']?([^\"']*).*/\1/p" "$manifests/kube-apiserver.yaml" |
+    entries kube-apiserver | sed -n '/^hostPath:/,/^path:/ s/^path: *//p' |
       grep -vE "^(/etc/ssl|/etc/ca-certificates|/etc/pki|/usr|/var/log|$pki)(/|$)" |
       while read -r path; do find -L "$path" -type f -size -1024k; done
   } | while read -r path; do [ ! -f "$path" ] || echo "${path#/}"; done > "$work/list"
   grep -q "^${pki#/}/ca.crt$" "$work/list" || fail "$host has no $pki/ca.crt: it is not a complete control-plane node"
   ca_sha256=$(sha256sum < "$pki/ca.crt" | cut -c 1-64)
-  encryption=$(sed -nE "s/^ *- +[\"']?--encryption-provider-config=([^\"'[:space:]]*).*/\1/p" "$manifests/kube-apiserver.yaml")
+  encryption=$(entries kube-apiserver | sed -n '/^--encryption-provider-config$/N; s/^--encryption-provider-config[=[:space:]]//p' | tail -n 1)
   if [ -n "$encryption" ]; then
     grep -m 1 "/${encryption##*/}$" "$work/list" | sed 's/^/\//' > "$work/content/encryption"
     [ -s "$work/content/encryption" ] || fail "the apiserver's $encryption was not found on $host: without it, the Secrets in a backup are unreadable"
@@ -120,7 +124,7 @@ refuse_lost_data() {
 
 # The first file of a backup, so that it can be listed without reading the rest.
 manifest() {
-  kubernetes=$(sed -n 's/.*kube-apiserver:\(v[0-9][^ @"]*\).*/\1/p' "$manifests/kube-apiserver.yaml" | head -n 1)
+  kubernetes=$(entries kube-apiserver | sed -n 's/.*kube-apiserver:\(v[0-9][^ @]*\).*/\1/p' | head -n 1)
   printf '{"formatVersion":1,"name":"%s","cluster":"%s","host":"%s","at":"%s","reason":"%s","revision":%s,"keys":%s,"bytes":%s,"caSha256":"%s","kubernetesVersion":"%s","alarms":"%s"%s}\n' \
     "$1" "$cluster" "$host" "$at" "$2" "$revision" "$keys" "$(stat -c %s "$work/content/etcd.db")" \
     "$ca_sha256" "$kubernetes" "$alarms" "${3:+,\"disk\":$3}"
