@@ -82,24 +82,31 @@ check_endpoint() {
 shows_etcd() { case $1 in '' | 000 | 5??) return 1 ;; *) return 0 ;; esac; }
 has_etcd() { shows_etcd "$(check_endpoint "$1" readyz)"; }
 
-# Sets $serving to a peer whose endpoint serves, $healthy to one whose kubelet and etcd work as well, and $answering to any that answered.
+check_kubelet() {
+  kubelet=$(curl -s -o /dev/null -k --connect-timeout 0.5 --max-time 1 -w '%{http_code}' "https://$1:10250/healthz" 2> /dev/null)
+  [ "${kubelet:-000}" = 000 ] || alone=''
+}
+
+# Sets $serving to a peer whose endpoint serves, $healthy to one whose kubelet and etcd work as well, and $alone if no peer node answered.
 check_peers() {
-  serving='' healthy='' answering=''
+  alone=${peers:+$control_plane}
   for peer in $peers; do
     code=$(check_endpoint "$peer" "$ready")
-    [ "${code:-000}" = 000 ] || answering=$peer
+    [ "${code:-000}" = 000 ] || alone=''
     if serves "$code"; then serving=$peer; fi
     if [ "$bad" -gt 0 ]; then
       # Every apiserver that serves is better than none.
       [ -z "$serving" ] || return
       continue
     fi
-    kubelet=$(curl -s -o /dev/null -k --connect-timeout 0.5 --max-time 1 -w '%{http_code}' "https://$peer:10250/healthz" 2> /dev/null)
-    [ "${kubelet:-000}" = 000 ] || answering=$peer
+    check_kubelet "$peer"
     if serves "$code" && lives "$kubelet" && { [ -z "$etcd" ] || has_etcd "$peer"; }; then
       healthy=$peer
       return
     fi
+  done
+  for peer in $peers; do
+    if [ "$bad" -gt 0 ] && [ -n "$alone" ]; then check_kubelet "$peer"; fi
   done
 }
 
@@ -136,14 +143,16 @@ if can_ask_while; then lasting=$(requests); fi
 tick
 kubelet_seen=$now
 etcd_seen=$now
+worked=$now # like $etcd_seen, but it also ages while the endpoint does not serve
 while :; do
   # Peers first, this host last. When all hosts fail and recover together, the last check finds this host recovered, and the VIP stays.
-  serving='' healthy='' answering=''
+  serving='' healthy='' alone=''
   if [ -n "$doubt" ] && { [ $bad -eq 0 ] || [ "$decision" != -254 ]; }; then check_peers; fi
   set -- "$kubelet_seen" "$etcd_seen"
   # shellcheck disable=SC2046 # up to four words
   if [ -n "$lasting" ] && [ -z "$doubt" ] && [ "$decision" = 0 ]; then set -- $(ask_while all_well 6 "$lasting"); fi
   kubelet_seen=$1 etcd_seen=$2
+  [ -n "$doubt" ] || worked=$etcd_seen
   # shellcheck disable=SC2046 # two words
   case ${3:-} in
     here) set -- "$4" 200 ;;
@@ -167,11 +176,11 @@ while :; do
   if [ -z "$etcd" ]; then
     behind=''
   elif [ $bad -gt 0 ]; then
-    etcd_seen=$now
+    etcd_seen=$now with=$((with > 0))
   elif [ $with -lt 2 ] || [ $((round % 3)) -eq 0 ]; then
     if has_etcd "$address"; then
       with=$((with + 1))
-      etcd_seen=$now
+      etcd_seen=$now worked=$now
     else
       with=0
       tick
@@ -179,7 +188,12 @@ while :; do
     if [ $with -ge 2 ]; then behind=''; elif [ $with -eq 0 ] && [ $((now - etcd_seen)) -ge 400 ]; then behind=yes; fi
   fi
 
-  if [ $bad -ge 2 ]; then
+  failing=''
+  if [ $bad -gt 0 ] || { [ -n "$etcd" ] && [ $with -eq 0 ]; }; then failing=yes; fi
+  if [ -n "$failing" ] && [ -n "$alone" ] && { [ -n "$behind" ] || [ $((now - worked)) -ge 400 ]; }; then
+    behind=yes
+    decide -254 "the $what on $address has no etcd or does not serve, and no other control-plane node answers"
+  elif [ $bad -ge 2 ]; then
     if [ -n "$serving" ]; then
       decide -254 "the $what on $address does not serve (HTTP $here), and $serving does"
     elif [ "$decision" != -254 ]; then
@@ -196,8 +210,6 @@ while :; do
       : # etcd is back, here and perhaps everywhere, or the peers have not been checked yet: the next round decides.
     elif [ -n "$healthy" ]; then
       decide -254 "the $what on $address has no etcd, and $healthy is healthy"
-    elif [ -n "$peers" ] && [ -z "$answering" ]; then
-      decide -254 "the $what on $address has no etcd, and no other control-plane node answers"
     else
       decide -253 "the $what on $address has no etcd, but no other control-plane node is healthy"
     fi
@@ -208,7 +220,7 @@ while :; do
   fi
 
   doubt=''
-  if [ $bad -gt 0 ] || [ $silent -ge 100 ] || [ -n "$behind" ] || { [ -n "$etcd" ] && [ $with -eq 0 ]; }; then doubt=yes; fi
+  if [ -n "$failing$behind" ] || [ $silent -ge 100 ]; then doubt=yes; fi
   # Nothing answered at all: an apiserver that is gone does not return within a second.
   if [ "$what" = apiserver ] && [ $bad -eq 1 ] && [ "$here" = 000 ]; then sleep 0.1; else sleep 0.4; fi
 done

@@ -101,6 +101,23 @@ describe('vipWatch', () => {
     expect(values(events, 15)).toEqual(['-254', '0', '-254', '-253']);
   });
 
+  test.each([1.3, 2, 3, 30])('cut off, it releases the VIP for good, also if its apiserver is silent for %f s at a time', (period) => {
+    const cut = { ...answers('api', 'silent'), ...answers('kubelet', 'silent'), ...answers('etcd', 'silent') };
+    const turns = Array.from({ length: Math.floor(20 / period) }, (_, turn) => [
+      3 + (turn + 1) * period,
+      answers('api', turn % 2 === 0 ? '200' : 'silent', [own]),
+    ]);
+    const found = decisions({ 0: healthy, 3: cut, ...Object.fromEntries(turns), 25: healthy }, 31);
+    expect(found.findLast(({ seconds }) => seconds < 10)?.text).toBe('-254');
+    expect(found.filter(({ seconds }) => seconds >= 10).map(({ text, seconds }) => [text, seconds > 25])).toEqual([['0', true]]);
+  });
+
+  test('the first host of a new cluster keeps the VIP while its apiserver pauses', () => {
+    const off = { ...answers('api', 'refused', [peer, third]), ...answers('kubelet', 'refused', [peer, third]) };
+    const events = { 0: { ...healthy, ...off }, 8: answers('api', '500', [own]), 10: answers('api', '200', [own]) };
+    expect(values(events, 13)).toEqual(['-254', '0', '-253', '0']);
+  });
+
   test('without etcd it releases the VIP when no other host has sent anything for 5 s', () => {
     const events = { 0: { ...healthy, received: '4999' }, 3: answers('etcd', '500'), 10: { received: '5000' }, 12: { received: '70' } };
     expect(values(events, 15)).toEqual(['-254', '0', '-253', '-254', '-253']);
