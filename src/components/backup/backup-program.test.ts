@@ -142,6 +142,14 @@ describe('backup take', () => {
     expect([backup.encryption?.reveal(), backup.manifest.kubernetesVersion]).toEqual(['the encryption keys\n', 'v1.34.4']);
   });
 
+  test.each(['keys[1]', 'keys, old', '{site}-keys'])('finds it in a directory named %s', async (name) => {
+    put(`srv/${name}/config.yaml`, 'other keys');
+    const text = manifest.replace('ROOT/srv/enc', at(`srv/${name}`)).replaceAll('/etc/enc', `/etc/${name}`);
+    put('etc/kubernetes/manifests/kube-apiserver.yaml', text);
+    expect(run(['take', stamp(1), 'timer'])).toMatchObject({ status: 0, stderr: '' });
+    expect((await readBackup(fileOf(stamp(1)))).encryption?.reveal()).toBe('other keys');
+  });
+
   test('keeps a number of backups, and the newest one however old it is', () => {
     for (const day of [1, 2, 3, 4]) expect(run(['take', stamp(day), 'timer']).status).toBe(0);
     expect(names()).toEqual([2, 3, 4].map(stamp));

@@ -19,7 +19,10 @@ fail() {
 
 # entries POD: prints each key or item of its manifest on a line, without quotes. Editors and other tools also write flow style and JSON.
 entries() {
-  sed -E "s/\r$//; s/(^| )#.*//; s/[][{}]|,([ \"']|$)/\n/g; s/[\"']//g" "$manifests/$1.yaml" | sed -E 's/^[[:space:]]*(- +)?//; s/ +$//; /^$/d'
+  # In block style, brackets and commas belong to the path or flag.
+  block="^ *(path: +[\"']?\/|- +[\"']?--)([^][{}:]|\[[^]]*]|[{][^}]*[}])*$"
+  sed -E "s/\r$//; s/(^| )#.*//; s/, *$//; /$block/! s/[][{}]|,[ \"']/\n/g; s/[\"']//g" "$manifests/$1.yaml" |
+    sed -E 's/^[[:space:]]*(- +)?//; s/ +$//; /^$/d'
 }
 
 # begin [image]: creates $work, and removes what killed runs left. With "image", prefers the programs of the member's image to the host's.
