@@ -78,7 +78,11 @@ async function measured(work: () => Promise<Absences>): Promise<Work> {
     writeGap: noticed.gapMs.writes / 1000,
   };
 }
-const noFailure = { api: { failed: 0 }, writes: { failed: 0 }, application: { failed: 0 } };
+
+function expectNoFailure(work: unknown): void {
+  const { api, writes, application } = work as Work;
+  expect([api.failed, writes.failed, application.failed], 'failed connections, writes and requests to the application').toEqual([0, 0, 0]);
+}
 
 routineSuite(name, step);
 stopSuite(name, step);
@@ -97,7 +101,7 @@ step('all hosts reboot, and no request fails', async () => {
     return Object.fromEntries(hosts.map((host) => [host, [at(host, 'reboot/halt'), at(host, 'rebooted/save')]]));
   });
   expect((await boots()).filter((boot) => before.includes(boot))).toEqual([]);
-  expect(figures.reboot).toMatchObject(noFailure);
+  expectNoFailure(figures.reboot);
   await expectNothingToChange(file);
 });
 
@@ -146,7 +150,7 @@ step('a large etcd is defragmented, and no write fails', async () => {
   await healthyStatus(file);
   figures.defrag = await measured(() => run('etcd', 'defrag').then(() => ({})));
   figures.defragByHand = await measured(() => etcd('defrag --cluster').then(() => ({})));
-  expect(figures.defrag).toMatchObject(noFailure);
+  expectNoFailure(figures.defrag);
 });
 
 step('an etcd that is really full accepts writes again', async () => {

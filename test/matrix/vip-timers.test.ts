@@ -47,7 +47,7 @@ nft delete table inet loss`;
     );
     for (const [, dropped] of counts) expect(dropped).toBeGreaterThan(1000);
     Object.assign(figures, { minutes, failovers: counts.reduce((sum, [claims = 0]) => sum + claims, 0) });
-    expect(figures.failovers).toBe(0);
+    expect(figures.failovers, 'false failovers').toBe(0);
   },
   40 * 60_000,
 );

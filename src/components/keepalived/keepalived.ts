@@ -124,10 +124,13 @@ function noWatchSteps(host: Host): readonly Step[] {
   ];
 }
 
-/** 1–250, far enough apart that no two hosts start an election together: 45/256 of an advert interval each. */
+/**
+ * A backup waits three advert intervals and (256 − priority)/256 of a fourth. That share keeps two hosts from starting an election together.
+ * The first host needs one too: after two lost adverts, it is all the time by which the third may be late.
+ */
 export function priorityOf(among: readonly Host[], host: Host): number {
-  const step = Math.min(45, Math.floor(240 / among.length));
-  return 250 - step * among.indexOf(host);
+  const step = Math.min(45, Math.floor(200 / among.length));
+  return 210 - step * among.indexOf(host);
 }
 
 /** The host's interface for the VIP: the configured one, or the one in the VIP's subnet. */

@@ -250,9 +250,9 @@ echo 'flush ruleset' >> /etc/nftables.conf; systemctl enable nftables`,
   {
     group: 'keepalived',
     on: 'm3',
-    ...sed(keepalived, 's/priority [0-9]+/priority 205/'),
+    ...sed(keepalived, 's/priority [0-9]+/priority 165/'),
     check: 'keepalived',
-    says: /have the same priority 205/,
+    says: /have the same priority 165/,
   },
 
   // Services that stopped, and rules that are gone or in the way.
