@@ -152,7 +152,7 @@ while :; do
   # shellcheck disable=SC2046 # up to four words
   if [ -n "$lasting" ] && [ -z "$doubt" ] && [ "$decision" = 0 ]; then set -- $(ask_while all_well 6 "$lasting"); fi
   kubelet_seen=$1 etcd_seen=$2
-  [ -n "$doubt" ] || worked=$etcd_seen
+  if [ -n "$doubt" ]; then :; elif [ -n "$etcd" ]; then worked=$etcd_seen; else worked=$kubelet_seen; fi
   # shellcheck disable=SC2046 # two words
   case ${3:-} in
     here) set -- "$4" 200 ;;
@@ -175,6 +175,7 @@ while :; do
   round=$((round + 1))
   if [ -z "$etcd" ]; then
     behind=''
+    [ $bad -gt 0 ] || worked=$now
   elif [ $bad -gt 0 ]; then
     etcd_seen=$now with=$((with > 0))
   elif [ $with -lt 2 ] || [ $((round % 3)) -eq 0 ]; then

@@ -95,6 +95,13 @@ describe('vipWatch', () => {
     expect(values(events, 16)).toEqual(['-254', '0', '-253', '-254', '0']);
   });
 
+  test('the first host of a new cluster keeps the VIP while its nginx pauses', () => {
+    const off = { ...answers('api', 'refused', [peer, third]), ...answers('kubelet', 'refused', [peer, third]) };
+    const events = { 0: { ...healthy, ...off, balancer: '200' }, 8: { balancer: 'refused' }, 10: { balancer: '200' } };
+    const kind: Kind = { what: 'balancer', socket: '/run/alive.sock', onMaster: true };
+    expect(decisions(events, 13, own, kind).map(({ text }) => text)).toEqual(['-254', '0', '-253', '0']);
+  });
+
   test('without etcd it releases the VIP when no other control-plane node answers', () => {
     const off = { ...answers('api', 'refused', [peer, third]), ...answers('kubelet', 'refused', [peer, third]) };
     const events = { 0: { ...healthy, ...off }, 4: answers('etcd', '500', [own]), 12: answers('kubelet', '403', [peer]) };
