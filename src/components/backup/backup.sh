@@ -2,27 +2,18 @@
 # Backs up etcd and the keys that a restore needs. Rehearses each backup: restores it into a scratch etcd and counts its keys.
 # Usage: backup take NAME REASON | timer | check | rehearse FILE
 #        backup inspect DATA [COMMAND…] | recover DATA | pack NAME REASON DISK, for a member without a quorum
-# uses: deadline.sh processes.sh backup/scratch-etcd.sh backup/recover-disk.sh backup/backup-space.sh
+# uses: deadline.sh processes.sh static-pod.sh backup/scratch-etcd.sh backup/recover-disk.sh backup/backup-space.sh
 set -eu
 : "${cluster:?}" "${host:?}" "${directory:?of the backups}" "${keep:?number of backups}" "${keep_days:?}"
 : "${endpoints:?client URLs of etcd}" "${ca:?}" "${cert:?}" "${key:?}"
 : "${copy_to?directory for encrypted copies, or empty}" "${recipient?certificate to encrypt them for, or empty}"
 export LC_ALL=C
 umask 077
-manifests=/etc/kubernetes/manifests
 pki=/etc/kubernetes/pki
 
 fail() {
   echo "$*" >&2
   exit 1
-}
-
-# entries POD: prints each key or item of its manifest on a line, without quotes. Editors and other tools also write flow style and JSON.
-entries() {
-  # In block style, brackets and commas belong to the path or flag.
-  block="^ *(path: +[\"']?\/|- +[\"']?--)([^][{}:]|\[[^]]*]|[{][^}]*[}])*$"
-  sed -E "s/\r$//; s/(^| )#.*//; s/, *$//; /$block/! s/[][{}]|,[ \"']/\n/g; s/[\"']//g" "$manifests/$1.yaml" |
-    sed -E 's/^[[:space:]]*(- +)?//; s/ +$//; /^$/d'
 }
 
 # begin [image]: creates $work, and removes what killed runs left. With "image", prefers the programs of the member's image to the host's.
@@ -87,7 +78,7 @@ collect() {
   } | while read -r path; do [ ! -f "$path" ] || echo "${path#/}"; done > "$work/list"
   grep -q "^${pki#/}/ca.crt$" "$work/list" || fail "$host has no $pki/ca.crt: it is not a complete control-plane node"
   ca_sha256=$(sha256sum < "$pki/ca.crt" | cut -c 1-64)
-  encryption=$(entries kube-apiserver | sed -n '/^--encryption-provider-config$/N; s/^--encryption-provider-config[=[:space:]]//p' | tail -n 1)
+  encryption=$(flag_of kube-apiserver encryption-provider-config)
   if [ -n "$encryption" ]; then
     grep -m 1 "/${encryption##*/}$" "$work/list" | sed 's/^/\//' > "$work/content/encryption"
     [ -s "$work/content/encryption" ] || fail "the apiserver's $encryption was not found on $host: without it, the Secrets in a backup are unreadable"

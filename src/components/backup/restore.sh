@@ -1,7 +1,7 @@
 #!/bin/sh
 # Rebuilds the control plane's data on this host from a backup. All hosts run each verb before any host runs the next one.
 # Usage: restore prepare FILE | restore stop | restore switch | restore disarm | restore found FILE
-# uses: nft-key.sh deadline.sh backup/scratch-etcd.sh
+# uses: nft-key.sh deadline.sh static-pod.sh backup/scratch-etcd.sh
 set -eu
 : "${id:?of this restore}" "${directory:?of the backups}" "${name:?of this host}"
 : "${data?directory of etcd, or empty}" "${owner?}" "${peer_url?}" "${pki?of etcd}" "${members?name=URL,…}" "${bump:?added to the revision}"
@@ -95,7 +95,7 @@ replace_encryption() {
   path=$(cat "$state/content/encryption")
   tar -xOf "$state/content/files.tar" "${path#/}" > "$state/encryption"
   # trivet keeps each version of a file in a directory of its own: the apiserver mounts the present one.
-  mounted=$(sed -n 's/^ *path: //p' /etc/kubernetes/manifests/kube-apiserver.yaml 2> /dev/null | grep -m 1 "^/etc/kubernetes/files/.*/${path##*/}\$") || true
+  mounted=$(entries kube-apiserver 2> /dev/null | sed -n 's/^path: *//p' | grep -m 1 "^/etc/kubernetes/files/.*/${path##*/}\$") || true
   path=${mounted:-$path}
   if [ -e "$path" ]; then
     if cmp -s "$state/encryption" "$path"; then return 0; fi

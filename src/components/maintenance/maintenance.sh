@@ -1,6 +1,6 @@
 #!/bin/sh
 # maintenance.sh VERB [ARGUMENT...]: takes this host out of service, and back. Each verb is a function below, and may be repeated.
-# uses: apiserver-ready.sh upgrade/restarts.sh users-environment.sh
+# uses: apiserver-ready.sh static-pod.sh upgrade/restarts.sh users-environment.sh
 set -u
 : "${record:?}" "${address:?of this host}" "${services?units that it runs for the cluster}" "${holds:?paths of drop-ins}"
 : "${apiserver?shared, only, or empty}" "${member?address of its etcd member, or empty}" "${run?identifies a reboot}"
@@ -171,7 +171,7 @@ is_serving() {
 
 # defragment SUCCESSOR aside|serving MARKER BYTES: the member answers nothing meanwhile. It writes a copy of its data, and crashes on a full disk.
 defragment() {
-  data=$(sed -n 's/^ *- --data-dir=//p' /etc/kubernetes/manifests/etcd.yaml 2> /dev/null)
+  data=$(flag_of etcd data-dir 2> /dev/null)
   data=${data:-/var/lib/trivet-etcd}
   lacking=$(($4 / 800000 + 64 - $(df --output=avail -B 1000000 "$data" | tail -n 1)))
   [ $lacking -le 0 ] || { echo "free $lacking MB in $data first: the member needs room for a copy of its data" && return 1; }

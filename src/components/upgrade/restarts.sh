@@ -1,6 +1,6 @@
 #!/bin/sh
 # Functions for the programs that restart components of the control plane.
-# uses: deadline.sh processes.sh
+# uses: deadline.sh processes.sh static-pod.sh
 proc=${proc:-/proc}
 
 # runs UNIT LINK: whether its process has the program that the link names.
@@ -21,7 +21,7 @@ have_ended() { for process in $ending; do [ ! -e "$proc/$process" ] || return 1;
 
 # start_seconds SECONDS: these, and 100 for each GB of the etcd on this host, which reads all of it when it starts. At most 600 more.
 start_seconds() (
-  stacked=$(sed -n 's/^ *- --data-dir=//p' "${manifests:-/etc/kubernetes/manifests}/etcd.yaml" 2> /dev/null)
+  stacked=$(flag_of etcd data-dir 2> /dev/null)
   bytes=$(stat -c %s "${stacked:-/var/lib/trivet-etcd}/member/snap/db" 2> /dev/null) || bytes=0
   echo $(($1 + (bytes > 6000000000 ? 600 : bytes / 10000000)))
 )
