@@ -175,6 +175,8 @@ defragment() {
   data=${data:-/var/lib/trivet-etcd}
   lacking=$(($4 / 800000 + 64 - $(df --output=avail -B 1000000 "$data" | tail -n 1)))
   [ $lacking -le 0 ] || { echo "free $lacking MB in $data first: the member needs room for a copy of its data" && return 1; }
+  # What is not in memory, etcd would read page by page during its pause.
+  cat "$data/member/snap/db" > /dev/null 2>&1
   trap 'resume; exit 143' HUP INT TERM
   if [ "$2" = aside ]; then step_aside "$1"; else hand_over "$1"; fi
   etcd_ctl --command-timeout=30m defrag && touch "$3"
