@@ -1,7 +1,7 @@
 /** Reboots, maintenance, a planned power cut and defragmentation on a cluster that is in use, beside the documented commands: about 40 minutes. */
 
 import { readFileSync } from 'node:fs';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { etcdctl } from '../../bench/parts/cluster-state.ts';
 import { routineSchema, type Work } from '../../bench/parts/routine-results.ts';
 import { monotonicMs } from '../../src/drill/probes/monotonic.ts';
@@ -145,7 +145,19 @@ const put = (count: number, key: string) =>
     900,
   );
 
+/** Some virtual machines drop idle pages. Each periodic compaction then reads three databases from the one disk, and stalls all members. */
+async function keepDatabasesInMemory(): Promise<void> {
+  const reader = 'while sleep 15; do cat /var/lib/etcd/member/snap/db > /dev/null; done';
+  for (const host of hosts.slice(1)) {
+    await outputOf(name, host, `systemd-run --collect --unit=read-etcd -p RuntimeMaxSec=30m sh -c '${reader}'`);
+    onTestFinished(async () => {
+      await onHost(name, host, 'systemctl stop read-etcd');
+    });
+  }
+}
+
 step('a large etcd is defragmented, and no write fails', async () => {
+  await keepDatabasesInMemory();
   expect((await put(600, '/large/$i')).code).toBe(0);
   await healthyStatus(file);
   figures.defrag = await measured(() => run('etcd', 'defrag').then(() => ({})));
