@@ -125,8 +125,8 @@ function noWatchSteps(host: Host): readonly Step[] {
 }
 
 /**
- * A backup waits three advert intervals and (256 − priority)/256 of a fourth. That share keeps two hosts from starting an election together.
- * The first host needs one too: after two lost adverts, it is all the time by which the third may be late.
+ * A standby host waits three advert intervals plus (256 − priority)/256 of one. This margin keeps two hosts from claiming the VIP together.
+ * The first host needs a margin too: otherwise two lost adverts and a slightly late third would move the VIP.
  */
 export function priorityOf(among: readonly Host[], host: Host): number {
   const step = Math.min(45, Math.floor(200 / among.length));
