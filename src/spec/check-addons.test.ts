@@ -52,6 +52,19 @@ test.each([
   expect(withoutAddon(added, 'no')).toBe(text);
 });
 
+test('values merge the maps of other add-ons', () => {
+  const list = '[{name: a, chart: a, values: &v {b: no}}, {name: b, chart: a, values: {<<: *v, c: 1}}, {name: c, chart: a, values: *v}]';
+  expect(sampleResult(withList(list))).toMatchObject({
+    spec: { addons: [{ values: { b: false } }, { values: { b: false, c: 1 } }, { values: { b: false } }] },
+  });
+});
+
+test.each(['false', 'anchor', '[1]', '~'])('values that merge %s are refused with their place', (merged) => {
+  expect(sampleResult(withList(`[{name: a, chart: a, values: {b: {<<: ${merged}}}}]`))).toMatchObject({
+    problems: [{ path: 'spec.addons[0].values', message: expect.stringContaining('merge key') }],
+  });
+});
+
 test('values mean what they mean to Helm', () => {
   expect(sampleResult(withList('[{name: a, chart: a, values: {b: no, c: 0644, d: "no"}}]'))).toMatchObject({
     spec: { addons: [{ values: { b: false, c: 420, d: 'no' } }] },

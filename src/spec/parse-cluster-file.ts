@@ -1,11 +1,11 @@
 /** The text of a cluster file → ClusterSpec, or all problems with line and column. */
 
 import { homedir } from 'node:os';
-import { LineCounter, parseAllDocuments } from 'yaml';
+import { isNode, LineCounter, parseAllDocuments } from 'yaml';
 import type { ClusterSpec } from '../model/cluster.ts';
 import { asKubectlReads } from '../model/yaml-style.ts';
 import type { SshDefaults } from './cluster-spec.ts';
-import { formatPath } from './finding.ts';
+import { formatPath, type Path } from './finding.ts';
 import { type Problem, type SpecResult, withoutPasswords } from './problem.ts';
 import { readYaml, type Span } from './read-yaml.ts';
 import { isAnsibleInventory, otherTool } from './unsupported.ts';
@@ -66,22 +66,35 @@ export function parseClusterFile(text: string, options: ParseOptions): SpecResul
       ...(code === undefined ? {} : { code }),
     });
   }
-  if (spec !== undefined && problems.length === 0) return { kind: 'ok', spec: withHelmValues(spec, text), warnings };
+  if (spec !== undefined && problems.length === 0) {
+    const whole = withHelmValues(spec, text, (path) => {
+      const message = 'a merge key (<<) in here has no map to merge';
+      // Without the line: it may have a secret.
+      const { source: _, ...problem } = toProblem(document.locate(path, 'key'), formatPath(path), message, '<<: *anchor');
+      problems.push(problem);
+    });
+    if (problems.length === 0) return { kind: 'ok', spec: whole, warnings };
+  }
   return { kind: 'problems', problems: problems.toSorted((a, b) => a.line - b.line || a.column - b.column) };
 }
 
 /** Values are pasted from files for Helm, to which `no` is false and 0644 is octal. */
-function withHelmValues(spec: ClusterSpec, text: string): ClusterSpec {
+function withHelmValues(spec: ClusterSpec, text: string, refuse: (path: Path) => void): ClusterSpec {
   if (!spec.addons?.some(({ values }) => values)) return spec;
-  const data = parseAllDocuments(text, asKubectlReads)
-    .map((document) => document.toJS({ maxAliasCount: -1 }))
-    .find(Boolean);
-  return {
-    ...spec,
-    addons: spec.addons.map((addon, index) =>
-      addon.values ? { ...addon, values: data?.spec?.addons?.[index]?.values ?? addon.values } : addon,
-    ),
-  };
+  const document = parseAllDocuments(text, asKubectlReads).find((each) => each.has('spec'));
+  const addons = spec.addons.map((addon, index) => {
+    const path = ['spec', 'addons', index, 'values'];
+    const node = document?.getIn(path, true);
+    if (!addon.values || document === undefined || !isNode(node)) return addon;
+    try {
+      return { ...addon, values: node.toJS(document, { maxAliasCount: -1 }) };
+    } catch {
+      // Everything but merge keys has been read once already.
+      refuse(path);
+      return addon;
+    }
+  });
+  return { ...spec, addons };
 }
 
 /** Converts offsets into problems with line, column and the text of the line. */
