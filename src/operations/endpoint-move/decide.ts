@@ -93,8 +93,11 @@ async function refuseProblems(
   ahead: readonly EndpointLayout[],
   read: ReadFact,
 ): Promise<void> {
+  // First and alone: an apiserver has 2 s to answer, and the other checks load it and its host.
+  const health = await healthProblems(cluster, move, read);
   const found = await Promise.all([
-    ...[healthProblems, moveProblems, clientProblems].map((check) => check(cluster, move, read)),
+    health,
+    ...[moveProblems, clientProblems].map((check) => check(cluster, move, read)),
     ...ahead.map((to) => moveProblems({ ...cluster, ...to }, { ...move, to }, read)),
   ]);
   warn(emit, found.flat());
