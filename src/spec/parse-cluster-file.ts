@@ -68,8 +68,8 @@ export function parseClusterFile(text: string, options: ParseOptions): SpecResul
   }
   if (spec !== undefined && problems.length === 0) {
     const whole = withHelmValues(spec, text, (path) => {
-      const message = 'a merge key (<<) in here has no map to merge';
-      // Without the line: it may have a secret.
+      const message = 'a merge key (<<) in these values must refer to a map';
+      // The line is not shown: it may contain a secret.
       const { source: _, ...problem } = toProblem(document.locate(path, 'key'), formatPath(path), message, '<<: *anchor');
       problems.push(problem);
     });
@@ -89,7 +89,7 @@ function withHelmValues(spec: ClusterSpec, text: string, refuse: (path: Path) =>
     try {
       return { ...addon, values: node.toJS(document, { maxAliasCount: -1 }) };
     } catch {
-      // Everything but merge keys has been read once already.
+      // Only a merge key can fail here: readYaml() has checked the rest.
       refuse(path);
       return addon;
     }
