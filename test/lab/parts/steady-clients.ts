@@ -66,7 +66,7 @@ export interface SteadyClients {
 const usualNamespace = 'steady-clients';
 const admin = 'kubectl --kubeconfig /etc/kubernetes/admin.conf';
 /** Answers that take longer are not failures on a busy computer: the next attempt does not wait for them. */
-const pace = { everyMs: 100, othersEveryMs: 200, timeoutMs: 5000, maximumSeconds: 3600, run: 'steady' };
+const pace = { everyMs: 100, othersEveryMs: 200, timeoutMs: 5000, maximumSeconds: 4 * 3600, run: 'steady' };
 
 export interface SteadyOptions {
   /** Default: that of the variant. */
@@ -154,6 +154,9 @@ export async function startSteadyClients(lab: Lab, variant: Variant, options: St
           ownDelayMs: Math.round(Math.max(0, ...delays.map(({ startedMs, endedMs }) => endedMs - startedMs))),
         });
       }
+      // Otherwise "no request failed" would hold for clients that have ended.
+      const silent = names.filter((client) => noticed.at(-1)?.requests[client].requests === 0);
+      if (silent.length > 0) throw new Error(`${operation}: no requests from ${silent.join(', ')}`);
     },
     stop,
   };
