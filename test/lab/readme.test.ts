@@ -10,6 +10,8 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { parse, parseDocument, stringify } from 'yaml';
 import { labDirectories } from '../../src/lab/lab-directories.ts';
 import { labDown } from '../../src/lab/lab-down.ts';
+import type { Lab } from '../../src/lab/lab-file.ts';
+import { labNetwork } from '../../src/lab/lab-plan.ts';
 import { labUp } from '../../src/lab/lab-up.ts';
 import { runInLab } from '../../src/lab/run-in-lab.ts';
 import { cacheDirectory, stateDirectory } from '../../src/local/directories.ts';
@@ -17,26 +19,34 @@ import { packageRoot } from '../../src/local/package-root.ts';
 import type { RunResult } from '../../src/model/connection.ts';
 import { onReadmeCluster } from '../parts/help-examples.ts';
 import { readmeCommands } from '../parts/readme-commands.ts';
-import { emit, quick, testBundle, until } from './on-lab.ts';
+import { emit, expectNothingToChange, healthyStatus, quick, testBundle, until, vipHolders } from './on-lab.ts';
 import { addonLab } from './parts/addon-lab.ts';
 import { anySizeSuite } from './parts/any-size-suite.ts';
 import { foundByDiscovery } from './parts/care-discovery.ts';
 import { careAsStaticPod } from './parts/care-static-pod.ts';
+import { certsSuite } from './parts/certs-suite.ts';
 import { endLabAfterAll } from './parts/end-lab.ts';
 import { drillFlags, expectDrill } from './parts/expect-drill.ts';
 import { fill, harmingNothing } from './parts/in-use.ts';
+import { killInPhase } from './parts/kill-often.ts';
+import { expectOldNftToRead } from './parts/old-nft.ts';
 import { stopSuite } from './parts/routine-suite.ts';
+import { olderPatch, patchUpgradeSuite, twoPatches } from './parts/two-patches.ts';
+import { underClients } from './parts/under-clients.ts';
 
 const lab = 'readmetest';
 const masters = quick ? 1 : 3;
 const home = mkdtempSync(join(tmpdir(), 'trivet-readme-'));
 const file = join(home, 'cluster.yaml');
 const labFile = labDirectories(lab).clusterFile;
+let hosts: Lab;
 
 beforeAll(async () => {
   const bundle = await testBundle();
+  // up finds it in the cache.
+  if (quick) await twoPatches();
   await labDown(lab, { emit });
-  await labUp({ name: lab, shape: { masters, workers: 1, etcd: 0, lb: 0 }, bundle, emit });
+  hosts = (await labUp({ name: lab, shape: { masters, workers: 1, etcd: 0, lb: 0 }, bundle, emit })).lab;
   // Builds its images while no cluster needs the cores.
   if (quick) await addonLab(lab).bundle('--addon', 'monitoring');
   // Simulates a new user's computer: an SSH key, kubectl, and a working directory.
@@ -115,11 +125,32 @@ function testChanges(): void {
     beforeAll(async () => {
       writeFileSync(labFile, withSpec({ lab, ssh: read(labFile).spec.ssh }));
       await fill(lab);
-      return () => writeFileSync(file, withSpec({ hosts: read(labFile).spec.hosts }));
+      return () => writeFileSync(file, withSpec({ ...read(labFile).spec, lab: undefined, ssh: read(file).spec.ssh }));
     });
+    test('the nft of Debian 11 and 12 reads the rules of trivet care', () => expectOldNftToRead(lab, ['w1']));
     anySizeSuite(lab, step);
     stopSuite(lab, step);
+    underClients(lab, () => {
+      patchUpgradeSuite(lab, step);
+      step('endpoint move is killed and rolled back; then it changes the scheme, and the old endpoint is retired', moveToVip);
+      certsSuite({ step, cluster: () => ({ lab: hosts, file: labFile }), quick });
+    });
   });
+}
+
+/** test/matrix/endpoint-move.test.ts has the long version. */
+async function moveToVip(): Promise<void> {
+  const { run } = addonLab(lab);
+  const move = ['endpoint', 'move', '--to', 'vip-on-masters', '--vip', labNetwork.vip];
+  await killInPhase(lab, [...move, '-f', labFile], 'endpoint', () => 0);
+  await run('endpoint', 'rollback', '--unused-for', '5');
+  expect(await healthyStatus(labFile)).toMatchObject({ scheme: 'local-care/nft' });
+  expect(await vipHolders(lab, ['m1'])).toEqual([]);
+  await run(...move, '--keep-old');
+  await run('endpoint', 'retire', '--unused-for', '5');
+  expect(await healthyStatus(labFile)).toMatchObject({ scheme: 'vip-on-masters/none' });
+  expect(await vipHolders(lab, ['m1'])).toEqual(['m1']);
+  await expectNothingToChange(labFile);
 }
 
 for (const command of commands) {
@@ -164,6 +195,7 @@ function acceptThisComputer(): void {
   for (const key of ['ignorePreflightErrors', 'kubeadm']) {
     if (key in kubernetes) document.setIn(['spec', 'kubernetes', key], kubernetes[key]);
   }
+  if (quick) document.setIn(['spec', 'kubernetes', 'version'], olderPatch);
   // Backups must not end up among those of a real cluster with the same name.
   document.setIn(['metadata', 'name'], lab);
   writeFileSync(file, String(document));

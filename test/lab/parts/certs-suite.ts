@@ -20,15 +20,15 @@ export interface CertsSuite {
   readonly step: (what: string, work: () => Promise<void>, losses?: Losses) => void;
   /** Three control-plane nodes and a worker, with a virtual IP. Available once the tests run. */
   readonly cluster: () => { readonly lab: Lab; readonly file: string };
-  /** Only one renewal, after which the certificates are valid for half a year. */
+  /** Only one control-plane node and one renewal, after which the certificates are valid for half a year. */
   readonly quick?: boolean;
 }
 
-const masters = ['m1', 'm2', 'm3'];
 const admin = 'kubectl --kubeconfig /etc/kubernetes/admin.conf';
 
 /** Registers the tests. The cluster is healthy before the first and after the last. */
 export function certsSuite({ step, cluster, quick = false }: CertsSuite): void {
+  const masters = quick ? ['m1'] : ['m1', 'm2', 'm3'];
   const lab = () => cluster().lab.name;
   const pids = (program: string) => Promise.all(masters.map((name) => outputOf(lab(), name, `pgrep -x ${program}`)));
 
