@@ -33,5 +33,7 @@ export async function runKubeadmSuite(program: string, lab: string): Promise<Run
   const kubeconfig = join(labDirectories(lab).directory, 'e2e.conf');
   const text = await outputOf(lab, 'm1', 'cat /etc/kubernetes/admin.conf');
   await writeFile(kubeconfig, text.replace(/server: .*/, `server: https://${address}:6443`), { mode: 0o600 });
-  return runInLab(lab, [program, `--kubeconfig=${kubeconfig}`, '--ginkgo.no-color'], { timeoutSeconds: 600 });
+  // After each spec it waits for all nodes, and the virtual one of `lab fill` has no kubelet.
+  const flags = [`--kubeconfig=${kubeconfig}`, '--ginkgo.no-color', '--allowed-not-ready-nodes=1'];
+  return runInLab(lab, [program, ...flags], { timeoutSeconds: 600 });
 }
