@@ -40,11 +40,11 @@ const home = mkdtempSync(join(tmpdir(), 'trivet-readme-'));
 const file = join(home, 'cluster.yaml');
 const labFile = labDirectories(lab).clusterFile;
 let hosts: Lab;
+let upgradable = '';
 
 beforeAll(async () => {
   const bundle = await testBundle();
-  // up finds it in the cache.
-  if (quick) await twoPatches();
+  if (quick) upgradable = await twoPatches();
   await labDown(lab, { emit });
   hosts = (await labUp({ name: lab, shape: { masters, workers: 1, etcd: 0, lb: 0 }, bundle, emit })).lab;
   // Builds its images while no cluster needs the cores.
@@ -195,7 +195,10 @@ function acceptThisComputer(): void {
   for (const key of ['ignorePreflightErrors', 'kubeadm']) {
     if (key in kubernetes) document.setIn(['spec', 'kubernetes', key], kubernetes[key]);
   }
-  if (quick) document.setIn(['spec', 'kubernetes', 'version'], olderPatch);
+  if (quick) {
+    document.setIn(['spec', 'kubernetes', 'version'], olderPatch);
+    document.setIn(['spec', 'bundle'], upgradable);
+  }
   // Backups must not end up among those of a real cluster with the same name.
   document.setIn(['metadata', 'name'], lab);
   writeFileSync(file, String(document));
