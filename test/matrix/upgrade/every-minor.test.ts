@@ -1,4 +1,4 @@
-/** One command from the oldest minor to the newest, on three control-plane nodes and two workers: about 25 minutes. */
+/** One command from the oldest minor to the newest, on three control-plane nodes and two workers: 25 to 95 minutes. */
 
 import { beforeAll, expect, test } from 'vitest';
 import { outputOf, trivetOk } from '../../lab/on-lab.ts';
