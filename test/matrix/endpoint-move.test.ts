@@ -20,6 +20,7 @@ import { fill, harmingNothing } from '../lab/parts/in-use.ts';
 import { killInPhase } from '../lab/parts/kill-often.ts';
 import { adminOn, failuresDuring, kubeletOn, type NamedClient, podOn } from '../lab/parts/named-clients.ts';
 import { preferHosts } from '../lab/parts/prefer-hosts.ts';
+import { preferRequests } from '../lab/parts/prefer-requests.ts';
 import { lostWrites, noticedRow, type SteadyClients, startSteadyClients } from '../lab/parts/steady-clients.ts';
 import { seededRandom } from '../parts/seeded-random.ts';
 
@@ -53,6 +54,7 @@ beforeAll(async () => {
     pauseSeconds: 0.4,
     resends: true,
   }));
+  return preferRequests(lab);
 });
 
 endLabAfterAll(name, file);
