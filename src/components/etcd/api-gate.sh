@@ -38,12 +38,15 @@ check_peers() {
 }
 
 shut() {
+  # On a busy host, nft would delay the next look at a starting apiserver.
+  [ -z "$awaited" ] || [ $((now - renewed)) -ge 150 ] || return
   # Adding an element again does not extend its timeout, so it is replaced.
   nft -f - << END || return
 add element inet $table shut { $port }
 delete element inet $table shut { $port }
 add element inet $table shut { $port timeout 8s }
 END
+  renewed=$now
   [ -z "$closed" ] || return
   closed=yes
   closed_at=$now
@@ -93,6 +96,7 @@ tick
 peers_checked=$now
 with=0
 without=0
+forbidden=0
 while :; do
   # Peers first, this host last. When all lose etcd and get it back together, the last check finds it here, and no gate shuts.
   if [ -z "$awaited" ] || [ $((now - peers_checked)) -ge 200 ]; then
@@ -104,6 +108,11 @@ while :; do
   if [ -n "$lasting" ] && [ -z "$closed" ] && [ $with -ge 2 ]; then seen=$(ask_while all_well 1 "$lasting"); fi
   checks=$(ready "$address" 3)
   tick
+  # A starting apiserver forbids everything until it has read the roles. After 25 such answers, it is taken to forbid anonymous clients.
+  case $closed,$starting,$checks in
+    yes,yes,*403\ 0) forbidden=$((forbidden + 1)) && [ $forbidden -le 25 ] && checks='' ;;
+    *) forbidden=0 ;;
+  esac
   case $checks in
     *'[-]etcd'*) with=0 without=$((without + 1)) reported=yes ;;
     *000\ 7) with=0 without=$((without + 1)) starting=yes ;;
@@ -113,7 +122,7 @@ while :; do
       [ -n "$seen" ] || without=$((without + 1))
       if [ -n "$closed" ] && [ -n "$starting" ]; then
         awaited=yes
-        # It has etcd and knows who may do what. Once it has compared the default roles too, which takes more than a second, it adds itself to
+        # It has etcd and knows who may do what. Once it has compared the default roles too, which takes about a second, it adds itself to
         # the Service kubernetes: pods would come while the gate is still shut.
         case $checks in *'[+]informer-sync ok'*) with=2 without=0 seen=$now ;; esac
       fi

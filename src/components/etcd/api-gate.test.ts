@@ -88,6 +88,20 @@ describe('apiGate', () => {
     },
   );
 
+  test.each([0.6, 0.9, 1.2, 1.5, 3])('after %s s of 403, it opens within 0.3 s of informer-sync, and not before', (seconds) => {
+    const answer = (value: string) => ({ [`ready-${own}`]: value });
+    const synced = 12 + seconds;
+    const reports = gate({ 0: all('200'), 2: answer('refused'), 12: answer('403'), [synced]: answer('synced') }, 20);
+    expect(actions(reports)).toEqual(['shut', 'open']);
+    expect(reports.at(-1)?.seconds).toBeGreaterThanOrEqual(synced);
+    expect(reports.at(-1)?.seconds).toBeLessThan(synced + 0.3);
+  });
+
+  test('an apiserver that always forbids anonymous clients does not stay behind the gate', () => {
+    const events = { 0: all('200'), 2: { [`ready-${own}`]: 'refused' }, 8: { [`ready-${own}`]: '403' } };
+    expect(actions(gate(events, 20))).toEqual(['shut', 'open']);
+  });
+
   test('an apiserver that never gets ready stays behind the gate only as long as another one has etcd', () => {
     const stuck = { 0: all('200'), 2: { [`ready-${own}`]: 'refused' }, 8: { [`ready-${own}`]: 'not-synced' } };
     const reports = gate({ ...stuck, 14: { ...all('no-etcd'), [`ready-${own}`]: 'not-synced' } }, 20);

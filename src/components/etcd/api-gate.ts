@@ -28,5 +28,6 @@ export function apiGateUnit(): string {
     description: 'closes the apiserver to clients while it has no etcd',
     program: apiGateProgram,
     afterwards: `nft delete table inet ${apiGateTable}`,
+    urgent: true,
   });
 }

@@ -5,9 +5,11 @@ export interface WatcherUnitInput {
   readonly program: string;
   /** Command that cleans up after the program, however it ended. */
   readonly afterwards?: string;
+  /** Clients fail if it waits for the CPU. */
+  readonly urgent?: true;
 }
 
-export function watcherUnit({ description, program, afterwards }: WatcherUnitInput): string {
+export function watcherUnit({ description, program, afterwards, urgent }: WatcherUnitInput): string {
   return `# Written by trivet.
 [Unit]
 Description=trivet: ${description}
@@ -18,7 +20,7 @@ StartLimitIntervalSec=0
 ExecStart=${program}
 ${afterwards === undefined ? '' : `ExecStopPost=-${afterwards}\n`}Restart=always
 RestartSec=200ms
-OOMScoreAdjust=-900
+${urgent ? 'Nice=-10\n' : ''}OOMScoreAdjust=-900
 CapabilityBoundingSet=CAP_NET_ADMIN
 NoNewPrivileges=yes
 ProtectSystem=strict
