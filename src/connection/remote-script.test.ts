@@ -2,15 +2,17 @@ import { spawnSync } from 'node:child_process';
 import { expect, test } from 'vitest';
 import { quote } from '../model/quote.ts';
 import { forLoginShell, readOutcome, rootCommandLine, startedGroup, stdinMarker, unsentMarker } from './remote-script.ts';
+import { scriptOutput } from './script-output.ts';
 
 const token = 'trivet-0123';
+const ofScript = (stdout: string) => scriptOutput(token).take(Buffer.from(stdout)).toString();
 
 function inShell(script: string, input = '', root: 'root' | 'sudo-with-password' = 'root') {
   const command = rootCommandLine({ token, root, script, timeoutSeconds: 20 });
   // Without sudo: only the script inside is tested.
   const bare = command.replace("env LC_ALL=C sudo -k -S -p '' -- ", '');
   const { status, stdout, stderr } = spawnSync('sh', ['-c', bare], { input, encoding: 'utf8' });
-  return readOutcome(token, status ?? 255, `noise of a shell\n${stdout}`, `lecture\n${stderr}`);
+  return readOutcome(token, status ?? 255, ofScript(`noise of a shell\n${stdout}`), `lecture\n${stderr}`);
 }
 
 test('rootCommandLine: returns output and exit status exactly, despite surrounding output', () => {
@@ -33,13 +35,13 @@ test("rootCommandLine: passes standard input to the command without sudo's part"
 
 test('readOutcome: not-started without a start marker, cut-off without an exit marker, unsent outside the open connection', () => {
   expect(readOutcome(token, 1, '', 'sudo: a password is required\n').kind).toBe('not-started');
-  expect(readOutcome(token, 255, `${token}-start;x`, `${token}-start-41;half`)).toEqual({ kind: 'cut-off', code: 255, stderr: 'half' });
+  expect(readOutcome(token, 255, 'x', `${token}-start-41;half`)).toEqual({ kind: 'cut-off', code: 255, stderr: 'half' });
   expect(readOutcome(token, 255, '', `${unsentMarker(token)}\n`).kind).toBe('unsent');
 });
 
 test('readOutcome: ignores markers in a listing of the command line', () => {
   const listing = rootCommandLine({ token, root: 'root', script: 'ps ax >&2', timeoutSeconds: 1 });
-  expect(readOutcome(token, 0, `${token}-start;`, `${token}-start-41;${listing}${token}-exit-0;`)).toEqual({
+  expect(readOutcome(token, 0, '', `${token}-start-41;${listing}${token}-exit-0;`)).toEqual({
     kind: 'finished',
     result: { code: 0, stdout: '', stderr: listing },
   });
@@ -63,12 +65,15 @@ test('forLoginShell: fish and csh get a line without anything that they read dif
   expect(safe).toMatch(/^\/bin\/sh -c '[^'\\\n!]+'$/);
   expect(forLoginShell('/bin/tcsh', line)).toBe(safe);
   const { status, stdout, stderr } = spawnSync('sh', ['-c', safe], { encoding: 'utf8' });
-  expect(readOutcome(token, status ?? 255, stdout, stderr)).toMatchObject({ kind: 'finished', result: { code: 0, stdout: "it's\n!\n" } });
+  expect(readOutcome(token, status ?? 255, ofScript(stdout), stderr)).toMatchObject({
+    kind: 'finished',
+    result: { code: 0, stdout: "it's\n!\n" },
+  });
 });
 
 test('rootCommandLine: the umask, language and tool settings of the login do not apply', () => {
   const script = 'umask; echo "$LC_ALL$KUBECONFIG$ETCDCTL_ENDPOINTS"';
   const command = rootCommandLine({ token, root: 'root', script, timeoutSeconds: 20 });
   const env = { ...process.env, LC_ALL: 'de_DE.UTF-8', KUBECONFIG: '/etc/rancher/k3s/k3s.yaml', ETCDCTL_ENDPOINTS: 'https://etcd:2379' };
-  expect(spawnSync('sh', ['-c', `umask 077; ${command}`], { env, encoding: 'utf8' }).stdout).toMatch(/;0022\nC\n$/);
+  expect(ofScript(spawnSync('sh', ['-c', `umask 077; ${command}`], { env, encoding: 'utf8' }).stdout)).toBe('0022\nC\n');
 });

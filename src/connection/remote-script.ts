@@ -89,7 +89,7 @@ export type Outcome =
   | { readonly kind: 'unsent'; readonly stderr: string }
   /** The script was sent but did not start: sudo failed, or the connection broke. */
   | { readonly kind: 'not-started'; readonly code: number; readonly stderr: string }
-  /** The script started, but its exit status is unknown. */
+  /** The script started, but its exit status or the end of its output is missing. */
   | { readonly kind: 'cut-off'; readonly code: number; readonly stderr: string };
 
 /** Printed by ssh's ProxyCommand if a session does not use the open connection: nothing was sent then. */
@@ -103,15 +103,17 @@ export function startedGroup(token: string, stderr: string): number | undefined 
   return digits === undefined ? undefined : Number(digits);
 }
 
-/** Interprets the output of a session. `code`: exit status of ssh itself. */
-export function readOutcome(token: string, code: number, stdout: string, stderr: string): Outcome {
+/** Interprets the output of a session. `code`: exit status of ssh itself. `stdout`: of the script; undefined if it is not whole. */
+export function readOutcome(token: string, code: number, stdout: string | undefined, stderr: string): Outcome {
   if (stderr.includes(unsentMarker(token))) return { kind: 'unsent', stderr };
   const start = new RegExp(`${token}-start-\\d+;`).exec(stderr);
   if (start === null) return { kind: 'not-started', code, stderr };
   const body = stderr.slice(start.index + start[0].length);
   const exit = new RegExp(`${token}-exit-(\\d+);`).exec(body);
   if (exit === null) return { kind: 'cut-off', code, stderr: body };
-  return { kind: 'finished', result: { code: Number(exit[1]), stdout: afterStart(token, stdout), stderr: body.slice(0, exit.index) } };
+  const errors = body.slice(0, exit.index);
+  if (stdout === undefined) return { kind: 'cut-off', code, stderr: errors };
+  return { kind: 'finished', result: { code: Number(exit[1]), stdout, stderr: errors } };
 }
 
 /** Precedes the first byte of the script's standard output. */
@@ -119,11 +121,9 @@ export function startMarker(token: string): string {
   return `${token}-start;`;
 }
 
-/** Removes the output of the shell's start-up files, which precedes that of the script. */
-export function afterStart(token: string, stdout: string): string {
-  const marker = startMarker(token);
-  const at = stdout.indexOf(marker);
-  return at === -1 ? '' : stdout.slice(at + marker.length);
+/** Follows the last byte, which can arrive long after the exit status. Its control character is not in a listing of the command line. */
+export function endMarker(token: string): string {
+  return `\x1e${token}-end;`;
 }
 
 /** Whether the script has ended. Processes that it left behind may keep the session open. */
@@ -132,7 +132,7 @@ export function hasExitMarker(token: string, stderr: string): boolean {
 }
 
 function exitMarker(token: string): string {
-  return `printf %s "${token}-exit-$?;" >&2`;
+  return `set -- $?; printf "\\036${token}-end;"; printf %s "${token}-exit-$1;" >&2`;
 }
 
 function sudo(root: RootAccess['kind']): readonly string[] {

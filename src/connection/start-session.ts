@@ -4,7 +4,6 @@ import type { Writable } from 'node:stream';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { RootAccess } from './remote-script.ts';
 import {
-  afterStart,
   endGroupScript,
   forLoginShell,
   hasExitMarker,
@@ -12,9 +11,9 @@ import {
   readOutcome,
   rootCommandLine,
   startedGroup,
-  startMarker,
   stdinMarker,
 } from './remote-script.ts';
+import { scriptOutput } from './script-output.ts';
 import { type SshProcess, spawnSsh, sshEnd } from './spawn-ssh.ts';
 import { sessionArgv } from './ssh-argv.ts';
 
@@ -62,7 +61,7 @@ export function startSession({ link, root, script, timeoutSeconds, feed, sink }:
   if (root.kind === 'sudo-with-password') child.stdin.write(`${root.password.reveal()}\n${stdinMarker(token)}\n`);
   if (feed === undefined) child.stdin.end();
   else feed(child.stdin);
-  const outcome = sshEnd(child).then((code) => readOutcome(token, code, text(seen.stdout), text(seen.stderr)));
+  const outcome = sshEnd(child).then((code) => readOutcome(token, code, seen.isWhole() ? text(seen.stdout) : undefined, text(seen.stderr)));
   const quiet = outcome.catch(() => undefined);
   return {
     started: Promise.race([seen.started.then(() => true), outcome.then(({ kind }) => kind === 'finished' || kind === 'cut-off')]),
@@ -90,6 +89,7 @@ function hangUp(child: SshProcess): void {
 
 interface Seen {
   readonly stdout: Buffer[];
+  readonly isWhole: () => boolean;
   readonly stderr: Buffer[];
   readonly started: Promise<void>;
   readonly firstLine: Promise<string>;
@@ -98,19 +98,22 @@ interface Seen {
 function collect(child: SshProcess, token: string, sink: NodeJS.WritableStream | undefined): Seen {
   const started = Promise.withResolvers<void>();
   const firstLine = Promise.withResolvers<string>();
-  const seen = { stdout: [] as Buffer[], stderr: [] as Buffer[], started: started.promise, firstLine: firstLine.promise };
+  const { take, isWhole } = scriptOutput(token);
+  const seen = { stdout: [] as Buffer[], isWhole, stderr: [] as Buffer[], started: started.promise, firstLine: firstLine.promise };
   let hasStarted = false;
   let hasLine = false;
   let tail = '';
   let grace: NodeJS.Timeout | undefined;
   const finish = () => {
-    if (!hasExitMarker(token, tail) || child.stdout.isPaused()) return;
+    if (!hasExitMarker(token, tail) || !isWhole() || child.stdout.isPaused()) return;
     clearTimeout(grace);
     grace = setTimeout(() => hangUp(child), graceMs);
   };
-  child.stdout.on('data', (chunk: Buffer) => {
+  child.stdout.on('data', (received: Buffer) => {
+    const chunk = take(received);
     finish();
-    if (sink !== undefined && hasLine) {
+    if (chunk.length === 0) return;
+    if (sink !== undefined) {
       if (sink.write(chunk)) return;
       clearTimeout(grace);
       child.stdout.pause();
@@ -121,18 +124,8 @@ function collect(child: SshProcess, token: string, sink: NodeJS.WritableStream |
       return;
     }
     seen.stdout.push(chunk);
-    if (sink !== undefined) {
-      // Everything after the start marker goes to the sink.
-      const all = Buffer.concat(seen.stdout);
-      const at = all.indexOf(startMarker(token));
-      if (at === -1) return;
-      hasLine = true;
-      seen.stdout.length = 0;
-      sink.write(all.subarray(at + startMarker(token).length));
-      return;
-    }
     if (hasLine) return;
-    const line = /^(.*)\n/.exec(afterStart(token, text(seen.stdout)))?.[1];
+    const line = /^(.*)\n/.exec(text(seen.stdout))?.[1];
     hasLine = line !== undefined || seen.stdout.length > 64;
     if (line !== undefined) firstLine.resolve(line);
   });

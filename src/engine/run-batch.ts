@@ -34,8 +34,10 @@ export async function runBatch(
   // Not the output: that of a command may be secret.
   if (code !== 0) throw commandFailure(connection.host.name, what, stderr.trim() || `exit status ${code}`);
   const parts = stdout.split(`${separator} `).slice(1);
-  return commands.map((_, index) => {
-    const [part = '', errors = ''] = (parts[index] ?? '1\n').split(`${separator}:\n`);
+  if (parts.length < commands.length)
+    throw commandFailure(connection.host.name, what, `only ${parts.length} of ${commands.length} commands answered`);
+  return parts.slice(0, commands.length).map((answer) => {
+    const [part = '', errors = ''] = answer.split(`${separator}:\n`);
     const end = part.indexOf('\n');
     return { code: Number(part.slice(0, end)), stdout: part.slice(end + 1).replace(/\n$/, ''), stderr: errors.replace(/\n$/, '') };
   });
