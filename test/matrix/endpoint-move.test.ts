@@ -1,5 +1,5 @@
 /**
- * Moves the endpoint of a running cluster from scheme to scheme, in both directions, while clients use it: about 45 minutes. Some moves are
+ * Moves the endpoint of a running cluster from scheme to scheme, in both directions, while clients use it: about 70 minutes. Some moves are
  * killed on the way. TRIVET_SEED: repeats a run.
  */
 

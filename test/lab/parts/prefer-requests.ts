@@ -1,4 +1,4 @@
-/** Gives etcd, the apiservers and the steady clients of a lab CPU shares of their own, in place of the cores they have on real servers. */
+/** Gives etcd, the apiservers, their gates and the steady clients CPU shares of their own, in place of the cores of real servers. */
 
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -21,19 +21,22 @@ export function preferRequests(lab: Lab): () => void {
   const prefer = (pid: string) => {
     if (formerGroups.has(pid) || !handlesRequests(lab, pid)) return;
     const former = /:cpu(?:,cpuacct)?:(.*)/.exec(read(pid, 'cgroup'))?.[1] ?? '/';
+    // A subshell of a gate.
+    if (former.startsWith('/lab-test-')) return;
     mkdirSync(groupOf(pid), { recursive: true });
     formerGroups.set(pid, join(root, former));
     writeFileSync(join(groupOf(pid), 'cpu.shares'), shares);
     writeFileSync(join(groupOf(pid), 'cgroup.procs'), pid);
   };
   const release = (pid: string, former: string) => {
-    if (!isEmpty(pid)) unlessEnded(() => writeFileSync(join(former, 'cgroup.procs'), pid));
+    for (const member of membersOf(pid)) unlessEnded(() => writeFileSync(join(former, 'cgroup.procs'), member));
+    if (membersOf(pid).length > 0) return;
     rmdirSync(groupOf(pid));
     formerGroups.delete(pid);
   };
   const timer = setInterval(() => {
     // Process IDs are reused.
-    for (const [pid, former] of formerGroups) if (!existsSync(`/proc/${pid}`) && isEmpty(pid)) release(pid, former);
+    for (const [pid, former] of formerGroups) if (!existsSync(`/proc/${pid}`)) release(pid, former);
     for (const pid of readdirSync('/proc')) if (/^\d/.test(pid)) unlessEnded(() => prefer(pid));
   }, 2000);
   return () => {
@@ -42,14 +45,14 @@ export function preferRequests(lab: Lab): () => void {
   };
 }
 
-function isEmpty(pid: string): boolean {
-  return readFileSync(join(groupOf(pid), 'cgroup.procs'), 'utf8') === '';
+function membersOf(pid: string): readonly string[] {
+  return readFileSync(join(groupOf(pid), 'cgroup.procs'), 'utf8').match(/\d+/g) ?? [];
 }
 
 function handlesRequests(lab: Lab, pid: string): boolean {
-  const [, program, parent] = /\((.*)\) \S (\d+)/.exec(read(pid, 'stat')) ?? [];
+  const [, program = '', parent] = /\((.*)\) \S (\d+)/.exec(read(pid, 'stat')) ?? [];
   if (Number(parent) === process.pid) return read(pid, 'cmdline').includes('probe-process');
-  if (program !== 'etcd' && program !== 'kube-apiserver') return false;
+  if (!['etcd', 'kube-apiserver', 'api-gate'].includes(program)) return false;
   return lab.machines.some(({ name }) => read(pid, 'cgroup').includes(`:/${labHostId(lab.name, name)}/`));
 }
 
