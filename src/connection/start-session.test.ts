@@ -23,6 +23,11 @@ describe.each(['result', 'sink'])('standard output in the %s', (target) => {
     expect(await received('echo late', 'sleep 1.5; cat')).toBe('late\n');
   });
 
+  test('does not wait for a process that was left behind and reports errors meanwhile', async () => {
+    const behind = 'for _ in $(seq 100); do sleep 0.2; seq 100 >&2 || exit; done; echo waited';
+    expect(await received(`(${behind}) & echo late`, 'sleep 0.5; cat')).toBe('late\n');
+  });
+
   test('is no result if its end is lost', async () => {
     expect(await received('seq 100', 'head -c 50; cat > /dev/null')).toBe('cut-off');
   });

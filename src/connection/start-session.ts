@@ -101,11 +101,12 @@ function collect(child: SshProcess, token: string, sink: NodeJS.WritableStream |
   const { take, isWhole } = scriptOutput(token);
   const seen = { stdout: [] as Buffer[], isWhole, stderr: [] as Buffer[], started: started.promise, firstLine: firstLine.promise };
   let hasStarted = false;
+  let hasExited = false;
   let hasLine = false;
   let tail = '';
   let grace: NodeJS.Timeout | undefined;
   const finish = () => {
-    if (!hasExitMarker(token, tail) || !isWhole() || child.stdout.isPaused()) return;
+    if (!hasExited || !isWhole() || child.stdout.isPaused()) return;
     clearTimeout(grace);
     grace = setTimeout(() => hangUp(child), graceMs);
   };
@@ -131,8 +132,11 @@ function collect(child: SshProcess, token: string, sink: NodeJS.WritableStream |
   });
   child.stderr.on('data', (chunk: Buffer) => {
     seen.stderr.push(chunk);
-    tail = (tail + chunk.toString('latin1')).slice(-200);
-    finish();
+    if (!hasExited) {
+      tail = tail.slice(-200) + chunk.toString('latin1');
+      hasExited = hasExitMarker(token, tail);
+      finish();
+    }
     if (hasStarted || startedGroup(token, text(seen.stderr)) === undefined) return;
     hasStarted = true;
     started.resolve();
