@@ -1,4 +1,4 @@
-/** Takes the output of a script from a stream, while it arrives: without that of the login shell, and without the markers. */
+/** Extracts a script's output from a stream as it arrives, dropping the markers and whatever the login shell prints. */
 
 import { endMarker, startMarker } from './remote-script.ts';
 
