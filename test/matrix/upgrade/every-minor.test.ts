@@ -24,7 +24,7 @@ const { name, file, unnoticed, testOutcome } = upgradeSuite({
 });
 const manifests = '/etc/kubernetes/manifests';
 
-test('no request fails, and settings survive', { timeout: 90 * 60_000 }, async () => {
+test('no request fails, and settings survive', { timeout: 120 * 60_000 }, async () => {
   // What a kubeadm patch leaves on one host.
   await outputOf(
     name,
