@@ -71,3 +71,17 @@ test('clusterFileOf: none if the cluster is given by flags', () => {
     undefined,
   ]);
 });
+
+test.each<[string, (content: string) => Buffer]>([
+  ['GBK', (content) => Buffer.from(`# \xc9\xfa\xb2\xfa\n${content}# \xb2\xe2\xca\xd4\n`, 'latin1')],
+  ['UTF-8 with a BOM', (content) => Buffer.from(`\ufeff# 生产 💡\n${content}`)],
+  ['UTF-16LE', (content) => Buffer.from(`\ufeff# 生产\n${content}`, 'utf16le')],
+  ['UTF-16BE without a BOM', (content) => Buffer.from(content, 'utf16le').swap16()],
+])('writeFileChange: keeps %s, and a draft beside the file', async (_, saved) => {
+  writeFileSync(path, saved(text));
+  writeFileSync(`${path}.new`, 'draft');
+  const change = await planFileChange(path, 'without m3', (before) => withoutHosts(before, ['m3']));
+  expect(change && (await writeFileChange(change))).toBe(true);
+  expect(readFileSync(path)).toEqual(saved(text.replace(/.*name: m3.*\n/, '')));
+  expect(readFileSync(`${path}.new`, 'utf8')).toBe('draft');
+});

@@ -1,9 +1,10 @@
 /** Changes the operator's cluster file, and never leaves an invalid one. */
 
-import { readFile, realpath, rename, stat, writeFile } from 'node:fs/promises';
+import { readFile, realpath, stat } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
+import { editableText } from '../local/editable-text.ts';
+import { replaceFile } from '../local/replace-file.ts';
 import { Failure } from '../model/failure.ts';
-import { decodeText } from '../model/text.ts';
 import { parseClusterFile } from '../spec/parse-cluster-file.ts';
 import { formatProblem } from '../spec/problem.ts';
 import type { ClusterOptions } from './cluster-options.ts';
@@ -37,7 +38,7 @@ export async function planFileChange(
   remedy = `change ${path} first, and apply it with trivet up`,
 ): Promise<FileChange | undefined> {
   const absolute = resolve(path);
-  const before = decodeText(await readFile(absolute));
+  const before = editableText(await readFile(absolute)).text;
   const after = edit(before);
   if (after === undefined) return undefined;
   const result = parseClusterFile(after, { path, directory: dirname(absolute), allowEven: true });
@@ -76,10 +77,10 @@ export async function withFileChange(
 /** Replaces the file, unless it has changed since the change was planned: returns false then. */
 export async function writeFileChange({ path, before, after }: FileChange): Promise<boolean> {
   const target = await realpath(path);
-  if (decodeText(await readFile(target)) !== before) return false;
+  const { text, encode } = editableText(await readFile(target));
+  if (text !== before) return false;
   if (after === before) return true;
   const { mode } = await stat(target);
-  await writeFile(`${target}.new`, after, { mode: mode & 0o777 });
-  await rename(`${target}.new`, target);
+  await replaceFile(target, encode(after), mode & 0o777);
   return true;
 }

@@ -19,8 +19,11 @@ export function lastLine(text: string): string {
 
 /** Decodes a file that a person has saved: UTF-8, or UTF-16, as PowerShell writes it. A lone CR becomes LF. */
 export function decodeText(bytes: Uint8Array): string {
+  return new TextDecoder(encodingOf(bytes)).decode(bytes).replaceAll(/\r(?!\n)/g, '\n');
+}
+
+export function encodingOf(bytes: Uint8Array): 'utf-8' | 'utf-16le' | 'utf-16be' {
   // A byte order mark, or a first character of ASCII.
   const starts = (low = 0, high?: number): boolean => (low === 0xff && high === 0xfe) || (low > 0 && high === 0 && bytes.length % 2 === 0);
-  const encoding = starts(bytes[0], bytes[1]) ? 'utf-16le' : starts(bytes[1], bytes[0]) ? 'utf-16be' : 'utf-8';
-  return new TextDecoder(encoding).decode(bytes).replaceAll(/\r(?!\n)/g, '\n');
+  return starts(bytes[0], bytes[1]) ? 'utf-16le' : starts(bytes[1], bytes[0]) ? 'utf-16be' : 'utf-8';
 }

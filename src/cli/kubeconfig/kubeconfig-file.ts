@@ -1,10 +1,11 @@
 /** The kubeconfig file that kubectl uses on this computer. */
 
 import { existsSync } from 'node:fs';
-import { chmod, open, readFile, realpath, rename, rm, stat } from 'node:fs/promises';
+import { open, readFile, realpath, rm, stat } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { makeDirectory } from '../../local/directories.ts';
+import { replaceFile } from '../../local/replace-file.ts';
 import { Failure, messageOf } from '../../model/failure.ts';
 import { decodeText } from '../../model/text.ts';
 
@@ -49,22 +50,9 @@ async function replace(path: string, change: (text: string) => string): Promise<
     throw new Failure('KUBECONFIG', `${path} is not a regular file`, { remedy: anotherFile });
   }
   const unlock = await lock(file);
-  const fresh = `${file}.trivet-${process.pid}`;
   try {
-    const text = change(existsSync(file) ? decodeText(await readFile(file)) : '');
-    const handle = await open(fresh, 'wx', 0o600);
-    try {
-      await handle.writeFile(text);
-      // Under sudo, the user must keep access to their own file.
-      if (before !== undefined && process.getuid?.() === 0) await handle.chown(before.uid, before.gid);
-      await handle.sync();
-    } finally {
-      await handle.close();
-    }
-    await rename(fresh, file);
-    await chmod(file, 0o600);
+    await replaceFile(file, change(existsSync(file) ? decodeText(await readFile(file)) : ''), 0o600);
   } finally {
-    await rm(fresh, { force: true });
     await unlock();
   }
 }
