@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import type { Addon } from '../model/addon.ts';
 import { Failure } from '../model/failure.ts';
 import { fileProblem } from '../model/file-problem.ts';
-import { isRecord } from '../model/json.ts';
+import { isRecord, merged } from '../model/json.ts';
 import { decodeText } from '../model/text.ts';
 import { readDocuments } from './objects.ts';
 
@@ -63,12 +63,4 @@ export async function readValues({ valuesFiles = [], values = {} }: Addon): Prom
     throw new Failure('ADDON', `${place}: not a map of values`, { remedy: 'write KEY: VALUE' });
   });
   return [...maps, values].reduce(merged, {});
-}
-
-function merged(base: Values, over: Values): Values {
-  const entries = Object.entries(over).map(([key, value]) => {
-    const former = base[key];
-    return [key, isRecord(former) && isRecord(value) ? merged(former, value) : value];
-  });
-  return { ...base, ...Object.fromEntries(entries) };
 }

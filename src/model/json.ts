@@ -36,3 +36,15 @@ export function fieldsOf(value: unknown): Readonly<Record<string, unknown>> {
 export function listOf(value: unknown): readonly unknown[] {
   return Array.isArray(value) ? value : [];
 }
+
+/** Maps are merged at any depth; other values of `over` win. */
+export function merged(
+  base: Readonly<Record<string, unknown>>,
+  over: Readonly<Record<string, unknown>>,
+): Readonly<Record<string, unknown>> {
+  const entries = Object.entries(over).map(([key, value]) => {
+    const former = base[key];
+    return [key, isRecord(former) && isRecord(value) ? merged(former, value) : value];
+  });
+  return { ...base, ...Object.fromEntries(entries) };
+}

@@ -41,6 +41,7 @@ export const ansibleHints: Hints = {
   ansible_ssh_common_args: proxy,
   ansible_ssh_extra_args: proxy,
   ansible_connection: 'trivet always connects by SSH, also to the computer it runs on',
+  ansible_become_method: 'trivet logs in as root, or uses sudo',
   'ansible_*': notNeeded,
 };
 

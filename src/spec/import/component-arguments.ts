@@ -55,6 +55,7 @@ const reasons: readonly (readonly [applies: (argument: Argument, all: readonly A
       (name === 'bind-address' && !['0.0.0.0', '127.0.0.1', '::'].includes(value)),
     'left out: trivet sets the addresses and ports of each host itself',
   ],
+  [({ name, value }) => name === 'enable-bootstrap-token-auth' && value === 'false', 'left out: nodes join with bootstrap tokens'],
   [({ name }) => name.startsWith('cloud-'), 'left out: trivet sets up no cloud provider'],
   [
     // The apiserver does not start with only a part of the OIDC arguments.

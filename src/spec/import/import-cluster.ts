@@ -10,7 +10,7 @@ import type { ForeignCluster, ForeignHost, Note, ParsedFile, Tool } from './fore
 import { k0sctl } from './k0sctl.ts';
 import { kubeadm } from './kubeadm.ts';
 import { kubeasz } from './kubeasz.ts';
-import { kubespray } from './kubespray.ts';
+import { groupNames, kubespray } from './kubespray.ts';
 import { isVault, parseFile } from './parse-file.ts';
 import type { ReadSource } from './read-source.ts';
 import { sealos } from './sealos.ts';
@@ -72,6 +72,15 @@ export async function importCluster({ source, candidates, below }: ReadSource, o
   const completed = completeCluster(cluster, source.path, { ...options, names });
   const others = found.slice(1).map(({ file: other }) => other.path);
   const notes = others.length === 0 ? [] : [{ settings: others, text: `not read, because ${file.path} defines a cluster too` }];
+  const groups = new Set(groupNames(file));
+  const isPart = (other: ParsedFile): boolean =>
+    groupNames(other).some((name) => /^(all|etcd|kube[-_]node|k8s[-_]cluster|ex[-_]lb)$/.test(name) || groups.has(name));
+  const parts = parsed.filter((other) => !found.some((one) => one.file === other) && isPart(other)).map(({ path }) => path);
+  if (parts.length > 0)
+    notes.push({
+      settings: parts,
+      text: `not read: trivet reads one inventory file. Add its hosts to a copy of ${file.path}, or to this file`,
+    });
   if (tool === kubeadm && options.hosts.length === 0) {
     const text = `kubeadm's files name only the first one. To add the others: trivet init --from ${source.path} IP IP IP --worker IP`;
     notes.unshift({ settings: ['hosts'], text });

@@ -5,12 +5,13 @@
 
 import { Failure } from '../../model/failure.ts';
 import type { Role } from '../../model/host.ts';
+import { merged } from '../../model/json.ts';
 import { record } from '../record.ts';
 import { safeArguments } from './component-arguments.ts';
 import type { ForeignCluster, ForeignHost, Note, Tool } from './foreign-cluster.ts';
 import { foreignEtcd } from './kubeadm.ts';
 import { podNetworkNote } from './kubespray.ts';
-import { explain, type Hints, isEmpty, isTrue, notNeeded, ofPlugin, type Settings, settings, textOf } from './settings.ts';
+import { dataDirectory, explain, type Hints, isEmpty, isTrue, notNeeded, ofPlugin, type Settings, settings, textOf } from './settings.ts';
 import { isControlPlaneTaint, labelsOf, taintOf } from './taint-text.ts';
 
 const isCluster = (document: unknown) => String(record(document).apiVersion).startsWith('k0sctl.k0sproject.io/');
@@ -32,7 +33,7 @@ export const k0sctl: Tool = {
     const hosts = file.list('spec', 'hosts').flatMap((host) => readHost(settings(host), notes, left) ?? []);
     const embedded = file.take('spec', 'k0s', 'config');
     const configs = [embedded, ...documents.filter(isConfig).map((document) => substituted(document, environment, unset))];
-    const k0s = settings(Object.fromEntries(configs.flatMap((config) => Object.entries(record(record(config).spec)))));
+    const k0s = settings(configs.map((config) => record(record(config).spec)).reduce(merged));
     for (const key of ['apiVersion', 'kind']) file.take(key);
     const components = Object.entries({ api: 'apiServer', controllerManager: 'controllerManager', scheduler: 'scheduler' }).flatMap(
       ([key, component]) => {
@@ -197,6 +198,10 @@ function externalEtcd(k0s: Settings, notes: Note[]): Pick<ForeignCluster, 'etcd'
   const etcd = settings(k0s.take('storage', 'etcd', 'externalCluster'));
   const endpoints = etcd.list('endpoints');
   if (endpoints.length === 0) return {};
+  if (etcd.text('etcdPrefix') !== undefined) {
+    const text = 'left out: the new cluster keeps its keys under /registry, so no other cluster may use that prefix in this etcd';
+    notes.push({ settings: ['etcdPrefix'], text, needs: 'etcd' });
+  }
   return foreignEtcd(
     { endpoints, caFile: etcd.text('caFile'), certFile: etcd.text('clientCertFile'), keyFile: etcd.text('clientKeyFile') },
     notes,
@@ -213,6 +218,8 @@ const hints: Hints = {
   k0sDownloadURL: notNeeded,
   k0sInstallPath: notNeeded,
   os: notNeeded,
+  dataDir: dataDirectory,
+  kubeletRootDir: dataDirectory,
   hooks: file,
   files: file,
   environment: 'trivet does not configure proxies: set them on the hosts, for apt and containerd',
@@ -233,6 +240,8 @@ const hints: Hints = {
   'k0s: konnectivity': notNeeded,
   'k0s: telemetry': 'trivet sends no telemetry',
   'k0s: storage.type': 'trivet always uses etcd',
+  'k0s: storage.etcd.extraArgs.quota-backend-bytes': 'set spec.etcd.quota',
+  'k0s: storage.etcd.extraArgs': 'add it to spec.kubernetes.kubeadm.clusterConfiguration.etcd.local.extraArgs',
   'k0s: storage.etcd': notNeeded,
   'k0s: network.nodeLocalLoadBalancing': "not needed: trivet's scheme local-care does this on every node",
   'k0s: network.controlPlaneLoadBalancing.keepalived': 'to balance over the control-plane nodes, set scheme: vip-on-masters/haproxy',

@@ -9,7 +9,19 @@ import { parseIpv4 } from '../ipv4.ts';
 import { record } from '../record.ts';
 import { safeArguments } from './component-arguments.ts';
 import type { ForeignCluster, ForeignHost, Note, Tool } from './foreign-cluster.ts';
-import { explain, type Hints, hasPlaceholder, isEmpty, isTrue, notNeeded, type Settings, settings, textOf } from './settings.ts';
+import {
+  etcdDirectory,
+  explain,
+  type Hints,
+  hasPlaceholder,
+  isEmpty,
+  isTrue,
+  itemsOf,
+  notNeeded,
+  type Settings,
+  settings,
+  textOf,
+} from './settings.ts';
 import { isControlPlaneTaint, labelsOf } from './taint-text.ts';
 
 const kinds = ['ClusterConfiguration', 'InitConfiguration', 'JoinConfiguration', 'KubeletConfiguration', 'KubeProxyConfiguration'];
@@ -64,6 +76,9 @@ export function kubeadmSettings(documents: readonly unknown[]): KubeadmSettings 
   const port = init.port('localAPIEndpoint', 'bindPort');
   if (port !== undefined && port !== 6443) {
     notes.push({ settings: [`localAPIEndpoint.bindPort ${port || ''}`.trim()], text: 'the apiservers of trivet listen on port 6443' });
+  }
+  if (!/^\/var\/lib\/etcd\/?$/.test(cluster.text('etcd', 'local', 'dataDir') ?? '/var/lib/etcd')) {
+    notes.push({ settings: ['ClusterConfiguration.etcd.local.dataDir'], text: etcdDirectory });
   }
   const etcd = settings(cluster.take('etcd', 'external'));
   const endpoints = etcd.list('endpoints');
@@ -180,6 +195,8 @@ function section(key: string, kind: string, content: unknown, own: readonly stri
   const groups = Map.groupBy(Object.entries(record(withoutZeros(content))), ([name, value]) => {
     if (own.includes(name)) return notNeeded;
     if (isOfOneHost(name, value)) return 'left out: it belongs to one host, and this configuration applies to all nodes';
+    if (name === 'nodePortAddresses' && itemsOf(value).every((subnet) => String(subnet).includes(':')))
+      return 'left out: trivet supports IPv4 only';
     if (hasPlaceholder(value)) return `left out: replace the placeholders, then add it to ${place}`;
     if (name !== 'featureGates' && !(typeof value === 'string' && value.startsWith('/'))) return undefined;
     return `check that the hosts have the files, and this version of Kubernetes the feature gates; then add it to ${place}`;
@@ -249,7 +266,6 @@ const hints: Hints = {
   'ClusterConfiguration.apiServer.extraVolumes': mounts,
   'ClusterConfiguration.controllerManager.extraVolumes': mounts,
   'ClusterConfiguration.scheduler.extraVolumes': mounts,
-  'ClusterConfiguration.etcd.local.dataDir': notNeeded,
   'ClusterConfiguration.featureGates': notNeeded,
   ClusterConfiguration: raw,
   'InitConfiguration.nodeRegistration.criSocket': notNeeded,

@@ -3,7 +3,6 @@
  * https://github.com/easzlab/kubeasz/tree/master/example
  */
 
-import { listOf } from '../../model/json.ts';
 import type { Variables } from './ansible-groups.ts';
 import {
   ansibleHints,
@@ -23,7 +22,7 @@ import {
 import { type Inventory, readInventory, readVariables } from './ansible-inventory.ts';
 import type { ForeignCluster, ForeignHost, Note, Tool } from './foreign-cluster.ts';
 import { groupNames, podNetworkNote } from './kubespray.ts';
-import { type Hints, notNeeded, ofPlugin, portOf } from './settings.ts';
+import { dataDirectory, etcdDirectory, type Hints, itemsOf, notNeeded, ofPlugin, portOf } from './settings.ts';
 
 /** Until version 3 the groups had other names. */
 const masterGroups = ['kube_master', 'kube-master'];
@@ -54,7 +53,7 @@ export const kubeasz: Tool = {
     const text = (...keys: readonly string[]) => variable(variables, ...keys);
     const balancers = endpoint(inventory, hosts, variables);
     const version = text('K8S_VER');
-    const extraSANs = listOf(variables.MASTER_CERT_HOSTS)
+    const extraSANs = itemsOf(variables.MASTER_CERT_HOSTS)
       .map(String)
       .filter((name) => !exampleNames.includes(name));
     const range = text('NODE_PORT_RANGE');
@@ -159,7 +158,18 @@ const readNames: ReadonlySet<string> = new Set([
 
 const unread: UnreadOptions = {
   read: readNames,
-  usual: { PROXY_MODE: 'nftables', SECURE_PORT: '6443', CONTAINER_RUNTIME: 'containerd', MAX_PODS: '110', NODE_CIDR_LEN: '24' },
+  usual: {
+    PROXY_MODE: 'nftables',
+    SECURE_PORT: '6443',
+    CONTAINER_RUNTIME: 'containerd',
+    MAX_PODS: '110',
+    NODE_CIDR_LEN: '24',
+    CONTAINERD_STORAGE_DIR: '/var/lib/containerd',
+    CONTAINERD_ROOT_DIR: '/var/lib/containerd',
+    DOCKER_STORAGE_DIR: '/var/lib/docker',
+    KUBELET_ROOT_DIR: '/var/lib/kubelet',
+    ETCD_DATA_DIR: '/var/lib/etcd',
+  },
   applications: [
     ...['argocd', 'headlamp', 'dashboard', 'higress', 'ingress_nginx', 'kubeapps', 'kubeblocks', 'local_path_provisioner', 'metricsserver'],
     ...['minio', 'nacos', 'network_check', 'nfs_provisioner', 'node_problem_detector', 'openebs', 'prom', 'rocketmq'],
@@ -178,6 +188,10 @@ const hints: Hints = {
   ENABLE_CLUSTER_AUDIT: 'examples/audit-and-encryption.yaml shows how to do it',
   ENABLE_LOCAL_DNS_CACHE: 'trivet runs no DNS cache on the nodes',
   ENABLE_MIRROR_REGISTRY: registryHint,
+  '*_STORAGE_DIR': dataDirectory,
+  '*_ROOT_DIR': dataDirectory,
+  ETCD_DATA_DIR: etcdDirectory,
+  ETCD_WAL_DIR: etcdDirectory,
   INSECURE_REG: registryHint,
   'CALICO_*': ofPlugin,
   'calico_*': ofPlugin,

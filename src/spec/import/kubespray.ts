@@ -3,7 +3,6 @@
  * https://github.com/kubernetes-sigs/kubespray/blob/master/docs/ansible/vars.md
  */
 
-import { listOf } from '../../model/json.ts';
 import { record } from '../record.ts';
 import type { Variables } from './ansible-groups.ts';
 import {
@@ -25,7 +24,7 @@ import {
 import { readInventory } from './ansible-inventory.ts';
 import type { ForeignCluster, ForeignHost, Note, ParsedFile, Tool } from './foreign-cluster.ts';
 import { isIni } from './parse-file.ts';
-import { type Hints, isTrue, notNeeded, ofPlugin, portOf, textOf } from './settings.ts';
+import { dataDirectory, etcdDirectory, type Hints, isOff, isTrue, itemsOf, notNeeded, ofPlugin, portOf, textOf } from './settings.ts';
 import { taintOf } from './taint-text.ts';
 
 /** Until 2021 the groups had other names. */
@@ -73,7 +72,7 @@ export const kubespray: Tool = {
         ...networkNotes(variables),
         ...groupNotes(inventory.groups),
         ...otherHostNotes(inventory, [...masterGroups, ...workerGroups, 'etcd', 'bastion', 'calico_rr']),
-        ...taintNotes(names, (name) => listOf(inventory.variablesOf(name).node_taints)),
+        ...taintNotes(names, (name) => itemsOf(inventory.variablesOf(name).node_taints)),
         ...unreadNotes(inventory, names, unread, hints),
       ],
     };
@@ -101,7 +100,7 @@ function readHost(name: string, variables: Variables, roles: ForeignHost['roles'
     labels: Object.fromEntries(
       Object.entries(record(variables.node_labels)).map(([key, value]) => [key, textOf(value) ?? String(value ?? '')]),
     ),
-    taints: listOf(variables.node_taints)
+    taints: itemsOf(variables.node_taints)
       .map((taint) => taintOf(String(taint)))
       .filter((taint) => taint !== undefined),
   };
@@ -110,11 +109,13 @@ function readHost(name: string, variables: Variables, roles: ForeignHost['roles'
 /** kube-vip holds an address on the control-plane nodes; loadbalancer_apiserver is the user's own; otherwise each node has a proxy. */
 function endpoint(variables: Variables): Pick<ForeignCluster, 'endpoint' | 'scheme'> {
   const balancer = record(variables.loadbalancer_apiserver);
-  const address = textOf(balancer.address);
   const vip =
     isTrue(variables.kube_vip_enabled) && isTrue(variables.kube_vip_controlplane_enabled) ? textOf(variables.kube_vip_address) : undefined;
-  const extraSANs = listOf(variables.supplementary_addresses_in_ssl_keys).map(String);
+  const extraSANs = itemsOf(variables.supplementary_addresses_in_ssl_keys).map(String);
   const domain = variable(variables, 'apiserver_loadbalancer_domain_name');
+  // Without an address, kubespray leaves the name to DNS.
+  const address =
+    textOf(balancer.address) ?? (balancer.port !== undefined || isOff(variables.loadbalancer_apiserver_localhost) ? domain : undefined);
   if (vip !== undefined) {
     const carrier = textOf(variables.kube_vip_interface);
     const scheme = carrier === undefined ? 'vip-on-masters' : { kind: 'vip-on-masters', interface: carrier };
@@ -188,6 +189,9 @@ const unread: UnreadOptions = {
     kube_api_anonymous_auth: 'true',
     kubelet_fail_swap_on: 'true',
     kubelet_rotate_certificates: 'true',
+    containerd_storage_dir: '/var/lib/containerd',
+    docker_daemon_graph: '/var/lib/docker',
+    etcd_data_dir: '/var/lib/etcd',
     kube_log_level: '2',
     event_ttl_duration: '1h0m0s',
   },
@@ -222,6 +226,11 @@ const hints: Hints = {
   'kube_encrypt*': files,
   kubeadm_certificate_key: notNeeded,
   kubeadm_patches_dir: notNeeded,
+  containerd_storage_dir: dataDirectory,
+  docker_daemon_graph: dataDirectory,
+  kubelet_root_dir: dataDirectory,
+  etcd_data_dir: etcdDirectory,
+  etcd_quota_backend_bytes: 'set spec.etcd.quota',
   '*_dir': notNeeded,
   ipv6_stack: ipv4,
   enable_dual_stack_networks: ipv4,

@@ -2,7 +2,8 @@
 
 import { expect, test } from 'vitest';
 import { renderClusterFile } from '../render-cluster-file.ts';
-import { importSample, notesOf, oneHost } from './sample-source.ts';
+import { importCluster } from './import-cluster.ts';
+import { importSample, notesOf, oneHost, sampleOptions } from './sample-source.ts';
 
 const ansible = (text: string, files: Record<string, string> = {}) => ({
   hosts: `[kube_control_plane]\na ansible_host=192.0.2.11 ${text}`,
@@ -23,6 +24,12 @@ const k0sctl = (host: string) => ({
 });
 const sealos = (text: string) => ({
   Clusterfile: `apiVersion: apps.sealos.io/v1beta1\nkind: Cluster\nspec: {hosts: [{ips: [192.0.2.11], roles: [master]}]}\n---\nkind: ClusterConfiguration\n${text}`,
+});
+const k0s = (embedded: string, second: string) => ({
+  k0sctl: `apiVersion: k0sctl.k0sproject.io/v1beta1\nspec: {hosts: [{role: single, ssh: {address: 192.0.2.11}}], k0s: {config: {spec: {${embedded}}}}}\n---\napiVersion: k0s.k0sproject.io/v1beta1\nspec: {${second}}`,
+});
+const sealosNode = (ips: string, more = '') => ({
+  Clusterfile: `apiVersion: apps.sealos.io/v1beta1\nkind: Cluster\nspec: {hosts: [{ips: [192.0.2.11], roles: [master]}, {ips: ${ips}, roles: node}], ${more}}`,
 });
 const groups = '\n[zone]\na\n[dc]\na\n[zone:vars]\nansible_port=2201\n[dc:vars]\nansible_port=2202';
 
@@ -51,6 +58,12 @@ test.each<[string, Record<string, string>]>([
   ['0.0.0.0:10249', proxy('metricsBindAddress: 0.0.0.0:10249')],
   ['name: cp-a', named('192.0.2.11')],
   ['10.9.0.0/16', sealos('networking: {podSubnet: 10.9.0.0/16}')],
+  ['192.0.2.21', sealosNode('192.0.2.21')],
+  ['user: ops', sealosNode('[ops@192.0.2.21]')],
+  ['v1.35.', sealosNode('[]', 'image: ["labring/kubernetes:v1.35.0@sha256:ab"]')],
+  ['gpu', variables('node_taints: gpu=1:NoSchedule')],
+  ['b.example.com', ansible(`\n[all:vars]\nsupplementary_addresses_in_ssl_keys='["a.example.com", "b.example.com"]'`)],
+  ['10.7.0.0/16', k0s('network: {podCIDR: 10.7.0.0/16}', 'network: {provider: calico}')],
 ])('importCluster carries over %s', async (expected, files) => {
   expect((await imported(files)).text).toContain(expected);
 });
@@ -73,6 +86,18 @@ test.each<[note: RegExp, absent: string, files: Record<string, string>]>([
   [/the host cp-a/, 'cp-a', named('192.0.2.12')],
   [/name cp-a/, 'cp-a', named('0.0.0.0')],
   [/controlPlaneEndpoint/, '8443', sealos('controlPlaneEndpoint: 192.0.2.100:8443')],
+  [/^containerd_storage_dir: .*spec.directories/, '/data', variables('containerd_storage_dir: /data')],
+  [/^KUBELET_ROOT_DIR: .*spec.directories/, '/data', kubeasz('8443\nKUBELET_ROOT_DIR=/data')],
+  [/dataDir: .*mount/, '/data', cluster('etcd: {local: {dataDir: /data}}')],
+  [/^etcdPrefix/, 'tenant', k0s('', 'storage: {etcd: {externalCluster: {endpoints: ["https://192.0.2.5:2379"], etcdPrefix: tenant}}}')],
+  [/^ssh.username/, 'user: ops', sealosNode('[]', 'ssh: {username: ops}')],
+  [/nodePortAddresses/, 'fd00', proxy('nodePortAddresses: ["fd00::/64"]')],
+  [/bootstrap tokens/, 'bootstrap', cluster('apiServer: {extraArgs: {enable-bootstrap-token-auth: "false"}}')],
+  [
+    /^the endpoint lb.example.com/,
+    'scheme: external',
+    variables('apiserver_loadbalancer_domain_name: lb.example.com\nloadbalancer_apiserver: {port: 8443}'),
+  ],
 ])('importCluster gives one note %s', async (note, absent, files) => {
   const { text, notes } = await imported(files);
   expect(notes.filter((each) => note.test(each))).toHaveLength(1);
@@ -82,4 +107,18 @@ test.each<[note: RegExp, absent: string, files: Record<string, string>]>([
 test('importCluster points from the kubeadm-config ConfigMap to adopt', async () => {
   const files = { map: 'apiVersion: v1\nkind: ConfigMap\ndata: {ClusterConfiguration: "kind: ClusterConfiguration"}' };
   await expect(imported(files)).rejects.toMatchObject({ remedy: expect.stringContaining('trivet adopt') });
+});
+
+test('importCluster names the other inventory files of a folder', async () => {
+  const texts = ansible('', { 'workers.ini': '[kube_node]\n192.0.2.21', 'ansible.cfg': '[defaults]' });
+  const files = Object.entries(texts).map(([path, text]) => ({ path, text }));
+  const result = await importCluster(
+    { source: { path: 'prod', folder: 'prod', files }, candidates: files, below: async () => [] },
+    sampleOptions,
+  );
+  expect(notesOf(result)[0]).toMatch(/^workers.ini: not read/);
+});
+
+test('importCluster hides the password in an address', async () => {
+  await expect(imported(sealosNode('["root:secret@192.0.2.21"]'))).rejects.toMatchObject({ findings: ['root:***@192.0.2.21'] });
 });

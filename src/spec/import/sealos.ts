@@ -55,7 +55,7 @@ function readCluster(file: Settings, documents: readonly unknown[]): ForeignClus
   });
   const images = file.list('spec', 'image').map(String);
   const rootfs = images
-    .map((image) => /(?:^|\/)(?:kubernetes|kubernetes-docker|kubernetes-crio)[\w-]*:(v?\d[\w.-]*)$/.exec(image)?.[1])
+    .map((image) => /(?:^|\/)(?:kubernetes|kubernetes-docker|kubernetes-crio)[\w-]*:(v?\d[\w.-]*)(@|$)/.exec(image)?.[1])
     .find((tag) => tag !== undefined);
   const applications = images.filter((image) => !/(^|\/)kubernetes[\w-]*:/.test(image));
   const plugin = applications
@@ -125,14 +125,18 @@ function hostsOf(ip: string, roles: readonly string[], ssh: ForeignSsh, notes: N
   const known = roles.flatMap((role): readonly Role[] => (role === 'master' ? ['master'] : role === 'node' ? ['worker'] : []));
   if (known.length === 0) {
     notes.push({
-      settings: [`the host ${ip}`],
+      settings: [`the host ${ip.replace(/.*@/, '')}`],
       text: `left out: its roles are ${roles.join(', ') || 'missing'}, and trivet needs master or node`,
     });
     return [];
   }
   const addresses = hostAddresses(ip);
-  if (addresses.kind === 'wrong') return [{ address: ip, roles: known, ssh }];
-  return addresses.hosts.map(({ address, port }) => ({ address, roles: known, ssh: { ...ssh, port: port ?? ssh.port } }));
+  if (addresses.kind === 'wrong') return [{ address: addresses.typed, roles: known, ssh }];
+  return addresses.hosts.map(({ address, user, port }) => ({
+    address,
+    roles: known,
+    ssh: { ...ssh, user: user ?? ssh.user, port: port ?? ssh.port },
+  }));
 }
 
 function sshOf(ssh: Settings, notes: Note[]): ForeignSsh {
@@ -144,12 +148,10 @@ function sshOf(ssh: Settings, notes: Note[]): ForeignSsh {
   if (ssh.text('pkData') !== undefined)
     notes.push({ settings: ['ssh.pkData'], text: 'trivet reads private keys from files: set ssh.keyFile' });
   ssh.take('pkName');
-  return {
-    user: ssh.text('user'),
-    port: ssh.port('port'),
-    keyFile: ssh.text('pk'),
-    password: password === undefined ? undefined : new Secret(password),
-  };
+  const login = { user: ssh.text('user'), port: ssh.port('port'), keyFile: ssh.text('pk') };
+  const left = ssh.left().map((key) => `ssh.${key}`);
+  if (left.length > 0) notes.push({ settings: left, text: 'left out: sealos does not know it either. Check ssh in this file' });
+  return { ...login, password: password === undefined ? undefined : new Secret(password) };
 }
 
 function readConfig3(file: Settings): ForeignCluster {

@@ -1,6 +1,7 @@
 /** Settings of another tool. Unread ones are listed at the end, so that nothing is dropped silently. */
 
-import { isRecord, listOf } from '../../model/json.ts';
+import { isRecord } from '../../model/json.ts';
+import { readYaml } from '../read-yaml.ts';
 import { record, takeOut } from '../record.ts';
 import type { Note } from './foreign-cluster.ts';
 
@@ -26,9 +27,16 @@ export function settings(data: unknown): Settings {
     take,
     text: (...path) => textOf(take(...path)),
     port: (...path) => portOf(take(...path)),
-    list: (...path) => listOf(take(...path)),
+    list: (...path) => itemsOf(take(...path)),
     left: () => leaves(rest, []),
   };
+}
+
+/** A list. Also a single value in its place, or a list inside a string, as in Ansible's INI files. */
+export function itemsOf(value: unknown): readonly unknown[] {
+  const inner = typeof value === 'string' && /^\[.*\]$/s.test(value) ? readYaml(value).documents[0]?.value : value;
+  if (Array.isArray(inner)) return inner;
+  return isEmpty(value) || isOff(value) ? [] : [value];
 }
 
 export function textOf(value: unknown): string | undefined {
@@ -76,6 +84,8 @@ export type Hints = Readonly<Record<string, string>>;
 
 export const notNeeded = 'not needed: trivet does this by itself';
 export const ofPlugin = 'of the network plugin';
+export const dataDirectory = 'for data on another disk, set spec.directories before trivet up: trivet explain spec.directories';
+export const etcdDirectory = 'etcd keeps its data in /var/lib/etcd: mount your disk there before trivet up';
 const unknown = 'no counterpart in trivet';
 
 /** Explains the settings that are left; those with the same explanation share a note. */
