@@ -57,12 +57,18 @@ export function parseClusterFile(text: string, options: ParseOptions): SpecResul
   const context = { directory, home, allowEven, sshDefaults };
   const { spec, findings, warnings } = validate(document.value, context);
   for (const { path, at, message, expected, suggestion, code } of findings) {
-    const { source, ...problem } = toProblem(document.locate(path, at), formatPath(path), message, expected);
-    const isShown = source !== undefined && !path.includes('receivers') && !source.text.includes('receivers:');
+    const span = document.locate(path, at);
+    const { source, ...problem } = toProblem(span, formatPath(path), message, expected);
+    // Below a key such as password, withoutPasswords() does not know that a value is secret.
+    const isSecret = path.includes('receivers') || path.slice(0, -1).some((part) => /^pass/i.test(String(part)));
+    // YAML reads 1.10 as 1.1, and 010 as 10.
+    const written = text.slice(span.start, span.end);
+    const meant = suggestion === `"${Number(written)}"` ? `"${written}"` : suggestion;
+    const isShown = source !== undefined && !isSecret && !source.text.includes('receivers:');
     problems.push({
       ...problem,
       ...(isShown && { source }),
-      ...(suggestion === undefined ? {} : { suggestion }),
+      ...(meant === undefined ? {} : { suggestion: meant }),
       ...(code === undefined ? {} : { code }),
     });
   }

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { parseClusterFile } from './parse-cluster-file.ts';
 import { formatProblem, type Problem, problemsFailure, withoutPasswords } from './problem.ts';
 
 const problem: Problem = {
@@ -77,4 +78,24 @@ describe('problemsFailure', () => {
     expect(problemsFailure([even]).code).toBe('EVEN_MASTERS');
     expect(problemsFailure([even, problem]).code).toBe('CLUSTER_FILE');
   });
+});
+
+const problemsOf = (line: string) => {
+  const text = `apiVersion: trivet.dev/v1alpha1\nkind: Cluster\nmetadata: {name: a}\nspec:\n  ${line}\n`;
+  const result = parseClusterFile(text, { path: 'f', directory: '/' });
+  return result.kind === 'problems' ? result.problems.map(formatProblem).join('\n') : '';
+};
+
+test.each([
+  ...[...'*!|>@`%]}'].map((sign) => `ssh:\n    password: ${sign}HIDDEN HIDDEN`),
+  'ssh: {password: {env: "HIDDEN!1"}}',
+  'registries: [{host: a.example, mirror: "https://u:HIDDEN/a@HIDDEN@r.example"}]',
+])('formatProblem hides the password in %j', (line) => {
+  expect(problemsOf(line)).toMatch(/^f:[56]:/m);
+  expect(problemsOf(line)).not.toContain('HIDDEN');
+});
+
+test('formatProblem suggests a number as it was written, and names a merge conflict', () => {
+  expect(problemsOf('hosts: [{labels: {v: 1.10}}]')).toContain('did you mean "1.10"?');
+  expect(problemsOf('a: 1\n<<<<<<< HEAD\n  b: 1\n=======\n  b: 2\n>>>>>>> b')).toMatch(/^f:6:1 a merge conflict/);
 });

@@ -60,6 +60,10 @@ export function readYaml(text: string): YamlText {
 
 /** One mistake can cause many parser errors: each message is kept once, and of tabs only the first. */
 function withoutEchoes(text: string, problems: readonly YamlProblem[]): readonly YamlProblem[] {
+  const conflict = problems.length > 0 ? text.search(/^(<{7}|={7}|>{7})(\s|$)/m) : -1;
+  if (conflict >= 0) {
+    return [{ message: 'a merge conflict; keep one version, and delete the markers', breaks: true, start: conflict, end: conflict + 7 }];
+  }
   const tab = problems.some((problem) => problem.breaks) ? /^ *\t/m.exec(text) : null;
   if (tab !== null) {
     const start = tab.index + tab[0].length - 1;
@@ -72,6 +76,11 @@ function withoutEchoes(text: string, problems: readonly YamlProblem[]): readonly
 function fromYamlError(error: YAMLError, text: string): YamlProblem {
   const [start, end] = error.pos;
   if (/call stack/.test(error.message)) return { message: 'nested too deeply', breaks: true, start, end };
+  // The parser's own messages repeat the value, which may be a password.
+  if (error.code === 'TAG_RESOLVE_FAILED') {
+    const kind = error.name === 'YAMLWarning' ? 'unresolved' : 'malformed';
+    return { message: `not valid YAML: ${kind} tag; a text that starts with ! needs quotes`, breaks: true, start, end };
+  }
   const closing = /end with a ([\]}])/.exec(error.message)?.[1];
   if (closing !== undefined) {
     return {
@@ -84,7 +93,10 @@ function fromYamlError(error: YAMLError, text: string): YamlProblem {
   if (/must start at the same column/.test(error.message)) {
     return { message: `not valid YAML: ${indentationProblem(text, start)}`, breaks: true, start, end };
   }
-  const message = error.message.replace(/\s+/g, ' ').trim();
+  const message = error.message
+    .replace(/(extra characters|Not a YAML token|in YAML stream|in YAML document): .*/s, '$1')
+    .replace(/\s+/g, ' ')
+    .trim();
   return { message: `not valid YAML: ${message.charAt(0).toLowerCase()}${message.slice(1)}`, breaks: true, start, end };
 }
 
@@ -137,7 +149,7 @@ function readDocument(contents: ParsedNode | null, problems: YamlProblem[]): Yam
     }
     if (isAlias(node)) {
       const target = anchors.get(node.source);
-      if (target === undefined) return refuse(`there is no anchor &${node.source} before this alias`, span);
+      if (target === undefined) return refuse('there is no anchor before this alias; a text that starts with * needs quotes', span);
       if (open.has(target)) return refuse(`alias *${node.source} contains itself`, span);
       aliases += 1;
       const value = walk(target, path, key, span);
