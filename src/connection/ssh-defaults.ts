@@ -49,7 +49,7 @@ function included(directory: string): readonly string[] {
 function setsLogin(path: string): boolean {
   try {
     const text = readFileSync(path, 'utf8');
-    return /^\s*(user|port)[\s=]/im.test(text) || (!path.startsWith('/etc/') && /^\s*include\s/im.test(text));
+    return /^\s*(user|port)[\s=]/im.test(text) || (!path.startsWith('/etc/') && /^\s*include[\s=]/im.test(text));
   } catch {
     return false;
   }
