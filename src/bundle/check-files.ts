@@ -45,8 +45,11 @@ export function wrongDigest(file: BundleFile, found: string): string {
 /** Returns the failure with all problems. */
 export function invalidBundle(path: string, problems: readonly string[]): Failure {
   const [first = ''] = problems;
+  const advice = first.includes('a newer trivet')
+    ? 'update trivet, or rebuild the bundle'
+    : 'copy the bundle again from its source, or rebuild it';
   return new Failure('BUNDLE', `${path}: ${problems.length === 1 ? first : `${problems.length} problems`}`, {
     findings: problems,
-    remedy: 'copy the bundle again from its source, or rebuild it: trivet bundle create',
+    remedy: `${advice}: trivet bundle create`,
   });
 }

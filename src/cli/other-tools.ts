@@ -13,6 +13,7 @@ export const aliases: Readonly<Record<string, string>> = {
 
 /** Named, not run, because they may mean something else. */
 export const suggestions: Readonly<Record<string, string>> = {
+  cert: 'trivet certs. For more names, add them to spec.controlPlaneEndpoint.extraSANs, then: trivet up',
   ...toEach('trivet up', 'run', 'launch', 'scale'),
   'add-master': 'trivet join --master IP',
   ...toEach('trivet status', 'get', 'describe'),

@@ -15,10 +15,12 @@ export async function clusters({ output }: { readonly output?: OutputFormat }): 
   const labs = (await labNames())
     .map((name) => ({ name, lab: true, file: labDirectories(name).clusterFile }))
     .filter(({ file }) => existsSync(file));
+  const newer = new Set<string>();
   const found = await Promise.all(
     [...kept, ...labs].map(async (one) => {
       const result = await readKept(one.file);
       const spec = result?.kind === 'ok' ? result.spec : undefined;
+      if (result?.kind === 'problems' && result.problems[0]?.message.includes('a newer trivet')) newer.add(one.file);
       return {
         ...one,
         version: spec?.kubernetes.version,
@@ -27,9 +29,9 @@ export async function clusters({ output }: { readonly output?: OutputFormat }): 
       };
     }),
   );
-  const rows = found.map(({ name, lab, version = 'invalid file', hosts = '-', file }) => [
+  const rows = found.map(({ name, lab, version, hosts = '-', file }) => [
     lab ? `${name} (lab)` : name,
-    version,
+    version ?? (newer.has(file) ? 'of a newer trivet' : 'invalid file'),
     String(hosts),
     file,
   ]);
