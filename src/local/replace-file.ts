@@ -5,6 +5,10 @@ import { open, rename, rm, stat } from 'node:fs/promises';
 
 /** `file` is not a symbolic link. */
 export async function replaceFile(file: string, content: string | Uint8Array, mode: number): Promise<void> {
+  // FAT and network file systems may choose the owner and the mode themselves. A private file depends on both.
+  const unlessUnsupported = (error: NodeJS.ErrnoException): void => {
+    if ((mode & 0o077) === 0 || (error.code !== 'EPERM' && error.code !== 'ENOTSUP')) throw error;
+  };
   const before = await stat(file).catch(() => undefined);
   const fresh = `${file}.trivet-${randomUUID()}`;
   const handle = await open(fresh, 'wx', mode);
@@ -19,9 +23,4 @@ export async function replaceFile(file: string, content: string | Uint8Array, mo
     await handle.close();
     await rm(fresh, { force: true });
   }
-}
-
-/** FAT and network file systems may choose the owner and the mode themselves. */
-function unlessUnsupported(error: NodeJS.ErrnoException): void {
-  if (error.code !== 'EPERM' && error.code !== 'ENOTSUP') throw error;
 }
