@@ -85,7 +85,7 @@ export type Hints = Readonly<Record<string, string>>;
 export const notNeeded = 'not needed: trivet does this by itself';
 export const ofPlugin = 'of the network plugin';
 export const dataDirectory = 'for data on another disk, set spec.directories before trivet up: trivet explain spec.directories';
-export const etcdDirectory = 'etcd keeps its data in /var/lib/etcd: mount your disk there before trivet up';
+export const etcdDirectory = 'before trivet up, mount your disk at /var/lib/etcd; with etcd: external, at /var/lib/trivet-etcd';
 const unknown = 'no counterpart in trivet';
 
 /** Explains the settings that are left; those with the same explanation share a note. */
