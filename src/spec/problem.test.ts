@@ -59,6 +59,8 @@ test.each([
   ['"password": \'hunter2\'', '"password": *********'],
   ['sudoPassword: hunter two', 'sudoPassword: **********'],
   ["m1 ansible_password='a b' ansible_become_pass=cd", 'm1 ansible_password=***** ansible_become_pass=**'],
+  ['url: https://me:12/ab@example.com/a', 'url: https://me:*****@example.com/a'],
+  ['chart: oci://example.com:5000/a@sha256:ab', 'chart: oci://example.com:5000/a@sha256:ab'],
   ['password: { env: NAME }', 'password: { env: NAME }'],
 ])('withoutPasswords: %s', (line, expected) => {
   expect(withoutPasswords(line)).toBe(expected);

@@ -56,7 +56,7 @@ export function withoutPasswords(line: string): string {
   // An unquoted value ends at a comma inside braces, else at the end of the line.
   const plain = line.includes('{') ? String.raw`[^\s{},"'][^,}]*` : String.raw`[^\s{"'].*`;
   const pattern = new RegExp(String.raw`((?:pass\w*|secret|token)["']?\s*[:=]\s*)("[^"]*"?|'[^']*'?|${plain})`, 'gi');
-  const hidden = line.replaceAll(/(?<=:\/\/[^\s/:@]{0,64}:)(?!\d+\/)\S{1,4096}(?=@)/g, (value) => '*'.repeat(value.length));
+  const hidden = line.replaceAll(/(?<=:\/\/[^\s/:@]{0,64}:)\S{1,4096}(?=@(?!sha256:))/g, (value) => '*'.repeat(value.length));
   return hidden.replaceAll(pattern, (_, key: string, value: string) => key + '*'.repeat(value.length));
 }
 
