@@ -10,6 +10,10 @@ test('nextSteps: what to do when the node of the context is down', () => {
   expect(nextSteps({ servers: [{ node: undefined, url: 'https://192.0.2.100:6443' }], current: 0 })).toBe('next: kubectl get nodes\n');
 });
 
+test('nextSteps: kubectl reaches a lab only from inside', () => {
+  expect(nextSteps({ servers, current: 0 }, 'big')).toContain('next: trivet lab exec --name big -- kubectl get nodes');
+});
+
 test('nextSteps: no success without an apiserver', () => {
   expect(nextSteps({ servers, current: 0, answers: false })).toMatch(/^warning: no apiserver answered/);
 });

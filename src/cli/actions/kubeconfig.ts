@@ -57,16 +57,17 @@ export async function kubeconfig(options: KubeconfigOptions): Promise<void> {
       done = `${verb} the context ${current} and made it the current one${why}`;
       return mergeKubeconfig(text, own);
     });
-    process.stderr.write(fitTerminal(`${path}: ${done}\n${nextSteps(access)}`, process.stderr));
+    process.stderr.write(fitTerminal(`${path}: ${done}\n${nextSteps(access, cluster.lab)}`, process.stderr));
   });
 }
 
 /** Where each context uses one control-plane node, kubectl cannot move to another by itself. */
-export function nextSteps({ servers, current, answers }: Pick<Access, 'servers' | 'current' | 'answers'>): string {
+export function nextSteps({ servers, current, answers }: Pick<Access, 'servers' | 'current' | 'answers'>, lab?: string): string {
   const node = servers[current]?.node;
   const again =
     node === undefined || servers.length < 2 ? '' : `this context uses ${node}: if ${node} is down, run trivet kubeconfig again\n`;
+  const inLab = lab === undefined ? '' : `trivet lab exec --name ${lab} -- `;
   return answers === false
     ? 'warning: no apiserver answered, so kubectl will not work yet\nnext: trivet status; once an apiserver is ready, run trivet kubeconfig again\n'
-    : `${again}next: kubectl get nodes\n`;
+    : `${again}next: ${inLab}kubectl get nodes\n`;
 }
