@@ -36,12 +36,15 @@ export interface LinkContext extends MasterContext {
 export function reopeningLink(host: Host, context: LinkContext): ReopeningLink {
   let current: OpenLink | undefined;
   let opening: Promise<OpenLink> | undefined;
+  /** Named in a warning already, however many attempts follow. */
+  let reported: OpenLink | undefined;
   let suspended = false;
   const refuseAfterEnd = () => {
     if (context.ended.aborted) throw new Failure('INTERRUPTED', `the run ended before this command on ${host.name}`, { host: host.name });
   };
   const open = async (signal: AbortSignal | undefined): Promise<OpenLink> => {
-    if (current !== undefined) context.warn(`the connection to ${host.name} broke; reconnecting`, host.name);
+    if (current !== undefined && current !== reported) context.warn(`the connection to ${host.name} broke; reconnecting`, host.name);
+    reported = current;
     try {
       current = await context.budget.login(() => {
         refuseAfterEnd();
