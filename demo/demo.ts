@@ -3,7 +3,7 @@
  * again at any time: it continues from what is there.
  */
 
-import { existsSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { defaultRelease } from '../src/bundle/bundle-paths.ts';
@@ -49,10 +49,13 @@ async function demo(): Promise<void> {
     'minutes the first time, 15 to 25 if it compiles',
     async () => (await createdBundle(defaultKubernetesVersion)) ?? (await trivetOutput('bundle', 'create')).trim(),
   );
+  const isNew = !existsSync(file);
   await part('Lab: three control-plane nodes and a worker', '2 min the first time, then 15 s', () =>
     trivet(['lab', 'up', '--name', name, '--masters', '3', '--workers', '1', '--bundle', bundle]),
   );
-  await part('A cluster from one command', '2 min the first time, then seconds', () => trivet(['up', '-f', file, '-y']));
+  // As in the files of trivet init.
+  if (isNew) writeFileSync(file, readFileSync(file, 'utf8').replace(/^ {2}hosts:/m, '  nodeFailover: fast\n$&'));
+  await part('A cluster from one command', '2 to 4 min the first time, then seconds', () => trivet(['up', '-f', file, '-y']));
   await part('An application: three copies behind a node port', '10 s', async () => {
     await trivet([...kubectl, 'apply', '-f', '-'], readFileSync(join(import.meta.dirname, 'hello.yaml'), 'utf8'));
     await trivet([...kubectl, 'rollout', 'status', 'deployment/hello', '--timeout=180s']);
@@ -66,6 +69,7 @@ The time line as a web page: ${page}
 The cluster is still up. Look around:
   ./trivet status -f ${file}
   ./trivet lab ssh --name ${name} m1
+  ./trivet ${kubectl.join(' ')} get pods -A
   ./trivet lab exec --name ${name} -- curl ${url}
 Try another failure:
   ./trivet drill list -f ${file}
@@ -80,8 +84,10 @@ async function powerOff(url: string, page: string): Promise<boolean> {
   rmSync(page, { force: true });
   const flags = Object.entries(budgets).flatMap(([budget, ms]) => ['--budget', `${budget}=${ms}`]);
   const drill = ['drill', 'run', 'machine-power-off', '-f', file, '-y', '--hold', '15', '--clients-on', 'w1', '--url', url];
+  console.log('  The budgets are more generous than the defaults, as four hosts and their clients share this computer.');
   const status = await trivetStatus(...drill, '--html', page, ...flags);
   if (!existsSync(page)) throw new Error('the drill did not run');
-  console.log('  Kubernetes keeps sending requests to replicas on that host for about 40 s.');
+  console.log('  The budget of a client limits its longest time without any success. Some requests to the application fail for longer:');
+  console.log('  Kubernetes sends them to the dead replica until its node is NotReady.');
   return status !== 1;
 }
