@@ -42,7 +42,7 @@ await interruptible(180, async (signal) => {
     const claims = everyScheme.find((scheme) => scheme.variant === variantName(variant))?.survives ?? [];
     await record(
       variant,
-      drills.flatMap(({ name, refutes }) => (refutes !== undefined && claims.includes(refutes) ? [[name]] : [])),
+      drills.flatMap(({ name, refutes }) => (refutes !== undefined && claims.includes(refutes) ? [[name, '--half-rate']] : [])),
       '--take',
     );
   }

@@ -20,6 +20,7 @@ export interface LoopInput {
   readonly budgets: ReadonlyMap<string, number>;
   readonly connectionTimeouts: ConnectionTimeouts;
   readonly clientsOn?: readonly string[] | undefined;
+  readonly halfRate?: boolean | undefined;
   readonly url?: string | undefined;
   readonly lock: () => Promise<DrillLock>;
   readonly abort: (why: Failure) => void;
@@ -90,6 +91,7 @@ async function runOne(drill: Drill, input: LoopInput): Promise<DrillResult> {
         budgets: input.budgets,
         connectionTimeouts: input.connectionTimeouts,
         clientsOn: input.clientsOn,
+        halfRate: input.halfRate,
         url: input.url,
       },
       tools,

@@ -33,6 +33,7 @@ export interface DrillRunOptions extends ClusterOptions, OutcomeForms {
   readonly iMeanIt?: boolean;
   readonly knownProblem?: readonly string[];
   readonly clientGoDefaults?: boolean;
+  readonly halfRate?: boolean;
   readonly url?: string;
   readonly application?: boolean;
   readonly clientsOn?: readonly string[];
@@ -226,6 +227,7 @@ async function run(
       plan: planOptions(options),
       budgets,
       clientsOn: options.clientsOn,
+      halfRate: options.halfRate,
       url: options.url,
       connectionTimeouts: options.clientGoDefaults === true ? clientGoDefaults : connectionTimeouts,
       lock: () => lockForDrill({ cluster, connect, operator, signal }),

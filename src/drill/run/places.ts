@@ -42,6 +42,7 @@ export interface PlacesInput {
   readonly application: ApplicationPlace | undefined;
   /** Names of hosts on which clients run; undefined: see clientHosts(). */
   readonly clientsOn: readonly string[] | undefined;
+  readonly halfRate?: boolean | undefined;
   /** Number of this computer's cores, which the hosts of a lab share. */
   readonly cores: number;
   /** The user's application, measured from outside. */
@@ -54,8 +55,6 @@ export interface ApplicationPlace {
   readonly dns: NonNullable<ProbePlan['dns']>;
 }
 
-/** For new connections. The other probes run less often, to limit the load on small clusters. */
-const everyMs = 50;
 const timeoutMs = 1000;
 /** More outside, so that a load balancer spreads them over all apiservers. */
 const watches = { outside: 4, onMachines: 1 };
@@ -79,6 +78,8 @@ export function placesOf(input: PlacesInput): Places {
   const nodePort = application && observer && `http://${observer.address}:${application.nodePort}/`;
   const applicationUrl = nodePort ?? input.url;
   const small = cluster.lab !== undefined && input.cores < cluster.hosts.length;
+  // For new connections. The other probes run less often, to limit the load on small clusters.
+  const everyMs = input.halfRate ? 100 : 50;
   const othersEveryMs = small ? 250 : 100;
   const base = {
     everyMs,
@@ -130,7 +131,7 @@ export function placesOf(input: PlacesInput): Places {
     return [{ host, probes, samples }];
   });
   const planned = [outsidePlan, ...machines.flatMap(({ probes }) => (probes === undefined ? [] : [probes]))].flatMap(({ from, probes }) =>
-    probes.map((probe) => ({ probe, from, ...paceOf(probe, othersEveryMs) })),
+    probes.map((probe) => ({ probe, from, ...paceOf(probe, everyMs, othersEveryMs) })),
   );
   return { outside: outsidePlan, machines, planned };
 }
@@ -144,7 +145,7 @@ function clientHosts(cluster: Cluster, small: boolean): readonly string[] {
   return [worker, ...(small && worker !== undefined ? [] : masters(cluster))].flatMap((host) => (host === undefined ? [] : [host.name]));
 }
 
-function paceOf(probe: ProbeKind, othersEveryMs: number): Pick<PlannedProbe, 'everyMs'> {
+function paceOf(probe: ProbeKind, everyMs: number, othersEveryMs: number): Pick<PlannedProbe, 'everyMs'> {
   switch (probe) {
     case 'watch':
     case 'counter':

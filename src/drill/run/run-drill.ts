@@ -35,6 +35,7 @@ export interface RunOptions {
   readonly connectionTimeouts: ConnectionTimeouts;
   /** Names of hosts on which clients run; undefined: chosen by places.ts. */
   readonly clientsOn?: readonly string[] | undefined;
+  readonly halfRate?: boolean | undefined;
   /** URL of the user's application to measure too. */
   readonly url?: string | undefined;
 }
@@ -132,6 +133,7 @@ async function withClients(ready: Ready): Promise<DrillResult> {
     run: options.id,
     connectionTimeouts: options.connectionTimeouts,
     clientsOn: options.clientsOn,
+    halfRate: options.halfRate,
     cores: availableParallelism(),
     url: options.url,
     maximumSeconds: maximumSeconds(plan),
