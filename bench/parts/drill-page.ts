@@ -35,7 +35,7 @@ ${[...new Set(sorted.map(({ on }) => surroundingsOf(on)))].map((text) => `- ${te
 
 function everyDrill(results: readonly DrillResult[]): string {
   return markdownTable(
-    ['scheme', 'drill', 'verdict', 'new connections', 'writes: acknowledged, lost', 'healthy after', 'why'],
+    ['scheme', 'drill', 'verdict', 'new connections', 'writes: acknowledged, lost', 'healthy after', 'why', 'commit'],
     results.map((result) => {
       const { header, verdict } = result.recording;
       const sum = (of: (one: (typeof verdict.writes)[number]) => number) => verdict.writes.reduce((total, one) => total + of(one), 0);
@@ -49,6 +49,7 @@ function everyDrill(results: readonly DrillResult[]): string {
         verdict.writes.length === 0 ? '–' : `${sum((one) => one.acknowledged)}, ${lost === 0 ? '0' : `**${lost}**`}`,
         seconds((recoverMs ?? Number.NaN) / 1000, 1),
         escaped(verdict.reasons.filter(({ verdict: kind }) => kind !== 'note')[0]?.text ?? ''),
+        result.on.commit,
       ];
     }),
   );
