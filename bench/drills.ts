@@ -3,7 +3,6 @@
 import { join } from 'node:path';
 import { drills } from '../src/drill/drills/drills.ts';
 import { everyScheme } from '../src/schemes/schemes.ts';
-import { preferRequests } from '../test/lab/parts/prefer-requests.ts';
 import { removeLab } from './parts/bench-lab.ts';
 import { untilHealthy } from './parts/cluster-state.ts';
 import { attempt, interruptible } from './parts/interruptible.ts';
@@ -24,8 +23,6 @@ const isWanted = (name: string): boolean => wanted.length === 0 || wanted.includ
 await interruptible(180, async (signal) => {
   const record = async (variant: Variant, runs: readonly (readonly string[])[], use: '--take' | '--proof'): Promise<void> => {
     const lab = await labWithVariant({ name: 'bench-drills', bundle: undefined, variant, keep: false }, signal);
-    // Not the apiservers: one that starts again would starve the rest.
-    const release = use === '--take' ? preferRequests(lab.lab, ['etcd']) : undefined;
     try {
       for (const args of runs) {
         await attempt(`${variantName(variant)}: ${args[0]}`, signal, async () => {
@@ -38,7 +35,6 @@ await interruptible(180, async (signal) => {
         });
       }
     } finally {
-      release?.();
       await removeLab(lab, false);
     }
   };

@@ -15,11 +15,11 @@ const read = (pid: string, file: string) => readFileSync(`/proc/${pid}/${file}`,
  * With five busy hosts on two cores, etcd is entitled to 3 % of a core and needs 10 %. It then waits for seconds, as do the clients, whose
  * requests time out. Also applies to processes that start later, until the returned function is called. Does nothing with cgroup v2.
  */
-export function preferRequests(lab: Lab, programs: readonly string[] = ['etcd', 'kube-apiserver', 'api-gate']): () => void {
+export function preferRequests(lab: Lab): () => void {
   if (!existsSync(join(root, 'cpu.shares'))) return () => undefined;
   const formerGroups = new Map<string, string>();
   const prefer = (pid: string) => {
-    if (formerGroups.has(pid) || !handlesRequests(lab, programs, pid)) return;
+    if (formerGroups.has(pid) || !handlesRequests(lab, pid)) return;
     const former = /:cpu(?:,cpuacct)?:(.*)/.exec(read(pid, 'cgroup'))?.[1] ?? '/';
     // A subshell of a gate.
     if (former.startsWith('/lab-test-')) return;
@@ -49,10 +49,10 @@ function membersOf(pid: string): readonly string[] {
   return readFileSync(join(groupOf(pid), 'cgroup.procs'), 'utf8').match(/\d+/g) ?? [];
 }
 
-function handlesRequests(lab: Lab, programs: readonly string[], pid: string): boolean {
+function handlesRequests(lab: Lab, pid: string): boolean {
   const [, program = '', parent] = /\((.*)\) \S (\d+)/.exec(read(pid, 'stat')) ?? [];
   if (Number(parent) === process.pid) return read(pid, 'cmdline').includes('probe-process');
-  if (!programs.includes(program)) return false;
+  if (!['etcd', 'kube-apiserver', 'api-gate'].includes(program)) return false;
   return lab.machines.some(({ name }) => read(pid, 'cgroup').includes(`:/${labHostId(lab.name, name)}/`));
 }
 
