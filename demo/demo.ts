@@ -87,7 +87,7 @@ async function powerOff(url: string, page: string): Promise<boolean> {
   console.log('  The budgets are more generous than the defaults, as four hosts and their clients share this computer.');
   const status = await trivetStatus(...drill, '--html', page, ...flags);
   if (!existsSync(page)) throw new Error('the drill did not run');
-  console.log('  The budget of a client limits its longest time without any success. Some requests to the application fail for longer:');
+  console.log('  The table shows how long no request succeeded. Some requests to the application keep failing after that:');
   console.log('  Kubernetes sends them to the dead replica until its node is NotReady.');
   return status !== 1;
 }

@@ -6,7 +6,7 @@ import { type Evidence, english, survivedTable } from './survived-table.ts';
 
 const head = `# Drill results
 
-Generated from bench/results/drills by \`npm run drills:docs\`. Each row is one recording of \`trivet drill run\` in a lab with three control-plane nodes and a worker, unless noted. \`node bench/drill-docs.ts --take FILE…\` judges and adds a recording. Each drill ran once; medians are in [bench/README.md](../bench/README.md). [drills.md](drills.md) explains the verdicts.
+Generated from bench/results/drills by \`npm run drills:docs\`. Each row is one recording of \`trivet drill run\` in a lab with three control-plane nodes and a worker, unless noted. \`node bench/drill-docs.ts --take FILE…\` judges and adds a recording. Medians are in [bench/README.md](../bench/README.md). [drills.md](drills.md) explains the verdicts.
 `;
 
 export function drillPage(evidence: Evidence): string {

@@ -36,7 +36,7 @@ export interface LinkContext extends MasterContext {
 export function reopeningLink(host: Host, context: LinkContext): ReopeningLink {
   let current: OpenLink | undefined;
   let opening: Promise<OpenLink> | undefined;
-  /** Named in a warning already, however many attempts follow. */
+  /** The broken link of the last warning: further attempts to reconnect stay silent. */
   let reported: OpenLink | undefined;
   let suspended = false;
   const refuseAfterEnd = () => {

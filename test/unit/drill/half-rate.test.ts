@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { type PlacesInput, placesOf } from '../../src/drill/run/places.ts';
-import { Secret } from '../../src/model/secret.ts';
-import { bind, clusterFile, specOf } from '../fake-host/rehearsal.ts';
+import { type PlacesInput, placesOf } from '../../../src/drill/run/places.ts';
+import { Secret } from '../../../src/model/secret.ts';
+import { bind, clusterFile, specOf } from '../../fake-host/rehearsal.ts';
 
 test.each([
   [undefined, 50],
