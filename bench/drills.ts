@@ -1,10 +1,15 @@
-/** Records the drills behind the READMEs' table, one cluster for each scheme, and with `picture` their first screen: `node bench/drills.ts [SCHEME…]`. */
+/**
+ * Records the drills behind the READMEs' table, one cluster for each scheme, and with `picture` their first screen:
+ * `node bench/drills.ts [--overloaded] [SCHEME…]`. With --overloaded, only the cells that overload left without a verdict.
+ */
 
 import { join } from 'node:path';
+import { parseArgs } from 'node:util';
 import { drills } from '../src/drill/drills/drills.ts';
 import { everyScheme } from '../src/schemes/schemes.ts';
 import { removeLab } from './parts/bench-lab.ts';
 import { untilHealthy } from './parts/cluster-state.ts';
+import { loadDrillResults, spoiledByOverload } from './parts/drill-result.ts';
 import { attempt, interruptible } from './parts/interruptible.ts';
 import { timedRun, trivetProgram } from './parts/timed-run.ts';
 import { type Variant, variantName } from './parts/variant.ts';
@@ -17,7 +22,8 @@ const variants: readonly Variant[] = [
     (['haproxy', 'nginx'] as const).map((proxy) => ({ scheme, proxy })),
   ),
 ];
-const wanted = process.argv.slice(2);
+const { values, positionals: wanted } = parseArgs({ allowPositionals: true, options: { overloaded: { type: 'boolean' } } });
+const spoiled = (await loadDrillResults()).filter(spoiledByOverload).map(({ recording }) => recording.header);
 const isWanted = (name: string): boolean => wanted.length === 0 || wanted.includes(name);
 
 await interruptible(180, async (signal) => {
@@ -40,12 +46,12 @@ await interruptible(180, async (signal) => {
   };
   for (const variant of variants.filter((one) => isWanted(variantName(one)))) {
     const claims = everyScheme.find((scheme) => scheme.variant === variantName(variant))?.survives ?? [];
-    await record(
-      variant,
-      drills.flatMap(({ name, refutes }) => (refutes !== undefined && claims.includes(refutes) ? [[name, '--half-rate']] : [])),
-      '--take',
-    );
+    const runs = drills
+      .filter(({ refutes }) => refutes !== undefined && claims.includes(refutes))
+      .filter(({ name }) => !values.overloaded || spoiled.some(({ scheme, drill }) => scheme === variantName(variant) && drill === name))
+      .map(({ name }) => [name, '--half-rate']);
+    if (runs.length > 0) await record(variant, runs, '--take');
   }
-  if (isWanted('picture'))
+  if (isWanted('picture') && !values.overloaded)
     await record({ scheme: 'vip-on-masters', proxy: 'none', nodeFailover: 'fast' }, [['machine-power-off', '--application']], '--proof');
 });

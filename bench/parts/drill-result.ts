@@ -78,6 +78,11 @@ export function outcomeOf({ recording: { verdict } }: DrillResult): Outcome {
   return rules.includes('budget') ? 'over budget' : 'inconclusive';
 }
 
+/** Never true of a drill that failed, as by a lost write: that result must not be replaced by a better one. */
+export function spoiledByOverload({ recording: { verdict } }: DrillResult): boolean {
+  return verdict.result === 'inconclusive' && verdict.reasons.some(({ rule }) => rule === 'overload');
+}
+
 /** Returns the longest gap of new connections in all places; undefined if not probed. */
 export function longestNewConnectionsMs({ recording: { verdict } }: DrillResult): number | undefined {
   const gaps = verdict.gaps.filter(({ probe }) => probe === 'new connections').map(({ gapMs }) => gapMs);

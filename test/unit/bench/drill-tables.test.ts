@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { drillEvidence } from '../../../bench/parts/drill-evidence.ts';
 import { drillPage } from '../../../bench/parts/drill-page.ts';
-import { type DrillResult, drillResultName, drillResultSchema, outcomeOf } from '../../../bench/parts/drill-result.ts';
+import { type DrillResult, drillResultName, drillResultSchema, outcomeOf, spoiledByOverload } from '../../../bench/parts/drill-result.ts';
 import { insertTable } from '../../../bench/parts/insert-table.ts';
 import { chinese, type Evidence, english, refutedClaims, survivedTable } from '../../../bench/parts/survived-table.ts';
 import { readRecording } from '../../../src/drill/recording/read-recording.ts';
@@ -81,6 +81,16 @@ it('outcomeOf: clients that are never served again refute a claim, whatever the 
   const endless = verdict.gaps.map(({ endMs: _, ...gap }) => ({ ...gap, gapMs: 5000 }));
   expect(outcomeOf(over)).toBe('over budget');
   expect(outcomeOf({ ...over, recording: { ...over.recording, verdict: { ...verdict, gaps: endless } } })).toBe('refuted');
+});
+
+it('spoiledByOverload: offers neither a lost write nor another doubt for a second run', () => {
+  if (cut === undefined || lost === undefined) throw new Error('no result');
+  const overloaded = (result: DrillResult) => {
+    const copy = structuredClone(result);
+    copy.recording.verdict.reasons.push({ verdict: 'inconclusive', rule: 'overload', text: 'm2 was overloaded' });
+    return copy;
+  };
+  expect([overloaded(cut), overloaded(lost), cut].map(spoiledByOverload)).toEqual([true, false, false]);
 });
 
 it('drillResultName: is unique for each scheme and drill', () => {
