@@ -1,6 +1,6 @@
 /**
  * Records the drills behind the READMEs' table, one cluster for each scheme, and with `picture` their first screen:
- * `node bench/drills.ts [--overloaded] [SCHEME…]`. With --overloaded, only the cells that overload left without a verdict.
+ * `node bench/drills.ts [--overloaded] [SCHEME…]`. With --overloaded, only the cells that are empty or that overload left inconclusive.
  */
 
 import { join } from 'node:path';
@@ -23,7 +23,7 @@ const variants: readonly Variant[] = [
   ),
 ];
 const { values, positionals: wanted } = parseArgs({ allowPositionals: true, options: { overloaded: { type: 'boolean' } } });
-const spoiled = (await loadDrillResults()).filter(spoiledByOverload).map(({ recording }) => recording.header);
+const kept = values.overloaded ? (await loadDrillResults()).filter((result) => !spoiledByOverload(result)) : [];
 const isWanted = (name: string): boolean => wanted.length === 0 || wanted.includes(name);
 
 await interruptible(180, async (signal) => {
@@ -48,7 +48,7 @@ await interruptible(180, async (signal) => {
     const claims = everyScheme.find((scheme) => scheme.variant === variantName(variant))?.survives ?? [];
     const runs = drills
       .filter(({ refutes }) => refutes !== undefined && claims.includes(refutes))
-      .filter(({ name }) => !values.overloaded || spoiled.some(({ scheme, drill }) => scheme === variantName(variant) && drill === name))
+      .filter(({ name }) => !kept.some(({ recording: { header } }) => header.scheme === variantName(variant) && header.drill === name))
       .map(({ name }) => [name, '--half-rate']);
     if (runs.length > 0) await record(variant, runs, '--take');
   }
