@@ -38,6 +38,7 @@ await interruptible(180, async (signal) => {
           if (recording === undefined) throw new Error(reasons.join('; '));
           const taken = await timedRun([process.execPath, join(import.meta.dirname, 'drill-docs.ts'), use, recording], signal);
           console.error(taken.stdout + taken.stderr, reasons);
+          if (taken.code !== 0) throw new Error(`${recording} refutes a claim, or could not be stored`);
         });
       }
     } finally {
