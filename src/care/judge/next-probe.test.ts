@@ -63,6 +63,22 @@ describe('nextProbe', () => {
     expect(ask(silent, { heldSession: false, pending: full }).afterMs).toBeGreaterThanOrEqual(150);
   });
 
+  it('spares a silent backend whose host accepts connections, until one fails', () => {
+    const slow = [
+      ['fresh', 'ok'],
+      ['ping', 'missed'],
+      ['connect', 'ok'],
+    ] as const;
+    const pending = probeEnded(
+      begun(['fresh', 10_000], ['connect', 10_000], ['ping', 9_900], ['ping', 9_950], ['ping', 10_000]),
+      'connect',
+    );
+    expect(ask(seen(...slow), { pending })).toEqual({ kind: 'connect', afterMs: 200 });
+    // Without PINGs it takes two full checks to find a frozen process.
+    expect(ask(seen(...slow), { pending, heldSession: false })).toEqual({ kind: 'fresh', afterMs: 150 });
+    expect(ask(seen(...slow, ['connect', 'missed']), { pending })).toEqual({ kind: 'connect', afterMs: 50 });
+  });
+
   it('sends a silent backend only a fresh check if probes cannot run in parallel', () => {
     const silent = seen(['fresh', 'ok'], ['ping', 'missed']);
     expect(nextProbe(silent, { pace, heldSession: true, sinceCheckMs: 0, backends: 3, random: () => 0.5 })).toEqual({

@@ -12,6 +12,7 @@
  *   UP, open session          PING every E, check every C
  *   UP, no session            fresh every E, and connect if it is not answered within timeoutMs
  *   silent (misses > 0)       connect and PING every S, fresh as soon as none is pending, and again after timeoutMs
+ *   silent, host accepts      the same, but connect every E, and one fresh at a time beside PINGs
  *   SUSPECT, never answered   fresh every E, connect as above
  *   SUSPECT, alive, but full checks fail: PING every E, fresh every E
  *   SUSPECT, untrusted or held down; DRAIN: PING every E, check every C/2 (S while it recovers)
@@ -76,6 +77,9 @@ function lanesOf(health: BackendHealth, input: NextProbeInput): readonly Lane[] 
     const again = fresh(input.underWay?.pending.fresh.open === 0 ? suspectEveryMs : input.pace.timeoutMs, 2);
     // If probes run one after another, use the one that detects everything.
     if (input.underWay === undefined) return [{ ...again, everyMs: suspectEveryMs }];
+    // The host is alive, so its process is frozen or overloaded. More connections cannot tell which, and add to the load.
+    if (health.accepts && health.acceptedBegunMs > health.aliveBegunMs)
+      return [{ ...again, most: input.heldSession ? 1 : 2 }, { kind: 'connect', everyMs, most: 1 }, ...ping(suspectEveryMs, 3)];
     return [again, { kind: 'connect', everyMs: suspectEveryMs, most: 3 }, ...ping(suspectEveryMs, 3)];
   }
   if (health.state === 'DRAIN' || health.lastCheck === 'untrusted')
