@@ -78,7 +78,7 @@ export function outcomeOf({ recording: { verdict } }: DrillResult): Outcome {
   return rules.includes('budget') ? 'over budget' : 'inconclusive';
 }
 
-/** Never true of a drill that failed, as by a lost write: that result must not be replaced by a better one. */
+/** Whether the drill may be repeated. A failure, such as a lost write, must stay on record. */
 export function spoiledByOverload({ recording: { verdict } }: DrillResult): boolean {
   return verdict.result === 'inconclusive' && verdict.reasons.some(({ rule }) => rule === 'overload');
 }

@@ -113,7 +113,7 @@ export const english: Words = {
   overBudget: 'over budget',
   inconclusive: 'inconclusive',
   legend:
-    'The longest time in which a client could not open a new connection, measured by `trivet drill`, which also checks that no acknowledged write is lost ([all results](docs/drill-results.md)). "over budget": the cluster survived, but some client, not always this one, waited longer than the scheme allows. "inconclusive": a budget was exceeded while the computer was overloaded or the clients themselves were delayed. "no": the scheme does not claim to survive this. "depends": on your load balancer. "–": not applicable. ᵐ: from [the matrix](docs/matrix.md).',
+    'The longest time in which a client could not open a new connection, measured by `trivet drill`, which also checks that no acknowledged write is lost ([all results](docs/drill-results.md)). "over budget": the cluster survived, but some kind of request, such as writes, paused longer than the scheme allows. "inconclusive": a budget was exceeded while the computer was overloaded or the clients themselves were delayed. "no": the scheme does not claim to survive this. "depends": on your load balancer. "–": not applicable. ᵐ: from [the matrix](docs/matrix.md).',
 };
 
 export const chinese: Words = {

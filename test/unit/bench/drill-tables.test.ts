@@ -83,7 +83,7 @@ it('outcomeOf: clients that are never served again refute a claim, whatever the 
   expect(outcomeOf({ ...over, recording: { ...over.recording, verdict: { ...verdict, gaps: endless } } })).toBe('refuted');
 });
 
-it('spoiledByOverload: offers neither a lost write nor another doubt for a second run', () => {
+it('spoiledByOverload: is false for a lost write, and for a drill that is inconclusive without overload', () => {
   if (cut === undefined || lost === undefined) throw new Error('no result');
   const overloaded = (result: DrillResult) => {
     const copy = structuredClone(result);
