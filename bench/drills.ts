@@ -23,6 +23,12 @@ const variants: readonly Variant[] = [
   ),
 ];
 const { values, positionals: wanted } = parseArgs({ allowPositionals: true, options: { overloaded: { type: 'boolean' } } });
+const choices = [...variants.map(variantName), 'picture'];
+const unknown = wanted.filter((name) => !choices.includes(name));
+if (unknown.length > 0) {
+  console.error(`cannot record ${unknown.join(', ')}; choose from ${choices.join(', ')}`);
+  process.exit(2);
+}
 const kept = values.overloaded ? (await loadDrillResults()).filter((result) => !spoiledByOverload(result)) : [];
 const isWanted = (name: string): boolean => wanted.length === 0 || wanted.includes(name);
 
