@@ -62,6 +62,7 @@ endLabAfterAll(name, file);
 afterAll(async () => {
   await steady?.stop().catch((error: unknown) => console.log(error));
   console.table(steady?.noticed.map(noticedRow));
+  console.log(steady?.noticed.flatMap(({ failures }) => failures));
 });
 
 async function createCluster(): Promise<Lab> {
