@@ -31,7 +31,7 @@ test(`openConnections: ${hosts} workers need a bounded number of ssh processes`,
   expect(Math.max(...counts)).toBeGreaterThan(100);
   expect(Math.max(...counts)).toBeLessThanOrEqual(272);
   expect(events).toEqual([]);
-}, 120_000);
+});
 
 test('openConnections: works with OpenSSH 8.4, which lacks three options', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'trivet-ssh-'));

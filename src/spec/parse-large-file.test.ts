@@ -11,7 +11,7 @@ test('parseClusterFile accepts 5,000 hosts, and refuses one more by that limit',
     problems: [{ path: 'spec.hosts', message: '5001 hosts are too many for one cluster', expected: 'at most 5000' }],
   });
   expect(parseClusterFile(text.replace(/.*\n$/, ''), options).kind).toBe('ok');
-}, 60_000);
+});
 
 test('withoutHosts removes many hosts at once', () => {
   const names = Array.from({ length: 400 }, (_, index) => `worker-${101 + index}`);

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as after } from 'node:timers/promises';
 import { gunzipSync } from 'node:zlib';
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { simulatedStatus } from '../../test/browser/simulated-cluster.ts';
 import { script, simulateDrill, simulatedHeader } from '../../test/browser/simulated-drill.ts';
 import { drillRecorder, packRecording } from '../drill/recording/recorder.ts';
@@ -14,8 +14,6 @@ import { Failure } from '../model/failure.ts';
 import { applyChange } from './apply-change.ts';
 import { type Dashboard, openDashboard } from './open-dashboard.ts';
 import type { Change, View } from './view.ts';
-
-vi.setConfig({ testTimeout: 30_000 });
 
 let directory: string;
 let dashboard: Dashboard;

@@ -11,9 +11,7 @@ import { sampleCluster } from './sample-cluster.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'trivet-samples-'));
 
-it('sampleCluster: reads nodes and leases from any apiserver, and the VIP holder from the agents’ observations', {
-  timeout: 30_000,
-}, async () => {
+it('sampleCluster: reads nodes and leases from any apiserver, and the VIP holder from the agents’ observations', async () => {
   const [keyFile, certFile] = [join(directory, 'key.pem'), join(directory, 'cert.pem')];
   const argv = `req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -keyout ${keyFile} -out ${certFile} -days 1 -subj /CN=api -addext subjectAltName=IP:127.0.0.1`;
   openssl(argv);

@@ -189,7 +189,7 @@ describe('endpoint move', () => {
     expect((await move(to, { change: filtered })).error).toMatchObject({ message: expect.stringContaining('192.0.2.100:8443 answers') });
     expect([(await move(from, { back: true, change: filtered })).error, unserved]).toEqual([undefined, []]);
     expect(runningOn(fake.machines.get('m1'))).toEqual(['trivet-care']);
-  }, 120_000);
+  });
 
   test('a host that dies for good during a move can be removed, and the move goes on', async () => {
     const [from, to] = [fileOf('vip-on-masters/none'), fileOf('local-care/nft')];

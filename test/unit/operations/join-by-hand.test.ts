@@ -55,34 +55,30 @@ test('printedJoin: with an endpoint on each node, the host begins with one contr
   await expect(printedJoin(cluster, masterOf(living), 'worker', living.read())).rejects.toMatchObject({ code: 'USAGE' });
 });
 
-test.each(['worker', 'master'] as const)(
-  'up gives a %s that joined by hand the pod network; later it can be removed',
-  async (role) => {
-    const living = await livingCluster(withVip, bundle);
-    const { cluster, fake, machineOf, run, read, plan } = living;
-    const host: Host = {
-      ...masterOf(living),
-      name: 'x1',
-      address: '192.0.2.31',
-      internalAddress: '192.0.2.31',
-      roles: [role],
-      adopted: true,
-    };
-    joinByHand(living, host, machineOf(host));
-    expect(readyNodes(fake)).not.toContain('x1');
-    const larger = { ...cluster, hosts: [...cluster.hosts, host] };
-    expect((await returningHosts(larger, read())).hosts).toEqual([]);
-    const { error, steps } = await run(up, larger);
-    expect(error).toBeUndefined();
-    expect(readyNodes(fake)).toContain('x1');
-    // Its software is the owner's.
-    expect(steps('changed').filter((step) => /^x1 (binaries|runtime|images|join)/.test(step))).toEqual([]);
-    expect((await run(up, larger)).steps('changed')).toEqual([]);
-    expect((await run(remove, (await plan(['x1'], larger)).cluster)).error).toBeUndefined();
-    expect([fake.nodes.has('x1'), fake.members.has('x1')]).toEqual([false, false]);
-  },
-  60_000,
-);
+test.each(['worker', 'master'] as const)('up gives a %s that joined by hand the pod network; later it can be removed', async (role) => {
+  const living = await livingCluster(withVip, bundle);
+  const { cluster, fake, machineOf, run, read, plan } = living;
+  const host: Host = {
+    ...masterOf(living),
+    name: 'x1',
+    address: '192.0.2.31',
+    internalAddress: '192.0.2.31',
+    roles: [role],
+    adopted: true,
+  };
+  joinByHand(living, host, machineOf(host));
+  expect(readyNodes(fake)).not.toContain('x1');
+  const larger = { ...cluster, hosts: [...cluster.hosts, host] };
+  expect((await returningHosts(larger, read())).hosts).toEqual([]);
+  const { error, steps } = await run(up, larger);
+  expect(error).toBeUndefined();
+  expect(readyNodes(fake)).toContain('x1');
+  // Its software is the owner's.
+  expect(steps('changed').filter((step) => /^x1 (binaries|runtime|images|join)/.test(step))).toEqual([]);
+  expect((await run(up, larger)).steps('changed')).toEqual([]);
+  expect((await run(remove, (await plan(['x1'], larger)).cluster)).error).toBeUndefined();
+  expect([fake.nodes.has('x1'), fake.members.has('x1')]).toEqual([false, false]);
+});
 
 /** What kubeadm leaves. */
 function joinByHand({ fake }: Living, host: Host, machine: ReturnType<Living['machineOf']>): void {

@@ -109,7 +109,6 @@ describe('renumberedHosts', () => {
       expect([keepalived('l2').includes('192.0.2.141\n'), keepalived('l2').includes('192.0.2.41\n')]).toEqual([true, false]);
       expect((await living.run(up, living.target)).steps('changed')).toEqual([]);
     },
-    60_000,
   );
 
   test('all hosts have new addresses: one after another, those that are cut off first', async () => {

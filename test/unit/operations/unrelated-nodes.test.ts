@@ -34,14 +34,14 @@ test('remove completes at once beside a node that is not Ready, and warns of it'
   const { seconds } = await carryOut(site, { ...decision, operation: decision.operation && { ...decision.operation, settled } });
   expect([seconds, fake.nodes.has('worker-5')]).toEqual([0, false]);
   expect(site.warnings).toContain('worker-4 is not Ready, and this run does not wait for it: kubectl describe node worker-4');
-}, 120_000);
+});
 
 test('up waits for a node whose runtime it has started', async () => {
   const { site, fake } = await withStoppedKubelet();
   Object.assign(fake.machines.get('worker-4')?.units.get('containerd.service') ?? {}, { active: false });
   const operation = { ...up, stages: up.stages.filter(({ phases }) => phases.some(({ name }) => name === 'runtime' || name === 'finish')) };
   await expect(runOperation({ ...site, operation, mode: 'apply', operator: '' })).rejects.toThrow('wait until worker-4 is Ready');
-}, 120_000);
+});
 
 test('readySteps waits for a node that an interrupted run has joined, but not while hosts only leave', () => {
   const cluster = bind(specOf(largeClusterFile(6)), undefined);

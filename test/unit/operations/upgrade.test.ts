@@ -107,7 +107,7 @@ describe('upgrade', () => {
     expect(stored).toContain(`kubernetesVersion: ${v135}`);
     expect(stored).toContain(`imageTag: ${after.etcd[0]}`);
     expect((await run(up, at(v135))).steps('changed')).toEqual([]);
-  }, 120_000);
+  });
 
   test('two minors, one after the other', async () => {
     const { fake, upgradeTo, problems, run, at } = await living();
@@ -116,7 +116,7 @@ describe('upgrade', () => {
     // The sandbox image has changed.
     expect(fake.machines.get('w1')?.files.get('/etc/containerd/config.toml')?.content).toContain(`pause:${versionsToBuild(v136).pause}`);
     expect((await run(up, at(v136))).steps('changed')).toEqual([]);
-  }, 180_000);
+  });
 
   test('arguments and changes by hand survive', async () => {
     const own =
@@ -134,7 +134,7 @@ describe('upgrade', () => {
     const upgraded = m2?.files.get(path)?.content;
     for (const kept of ['--profiling=false', '--by-hand=1', `image: mirror.example/kube-apiserver:${v135}`])
       expect(upgraded).toContain(kept);
-  }, 120_000);
+  });
 
   test('killed anywhere, the same command goes on, and the versions that run together are supported all the time', async () => {
     const { fake, upgradeTo, problems } = await living();
@@ -157,7 +157,7 @@ describe('upgrade', () => {
     expect(interrupted.length).toBeGreaterThan(3);
     expect((await upgradeTo(v135)).error).toBeUndefined();
     expect([runningVersions(fake), [...problems], fake.cordoned.size]).toEqual([after, [], 0]);
-  }, 240_000);
+  });
 
   test('a continued upgrade does not try the arguments again; 1.35 gets the rights for the kubelets', async () => {
     const { fake, upgradeTo } = await living();
@@ -166,7 +166,7 @@ describe('upgrade', () => {
     fake.badSettings.clear();
     expect((await upgradeTo(v135)).steps('unchanged').join()).not.toContain('check-arguments');
     expect([...fake.bindings]).toEqual(['kubeadm:apiserver-kubelet-client']);
-  }, 120_000);
+  });
 
   test('what the new programs refuse is found before anything changes', async () => {
     const own =
@@ -184,7 +184,7 @@ describe('upgrade', () => {
     ]);
     // up can correct it.
     expect((await run(up, at('v1.34.4'))).error).toBeUndefined();
-  }, 120_000);
+  });
 
   test.each([
     [`kube-apiserver:${v135}`, 'm1', { ...before }],
@@ -195,20 +195,16 @@ describe('upgrade', () => {
     ],
     [`kubelet ${v135}`, 'm1', { ...after, kubelet: before.kubelet }],
     ['drain w1', 'm1', { ...after, kubelet: [v135, v135, v135, 'v1.34.4', 'v1.34.4'] }],
-  ])(
-    '%s does not work: the upgrade stops there, and goes on once it does',
-    async (bad, host, expected) => {
-      const { fake, upgradeTo, problems } = await living();
-      fake.badSettings.add(bad);
-      const { error } = await upgradeTo(v135);
-      expect(error).toMatchObject({ code: 'STEP_FAILED', host, remedy: expect.stringContaining('trivet upgrade') });
-      expect(sorted(runningVersions(fake))).toEqual(sorted(expected));
-      fake.badSettings.clear();
-      expect((await upgradeTo(v135)).error).toBeUndefined();
-      expect([runningVersions(fake), [...problems], fake.cordoned.size]).toEqual([after, [], 0]);
-    },
-    120_000,
-  );
+  ])('%s does not work: the upgrade stops there, and goes on once it does', async (bad, host, expected) => {
+    const { fake, upgradeTo, problems } = await living();
+    fake.badSettings.add(bad);
+    const { error } = await upgradeTo(v135);
+    expect(error).toMatchObject({ code: 'STEP_FAILED', host, remedy: expect.stringContaining('trivet upgrade') });
+    expect(sorted(runningVersions(fake))).toEqual(sorted(expected));
+    fake.badSettings.clear();
+    expect((await upgradeTo(v135)).error).toBeUndefined();
+    expect([runningVersions(fake), [...problems], fake.cordoned.size]).toEqual([after, [], 0]);
+  });
 
   test('if no host answers, the error does not suggest removing them', async () => {
     const { upgradeTo, powerOff, at } = await living();
@@ -234,7 +230,7 @@ describe('upgrade', () => {
     expect([runningVersions(fake).kubelet, [...problems], [...fake.cordoned.keys()]]).toEqual([all(4, v135), [], ['m2']]);
     const { upgradesFrom: _, ...upgraded } = target;
     expect((await run(up, upgraded)).steps('changed')).toEqual([]);
-  }, 120_000);
+  });
 
   test('a host that was added to the cluster file meanwhile joins later', async () => {
     const { fake, upgradeTo, read, at, machineOf } = await living();
@@ -246,14 +242,14 @@ describe('upgrade', () => {
     const refusal = { message: expect.stringContaining('w3 has not joined'), remedy: expect.stringContaining('delete') };
     await expect(planUpgrade(larger, undefined, read())).rejects.toMatchObject(refusal);
     await expect(planRollback(larger, read())).rejects.toMatchObject(refusal);
-  }, 120_000);
+  });
 
   test('the same command does not go to the next minor if only the cluster file was not updated any more', async () => {
     const { upgradeTo, read, at } = await living();
     expect((await upgradeTo(v135)).error).toBeUndefined();
     expect(await planUpgrade(at('v1.34.4'), undefined, read())).toEqual({ from: v135, path: [], continues: false });
     expect((await planUpgrade(at(v135), undefined, read())).path).toEqual([v136]);
-  }, 120_000);
+  });
 
   test('a version in the cluster file is the goal, also after an interruption; a default is not', async () => {
     const { fake, upgradeTo, read, at } = await living();
@@ -265,7 +261,7 @@ describe('upgrade', () => {
     const cluster = { ...at('v1.34.4'), upgradesFrom: v135 };
     const steps = (await Promise.all(cluster.hosts.map((host) => upgradeKubeProxy.plan({ cluster, host, read: read() })))).flat();
     expect([steps.length, JSON.stringify(steps).includes(v135)]).toEqual([1, false]);
-  }, 120_000);
+  });
 
   test('one that was decided before another operator went further changes nothing', async () => {
     const { fake, upgradeTo, run, at } = await living();
@@ -282,7 +278,7 @@ describe('upgrade', () => {
     const outdated = decided(v135, 'v1.34.4');
     expect((await run(upgrade(outdated, options), outdated)).error).toMatchObject(refusal);
     expect(runningVersions(fake)).toEqual(upgraded);
-  }, 120_000);
+  });
 
   test('etcd is restored from the backup from before, halfway: the same command completes the upgrade', async () => {
     const { fake, upgradeTo, problems, run, at } = await living();
@@ -297,7 +293,7 @@ describe('upgrade', () => {
     expect((await upgradeTo(v135)).error).toBeUndefined();
     expect([runningVersions(fake), [...problems], fake.cordoned.size]).toEqual([after, [], 0]);
     expect((await run(up, at(v135))).steps('changed')).toEqual([]);
-  }, 120_000);
+  });
 
   test.each(everyVariant([12, 25, 51]))(
     'killed anywhere, and sent back and forth (%i): one of both versions runs everywhere in the end',
@@ -323,7 +319,6 @@ describe('upgrade', () => {
       expect([sorted(runningVersions(fake)), fake.cordoned.size]).toEqual([sorted(isUpgraded ? after : before), 0]);
       expect((await run(up, at(isUpgraded ? v135 : 'v1.34.4'))).steps('changed')).toEqual([]);
     },
-    120_000,
   );
 
   test('rolled back from its last step, with an interruption: the direction stays the same', async () => {
@@ -349,14 +344,14 @@ describe('upgrade', () => {
     expect((await goBack()).error).toBeUndefined();
     expect([runningVersions(fake), [...problems], fake.cordoned.size]).toEqual([before, [], 0]);
     expect((await run(up, at('v1.34.4'))).steps('changed')).toEqual([]);
-  }, 120_000);
+  });
 
   test('a node that its admins have cordoned stays so', async () => {
     const { fake, upgradeTo } = await living();
     fake.cordoned.set('w1', false);
     expect((await upgradeTo(v135)).error).toBeUndefined();
     expect([...fake.cordoned]).toEqual([['w1', false]]);
-  }, 120_000);
+  });
 
   test('pods stay where no other node could run them, and everywhere without a drain', async () => {
     const single = await living(clusterFile({ masters: 1, workers: 1, version: 'v1.34.4' }));
@@ -364,7 +359,7 @@ describe('upgrade', () => {
     expect([error, restarts.filter((line) => line.includes('drained'))]).toEqual([undefined, []]);
     const { upgradeTo } = await living();
     expect((await upgradeTo(v135, { drainSeconds: 0 })).restarts.filter((line) => line.includes('drained'))).toEqual([]);
-  }, 120_000);
+  });
 });
 
 const withExternalEtcd = [
@@ -391,7 +386,6 @@ test.each(everyVariant(withExternalEtcd))(
     expect(back.restarts).toEqual(expect.arrayContaining(members.map((name) => `${name} etcd ${v135}`)));
     expect((await run(up, at(v135))).steps('changed')).toEqual([]);
   },
-  180_000,
 );
 
 describe('rollback', () => {
@@ -399,25 +393,21 @@ describe('rollback', () => {
     ['an apiserver', `kube-apiserver:${v135}`, 'm2'],
     ['a scheduler', `kube-scheduler:${v135}`, 'm3'],
     ['a kubelet', 'drain w2', ''],
-  ])(
-    'from an upgrade that stopped at %s: everything runs as before, and up has nothing to change',
-    async (_, bad, only) => {
-      const { fake, upgradeTo, goBack, problems, run, at } = await living();
-      const change = (connection: Connection): Connection => ({
-        ...connection,
-        run: (...args) => {
-          if (only === '' || connection.host.name === only) fake.badSettings.add(bad);
-          else fake.badSettings.clear();
-          return connection.run(...args);
-        },
-      });
-      expect((await upgradeTo(v135, { change })).error).toMatchObject({ code: 'STEP_FAILED' });
-      fake.badSettings.clear();
-      expect((await goBack()).error).toBeUndefined();
-      expect([runningVersions(fake), [...problems], fake.cordoned.size]).toEqual([before, [], 0]);
-      expect((await run(up, at('v1.34.4'))).steps('changed')).toEqual([]);
-      await expect(goBack()).rejects.toThrow('no upgrade is under way');
-    },
-    120_000,
-  );
+  ])('from an upgrade that stopped at %s: everything runs as before, and up has nothing to change', async (_, bad, only) => {
+    const { fake, upgradeTo, goBack, problems, run, at } = await living();
+    const change = (connection: Connection): Connection => ({
+      ...connection,
+      run: (...args) => {
+        if (only === '' || connection.host.name === only) fake.badSettings.add(bad);
+        else fake.badSettings.clear();
+        return connection.run(...args);
+      },
+    });
+    expect((await upgradeTo(v135, { change })).error).toMatchObject({ code: 'STEP_FAILED' });
+    fake.badSettings.clear();
+    expect((await goBack()).error).toBeUndefined();
+    expect([runningVersions(fake), [...problems], fake.cordoned.size]).toEqual([before, [], 0]);
+    expect((await run(up, at('v1.34.4'))).steps('changed')).toEqual([]);
+    await expect(goBack()).rejects.toThrow('no upgrade is under way');
+  });
 });
