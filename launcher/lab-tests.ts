@@ -15,8 +15,8 @@ const alone = 'lab';
 /** Need the bundle. The most informative first, and one after another, because they measure what clients notice. */
 const withClusters = ['life', 'storage', 'readme', 'bad-hosts'];
 
-/** Mostly wait: two at a time, the slowest of them first. */
-const slow = ['care', 'rendered-files', 'drill-faults'];
+/** Mostly wait: two at a time beside the compiler, three without it, the slowest of them first. */
+const slow = ['care', 'rendered-files', 'drill-faults', 'official-sources', 'drill-power'];
 
 export interface LabFiles {
   readonly alone: readonly string[];
@@ -65,8 +65,10 @@ export async function runLabTests(root: string, bundle: Promise<number>, print: 
   print('— Tests without clusters, beside the compiler (usually 6 min, or until the bundle is ready)');
   for (const name of files.alone) results.push(await run(name, 'quiet'));
   const pairs = pLimit(2);
-  results.push(...(await Promise.all(files.inPairs.map((name) => pairs(() => run(name, 'quiet'))))));
+  const running = Promise.all(files.inPairs.map((name) => pairs(() => run(name, 'quiet'))));
   const created = (await bundle) === 0;
+  pairs.concurrency = 3;
+  results.push(...(await running));
   const ready = minutes(sinceStart());
 
   // A failure beside the compiler may be due to its load: if it does not happen again, the test counts as skipped.
