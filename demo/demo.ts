@@ -46,7 +46,7 @@ async function demo(): Promise<void> {
   void cachedImage({ release: defaultRelease, packages: [] }, { emit: () => undefined }).catch(() => undefined);
   const bundle = await part(
     'Offline bundle: Kubernetes and packages',
-    'minutes the first time, 15 to 25 if it compiles',
+    'minutes the first time, 15 to 30 if it compiles',
     async () => (await createdBundle(defaultKubernetesVersion)) ?? (await trivetOutput('bundle', 'create')).trim(),
   );
   const isNew = !existsSync(file);

@@ -23,7 +23,7 @@ export async function findBundle(version: string, current: string | undefined): 
   const [, release] = /^(?:v\d+\.\d+\.\d+-)+([a-z]+)-/.exec(name) ?? [];
   const more = release === undefined || release === defaultRelease ? '' : ` --release ${release}`;
   throw new Failure('BUNDLE', `there is no bundle of Kubernetes ${version}, which the upgrade needs; nothing was changed`, {
-    remedy: `trivet bundle create --kubernetes ${minorOf(version)}${more}; the first time it takes 15 to 25 minutes. Then run the same command again`,
+    remedy: `trivet bundle create --kubernetes ${minorOf(version)}${more}; the first time it takes 15 to 30 minutes. Then run the same command again`,
   });
 }
 

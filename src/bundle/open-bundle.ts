@@ -48,7 +48,7 @@ export async function openContents(path: string, options: Omit<OpenOptions, 'ver
     throw new Failure('BUNDLE', `there is no bundle at ${absolute}`, {
       remedy: existsSync(join(defaultBundlePath(), manifestName))
         ? `set spec.bundle, or --pkg, to ${defaultBundlePath()}: trivet bundle create has made it`
-        : `trivet bundle create --output ${absolute}; the first time it takes minutes, and 15 to 25 if it compiles Kubernetes`,
+        : `trivet bundle create --output ${absolute}; the first time it takes minutes, and 15 to 30 if it compiles Kubernetes`,
       cause,
     });
   });

@@ -98,7 +98,7 @@ async function newBundle(refusal: Failure, { version, releases }: WantedBundle) 
     const flags = `--kubernetes ${minorOf(version)} ${releases.map((release) => `--release ${release}`).join(' ')}`;
     throw new Failure(refusal.code, refusal.message, {
       findings: refusal.findings,
-      remedy: `${silent.join(', ')} cannot be reached, so set TRIVET_MIRROR (daocloud, or a URL) and run trivet up again; or compile Kubernetes in 15 to 25 minutes (trivet bundle create ${flags}), and name the bundle in the cluster file (spec.bundle)`,
+      remedy: `${silent.join(', ')} cannot be reached, so set TRIVET_MIRROR (daocloud, or a URL) and run trivet up again; or compile Kubernetes in 15 to 30 minutes (trivet bundle create ${flags}), and name the bundle in the cluster file (spec.bundle)`,
       cause: refusal,
     });
   }
