@@ -20,7 +20,7 @@ const slow = ['care', 'rendered-files', 'drill-faults', 'official-sources', 'dri
 
 export interface LabFiles {
   readonly alone: readonly string[];
-  readonly inPairs: readonly string[];
+  readonly together: readonly string[];
   readonly withClusters: readonly string[];
 }
 
@@ -32,7 +32,7 @@ export function labFiles(root: string): LabFiles {
   const known = [alone, ...slow, ...withClusters];
   const missing = known.filter((name) => !names.includes(name));
   if (missing.length > 0) throw new Error(`launcher/lab-tests.ts names files that test/lab does not have: ${missing.join(', ')}`);
-  return { alone: [alone], inPairs: [...slow, ...names.filter((name) => !known.includes(name))], withClusters };
+  return { alone: [alone], together: [...slow, ...names.filter((name) => !known.includes(name))], withClusters };
 }
 
 type Print = (text: string) => void;
@@ -62,12 +62,12 @@ export async function runLabTests(root: string, bundle: Promise<number>, print: 
   const results: FileResult[] = [];
   const started = performance.now();
   const sinceStart = () => (performance.now() - started) / 1000;
-  print('— Tests without clusters, beside the compiler (usually 6 min, or until the bundle is ready)');
+  print('— Tests without clusters, beside the compiler (usually 9 min, or until the bundle is ready)');
   for (const name of files.alone) results.push(await run(name, 'quiet'));
-  const pairs = pLimit(2);
-  const running = Promise.all(files.inPairs.map((name) => pairs(() => run(name, 'quiet'))));
+  const limit = pLimit(2);
+  const running = Promise.all(files.together.map((name) => limit(() => run(name, 'quiet'))));
   const created = (await bundle) === 0;
-  pairs.concurrency = 3;
+  limit.concurrency = 3;
   results.push(...(await running));
   const ready = minutes(sinceStart());
 

@@ -15,7 +15,7 @@ if (process.getuid?.() !== 0) {
 }
 
 // Its first minutes are downloads.
-console.log('— Offline bundle (15 to 30 min the first time, then seconds), and meanwhile checks and unit tests (usually 4 min)');
+console.log('— Offline bundle (15 to 30 min the first time, then seconds), and meanwhile checks and unit tests (usually 7 min)');
 const bundle = startBundle(root);
 const unit = await runChecks({ thorough: true });
 const lab = await runLabTests(root, bundle);

@@ -7,9 +7,9 @@ import { packageRoot } from '../../../src/local/package-root.ts';
 
 describe('labFiles', () => {
   test('contains every file of test/lab once', () => {
-    const { alone, inPairs, withClusters } = labFiles(packageRoot());
+    const { alone, together, withClusters } = labFiles(packageRoot());
     const files = globSync('test/lab/*.test.ts', { cwd: packageRoot() });
-    expect([...alone, ...inPairs, ...withClusters].map((name) => `test/lab/${name}.test.ts`).sort()).toEqual(files.sort());
+    expect([...alone, ...together, ...withClusters].map((name) => `test/lab/${name}.test.ts`).sort()).toEqual(files.sort());
   });
 
   test('rejects names without a file', () => {
@@ -35,8 +35,8 @@ exit $failed
 
 describe('runLabTests', () => {
   const stateBefore = process.env.XDG_STATE_HOME;
-  const { alone, inPairs, withClusters } = labFiles(packageRoot());
-  const before = [...alone, ...inPairs];
+  const { alone, together, withClusters } = labFiles(packageRoot());
+  const before = [...alone, ...together];
   const after = withClusters;
   let root: string;
 
