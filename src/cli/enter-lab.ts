@@ -3,6 +3,7 @@
 import { existsSync } from 'node:fs';
 import { isSea } from 'node:sea';
 import type { ConnectionOptions } from '../connection/open-connections.ts';
+import { joinOperators } from '../lab/operator-group.ts';
 import { enteredVariable, labSwitchNamespace, enterLab as withNsenter } from '../lab/run-in-lab.ts';
 import { Failure } from '../model/failure.ts';
 import { withStandardInput } from './standard-input.ts';
@@ -21,6 +22,7 @@ export function sshAccess(lab: string | undefined): Pick<ConnectionOptions, 'env
 export function enterLab(lab: string | undefined): void {
   if (lab === undefined || process.env[enteredVariable] === lab) return;
   const namespace = checkLabIsUp(lab);
+  joinOperators();
   // exec instead of a child process: kill -9 must not leave a child behind.
   if (process.execve === undefined) throw new Failure('INTERNAL', 'this Node has no process.execve; 22.15 or newer is needed');
   process.removeAllListeners('warning');

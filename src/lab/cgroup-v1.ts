@@ -33,7 +33,7 @@ export function cgroupV1(hierarchies: readonly string[]): Cgroups {
     share: async (id, share) => {
       for (const directory of directoriesOf(id)) {
         const file = join(directory, 'cpu.shares');
-        if (existsSync(file)) await writeFile(file, { small: '102', usual: '1024', large: '10240' }[share]);
+        if (existsSync(file)) await writeFile(file, { small: '102', usual: '1024' }[share]);
       }
     },
     remove: (id) => removeTrees(directoriesOf(id)),

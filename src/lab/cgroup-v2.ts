@@ -35,7 +35,7 @@ export function cgroupV2(root: string): Cgroups {
     thaw: (id) => thawBelow(directoryOf(id)),
     share: async (id, share) => {
       const file = join(directoryOf(id), 'cpu.weight');
-      if (existsSync(file)) await writeFile(file, { small: '10', usual: '100', large: '1000' }[share]);
+      if (existsSync(file)) await writeFile(file, { small: '10', usual: '100' }[share]);
     },
     // systemd also removes empty scopes, but later.
     remove: (id) => removeTrees([directoryOf(id)]),

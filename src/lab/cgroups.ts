@@ -13,8 +13,8 @@ export interface Cgroups {
   readonly freeze: (id: string) => Promise<void>;
   /** Resumes frozen processes. Also needed before killing them: a frozen process does not die. */
   readonly thaw: (id: string) => Promise<void>;
-  /** Sets the CPU shares. `small`: a tenth of the usual ones; `large`: ten times as many. Does nothing without the cpu controller. */
-  readonly share: (id: string, share: 'usual' | 'small' | 'large') => Promise<void>;
+  /** Sets the CPU shares. `small`: a tenth of the usual ones. Does nothing without the cpu controller. */
+  readonly share: (id: string, share: 'usual' | 'small') => Promise<void>;
   /** Removes the cgroups of a host. Returns false if they still have processes. */
   readonly remove: (id: string) => Promise<boolean>;
   /** Returns the IDs of all hosts of all labs that have a cgroup. */

@@ -71,7 +71,8 @@ export const imageFiles: Readonly<Record<string, string>> = {
   [`etc/systemd/system/${preparationUnit}`]: preparation,
   'usr/local/lib/trivet-lab-prepare': preparationScript,
   'etc/systemd/system/ssh.service.d/10-lab.conf': loginsInOneGroup,
-  'etc/ssh/sshd_config.d/10-lab.conf': 'HostKey /etc/ssh/ssh_host_ed25519_key\nUseDNS no\n',
+  // OpenSSH's default key exchange costs ten times the CPU time, and nobody can record a lab's traffic.
+  'etc/ssh/sshd_config.d/10-lab.conf': 'HostKey /etc/ssh/ssh_host_ed25519_key\nUseDNS no\nKexAlgorithms curve25519-sha256\n',
   // CoreDNS does not start without a name server; this one refuses connections immediately.
   'etc/resolv.conf': 'nameserver 192.0.2.1\n',
   // sshd reads the first; Debian 13's systemd makes it a link to the second.

@@ -14,6 +14,7 @@ import { checkLabName, isHostName, labHostId, ownerOf, switchNamespace } from '.
 import { localCgroups } from './local-cgroups.ts';
 import { withLock } from './local-lock.ts';
 import { disconnectHost, namespaces, pullCable, removeNamespace } from './network.ts';
+import { removeOperators } from './operator-group.ts';
 import { runTool } from './run-tool.ts';
 import { requireRoot } from './tools.ts';
 
@@ -60,6 +61,7 @@ async function takeDown(lab: string, emit: Emit): Promise<boolean> {
   await checkNothingLeft(lab, cgroups);
   await rm(directory, { recursive: true, force: true });
   await releaseLab(lab);
+  if ((await cgroups.ids()).length === 0) removeOperators();
   return true;
 }
 

@@ -2,10 +2,12 @@
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { existsSync } from 'node:fs';
 import { constants } from 'node:os';
 import { type LocalOptions, runLocal } from '../local/run-local.ts';
 import type { RunResult } from '../model/connection.ts';
 import { namespacePath, switchNamespace } from './lab-names.ts';
+import { joinOperators } from './operator-group.ts';
 import { toolPath } from './run-tool.ts';
 
 /** Environment variable with the lab's name, set for programs that already run in its namespace. */
@@ -16,8 +18,9 @@ export function labSwitchNamespace(lab: string): string {
   return namespacePath(switchNamespace(lab));
 }
 
-/** Prefixes argv with the command that enters the lab's network namespace. */
+/** Prefixes argv with the command that enters the lab's network namespace. From then on, this process counts as the operator's. */
 export function enterLab(lab: string, argv: readonly string[]): readonly string[] {
+  if (existsSync(labSwitchNamespace(lab))) joinOperators();
   return ['nsenter', `--net=${labSwitchNamespace(lab)}`, '--', ...argv];
 }
 

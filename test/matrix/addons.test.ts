@@ -18,7 +18,6 @@ import { addonSuite } from '../lab/parts/addon-suite.ts';
 import { endLabAfterAll, keptLab } from '../lab/parts/end-lab.ts';
 import { fill, harmingNothing, type Losses } from '../lab/parts/in-use.ts';
 import { drillAnnouncer, expectBalanced, metallb, onMasters } from '../lab/parts/load-balancer.ts';
-import { preferHosts } from '../lab/parts/prefer-hosts.ts';
 import { olderPatch, twoPatches } from '../lab/parts/two-patches.ts';
 
 const name = 'addons';
@@ -41,8 +40,7 @@ const firing = () => [...received].flatMap(([alert, state]) => (state === 'firin
 beforeAll(async () => {
   if ((await keptLab(name)) === undefined) {
     await labDown(name, { emit });
-    const { lab } = await labUp({ name, shape: { masters: 3, workers: 1, etcd: 0, lb: 0 }, bundle: await twoPatches(), emit });
-    await preferHosts(lab);
+    await labUp({ name, shape: { masters: 3, workers: 1, etcd: 0, lb: 0 }, bundle: await twoPatches(), emit });
     set('kubernetes.version', olderPatch);
     const receivers = [{ webhook: 'http://192.0.2.1:9999/t0ken' }];
     set('addons', ['metrics-server', { name: 'monitoring', receivers }, 'local-path', metallb]);

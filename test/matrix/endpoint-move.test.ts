@@ -19,8 +19,6 @@ import { leftOn } from '../lab/parts/host-state.ts';
 import { fill, harmingNothing } from '../lab/parts/in-use.ts';
 import { killInPhase } from '../lab/parts/kill-often.ts';
 import { adminOn, failuresDuring, kubeletOn, type NamedClient, podOn } from '../lab/parts/named-clients.ts';
-import { preferHosts } from '../lab/parts/prefer-hosts.ts';
-import { preferRequests } from '../lab/parts/prefer-requests.ts';
 import { lostWrites, noticedRow, type SteadyClients, startSteadyClients } from '../lab/parts/steady-clients.ts';
 import { seededRandom } from '../parts/seeded-random.ts';
 
@@ -43,7 +41,6 @@ beforeAll(async () => {
   console.log(`seed: TRIVET_SEED=${seed}`);
   lab = (await keptLab(name)) ?? (await createCluster());
   await fill(name);
-  await preferHosts(lab);
   // Writes go to the control-plane nodes themselves, so they are measured through all moves.
   const endpoints = masters.map((machine) => ({ address: requireHost(lab, machine).address, port: 6443 }));
   steady = await startSteadyClients(lab, variant, { endpoints, namespace, pace: { everyMs: 1000, othersEveryMs: 400 } });
@@ -54,7 +51,6 @@ beforeAll(async () => {
     pauseSeconds: 0.4,
     resends: true,
   }));
-  return preferRequests(lab);
 });
 
 endLabAfterAll(name, file);

@@ -29,9 +29,7 @@ const pem = '/var/lib/kubelet/pki/kubelet-client-current.pem';
 /** A new connection for each request. Each line of the log: when it began, how many milliseconds it took, curl's exit code, the status. */
 function loop({ name, pauseSeconds = 0.1, resends }: NamedClient, request: string): string {
   const again = `case $code in '16 '* | '35 '* | 5[256]' '*) code="cut $(${request})" ;; esac`;
-  // Clients leave the CPU group that preferHosts() makes for services.
   return `mkdir -p ${directory}
-[ ! -d /sys/fs/cgroup/cpu/system.slice ] || echo $$ > /sys/fs/cgroup/cpu/cgroup.procs
 while :; do
   began=$(date +%s%3N)
   code=$(${request})

@@ -8,8 +8,6 @@ import { versionsToBuild } from '../../../src/versions/versions.ts';
 import { expectNothingToChange, healthyStatus, outputOf } from '../../lab/on-lab.ts';
 import { endLabAfterAll, keptLab } from '../../lab/parts/end-lab.ts';
 import { fill, harmingNothing } from '../../lab/parts/in-use.ts';
-import { preferHosts } from '../../lab/parts/prefer-hosts.ts';
-import { preferRequests } from '../../lab/parts/prefer-requests.ts';
 import { lostWrites, type Noticed, type SteadyClients } from '../../lab/parts/steady-clients.ts';
 import { createOlderCluster, fileOf, kubectl, startUpgradeClients, type UpgradeLab } from './upgrade-lab.ts';
 
@@ -37,10 +35,8 @@ export function upgradeSuite(wanted: UpgradeLab): UpgradeSuite {
 
   beforeAll(async () => {
     lab = (await keptLab(name)) ?? (await createOlderCluster(wanted));
-    await preferHosts(lab);
     await fill(name);
     clients = await startUpgradeClients(lab, wanted, namespace);
-    return preferRequests(lab);
   }, 90 * 60_000);
   endLabAfterAll(name, file);
   afterAll(() => clients?.stop());
