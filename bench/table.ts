@@ -29,6 +29,7 @@ import {
   storyTable,
 } from './parts/in-use-results.ts';
 import { insertTable } from './parts/insert-table.ts';
+import { loadSchema, loadTable } from './parts/load-result.ts';
 import { membersSchema, membersTable } from './parts/members-result.ts';
 import { operationsSchema, operationsTable } from './parts/operations-result.ts';
 import { planningSchema, planningTable } from './parts/planning-result.ts';
@@ -45,6 +46,7 @@ const { values } = parseArgs({
 
 const tables = {
   'bring-up': (result: unknown) => bringUpTable(bringUpSchema.parse(result)),
+  load: (result: unknown) => loadTable(loadSchema.parse(result)),
   demo: (result: unknown) => demoTable(demoSchema.parse(result)),
   planning: (result: unknown) => planningTable(planningSchema.parse(result)),
   guard: (result: unknown) => guardTable(guardSchema.parse(result)),

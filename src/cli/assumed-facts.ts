@@ -11,6 +11,7 @@ const key = '0'.repeat(64);
 /** Facts about the host itself, not about the progress of the installation, by the first word of their names. */
 const hostFacts: Readonly<Record<string, (host: Host, argument: string) => string>> = {
   surroundings: () => 'cgroup v2, no container, AppArmor enabled',
+  'host-capacity': () => '8 GiB of memory',
   'installed-tools': () => 'no programs are installed yet',
   'interface-for': ({ interface: named }, address) => `${address} is on its interface ${named ?? 'eth0'}`,
   'keepalived-instances': () => 'no keepalived uses the address yet',
@@ -30,6 +31,10 @@ export function assumeResult(cluster: ClusterSpec, host: Host, factName: string,
   switch (kind) {
     case 'surroundings':
       return output('cgroup2fs\nnone\nY\n');
+    case 'host-capacity':
+      return output('\n==section memory\nMemTotal: 8388608 kB\n');
+    case 'reservation-patch':
+      return output('memory');
     case 'interface-for':
       return output(`\n==section routes\nIface\n${host.interface ?? 'eth0'} ${networkOf(argument)} 00000000 0001 0 0 0 00FFFFFF 0 0 0\n`);
     case 'vrrp-seen':

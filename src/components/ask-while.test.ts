@@ -24,7 +24,7 @@ test('ask_while asks on one connection until an answer is not as expected', asyn
 good() { [ "$2" = 200 ] || { echo "$*"; return 1; }; }
 export no_proxy='*'
 can_ask_while || exit 9
-ask_while good 200 "$(request here 1 http://127.0.0.1:${port}/)"`;
+ask_while good 200/s "$(request here 1 http://127.0.0.1:${port}/)"`;
   const { stdout, stderr } = await promisify(execFile)('sh', ['-c', program]);
   server.closeAllConnections();
   server.close();
@@ -34,7 +34,7 @@ ask_while good 200 "$(request here 1 http://127.0.0.1:${port}/)"`;
 test('ask_while reports that curl has ended', async () => {
   const program = `${functions}
 good() { echo "answers: $#"; return 1; }
-ask_while good 1 'next
+ask_while good 1/s 'next
 --no-such-option'`;
   expect((await promisify(execFile)('sh', ['-c', program])).stdout).toMatch(/^answers: /);
 });

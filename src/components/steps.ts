@@ -39,6 +39,11 @@ export function stoppedStep(host: Host, unit: string, title: string): Step {
   };
 }
 
+/** The same steps for another phase. */
+export function stepsOf(phase: string, steps: readonly Step[]): readonly Step[] {
+  return steps.map((step) => ({ ...step, id: step.id.replace(/^[^/]*/, phase) }));
+}
+
 export function removeStep(host: Host, id: string, path: string): Step {
   return { id: `endpoint/${id}`, host: host.name, title: `remove ${path}`, action: { kind: 'remove', path } };
 }

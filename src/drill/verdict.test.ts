@@ -50,6 +50,20 @@ function watchFromOutside(event: RecordedEvent): RecordedEvent {
 }
 
 describe('judgeRecording', () => {
+  it('fails a drill of a load for a failed write, a move of the VIP and a harmed pod, however busy the hosts were', () => {
+    const each: Each = (event) => {
+      if (event.kind !== 'fault') return [event];
+      const { atMs } = event;
+      const harmed = { kind: 'pod', atMs, pod: 'shop/web', host: 'm1', state: 'evicted' } as const;
+      return [{ ...event, fault: 'pods-take-memory' }, harmed, { kind: 'load', atMs, tasksPerCore: 50 }];
+    };
+    const { result, reasons } = judgeRecording(otherwise({ each }));
+    expect(result).toBe('fail');
+    expect(reasons.map(({ text }) => text).join('\n')).toMatch(
+      /shop\/web on m1 was evicted\n.*the VIP left m\d.*of writes from \S+ failed/s,
+    );
+  });
+
   it('passes a drill within its budgets and without lost writes, and measures its times', () => {
     const verdict = judgeRecording(pass);
     expect(verdict).toMatchObject({ result: 'pass', reasons: [], failOverMs: 508, detect: { ms: 450 }, recover: { ms: 2400 } });

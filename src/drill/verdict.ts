@@ -11,6 +11,7 @@ import { type GapFigures, judgeGap } from './judge/judge-gaps.ts';
 import { judgeDetect, judgeRecover, type Took, vipOwnerAt } from './judge/judge-times.ts';
 import { judgeWatches, type WatchFigures } from './judge/judge-watches.ts';
 import { type FaultTimes, faultTimes, type Lane, lanesOf, ownDelay, probedUntil } from './judge/lanes.ts';
+import { loadReasons } from './judge/load-reasons.ts';
 import { excuseOverload, overloadOf } from './judge/overload.ts';
 import { type OwnDelay, ownDelaysOf } from './judge/own-delays.ts';
 import type { Reason } from './judge/reason.ts';
@@ -74,6 +75,7 @@ export function judgeRecording(
   const found = [
     ...dataReasons(recording, writes, staleReads(recording, fault.injectedMs), fault),
     ...stateReasons(recording),
+    ...loadReasons(recording, fault),
     ...judged.flatMap(({ reason }) => (reason === undefined ? [] : [reason])),
     ...runReasons(recording, { lanes, gaps, watches, fault, untilMs: window.untilMs, budgets: judged }),
     ...recordingReasons(recording),

@@ -13,6 +13,8 @@ export interface HostSession {
   readonly clock: Clock;
   /** user@computer, for the logs on the host. */
   readonly operator: string;
+  /** As in Run. Absent: no other host is changed. */
+  readonly heavy?: <T>(work: () => Promise<T>) => Promise<T>;
   /** Whether systemd needs a daemon-reload: true after any change. */
   readonly units: { stale: boolean };
 }

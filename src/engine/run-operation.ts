@@ -62,6 +62,7 @@ export async function runOperation(input: RunOperationInput): Promise<RunOperati
     ...input,
     clock,
     limit: pLimit(input.limit ?? 16),
+    heavy: pLimit(1),
     receipt: receipts(input.connect, input.signal),
     shared: { results: undefined },
     restarted: new Set(),

@@ -17,6 +17,8 @@ export interface Run {
   readonly signal: AbortSignal;
   readonly mode: 'plan' | 'apply';
   readonly limit: LimitFunction;
+  /** For heavy steps on control-plane nodes that serve: one at a time. */
+  readonly heavy: LimitFunction;
   readonly operator: string;
   readonly clock: Clock;
   readonly shared: SharedFacts;

@@ -58,6 +58,7 @@ import { vip } from './preflight/checks/vip.ts';
 import { virtualRouterId } from './preflight/checks/virtual-router-id.ts';
 import { gatherSurvey } from './preflight/gather-survey.ts';
 import type { Survey } from './preflight/survey.ts';
+import { starved } from './starved.ts';
 import { webhooks } from './webhooks.ts';
 
 /** Check a running cluster: for status, the gates between hosts and the drills. */
@@ -78,6 +79,7 @@ export const settledChecks: readonly Check[] = clusterChecks.filter(({ name }) =
 export const doctorChecks: readonly Check[] = [
   ...clusterChecks,
   webhooks,
+  starved,
   addonCheck,
   podTraffic,
   ...checksOf(

@@ -147,6 +147,10 @@ export interface ClusterSpec {
   readonly profile: 'standard' | 'good-lan';
   /** How soon a dead node leaves Services and loses its pods. Absent: standard, the defaults of Kubernetes. */
   readonly nodeFailover?: 'standard' | 'fast' | undefined;
+  /** Absent: true, except on adopted hosts, and except for what would restart an apiserver. */
+  readonly controlPlaneFirst?: boolean | undefined;
+  /** auto, none, or a size such as 2Gi. Absent: auto for a new cluster; a running one stays as it is. */
+  readonly reservedMemory?: string | undefined;
   /** How new control-plane nodes receive the cluster's keys: in a Secret encrypted by kubeadm, or copied over SSH. */
   readonly certificates: 'upload' | 'copy';
   readonly dns: DnsOptions;

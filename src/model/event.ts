@@ -59,8 +59,13 @@ export type EventBody =
   | { readonly kind: 'member'; readonly member: string; readonly state: 'healthy' | 'unhealthy' | 'learner' | 'gone' }
   /** Of the application of a drill, whenever they change. */
   | { readonly kind: 'replicas'; readonly ready: number; readonly wanted: number }
-  /** How busy a host is: runnable tasks for each core, mean since the previous event. Without `host`: the computer of a lab. */
-  | { readonly kind: 'load'; readonly host?: string; readonly tasksPerCore: number }
+  /**
+   * How busy a host is: runnable tasks for each core, mean since the previous event. Without `host`: the computer of a lab. `stolen`: the
+   * share of its time that went to other virtual machines.
+   */
+  | { readonly kind: 'load'; readonly host?: string; readonly tasksPerCore: number; readonly stolen?: number }
+  /** A pod that was ready before a load, as it is found afterwards. */
+  | { readonly kind: 'pod'; readonly pod: string; readonly host: string; readonly state: 'restarted' | 'evicted' }
   /** The health of the cluster before and after a fault. */
   | { readonly kind: 'health'; readonly healthy: boolean; readonly problems: readonly string[] }
   /** The writes of one probe location that exist after the drill, each with the revision that created it (0: unknown). */

@@ -65,6 +65,8 @@ export interface CommandAction {
   readonly timeoutSeconds: number;
   /** Not repeated after a temporary error of the API: it has waited for the component itself, and has undone its change. */
   readonly once?: true;
+  /** Takes much CPU time or disk bandwidth. As with uploads, serving control-plane nodes take turns. */
+  readonly heavy?: true;
   /** The cluster works without it: a failure is a warning, and the next run tries again. */
   readonly optional?: true;
   /** Remedy for a failure: the likely cause, and the next command to try. */

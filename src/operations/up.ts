@@ -28,9 +28,13 @@ import { staleLearners } from '../components/nodes/leave-etcd.ts';
 import { registeredNodes } from '../components/nodes/registered-nodes.ts';
 import { packages } from '../components/packages/packages.ts';
 import { podNetwork } from '../components/pod-network/pod-network.ts';
+import { firstPatches } from '../components/priority/first-patches.ts';
+import { liveness } from '../components/priority/liveness.ts';
+import { priority } from '../components/priority/priority.ts';
 import { clearAlarm, etcdQuota } from '../components/settings/clear-alarm.ts';
 import { controlPlaneSettings, etcdSettings, kubeletSettings, workerSettings } from '../components/settings/phases.ts';
 import { publishSettings } from '../components/settings/publish-settings.ts';
+import { reservedMemory, workersMemory } from '../components/settings/reserved-memory.ts';
 import { replacedTools } from '../components/tools/tools.ts';
 import { servingChecks, settledChecks } from '../health/checks.ts';
 import { podTraffic } from '../health/pod-traffic.ts';
@@ -41,9 +45,9 @@ import { endpoint, movableVip } from '../schemes/endpoint.ts';
 export const settings: readonly Stage[] = [
   parallel(fastFailover),
   { ...rolling([workersFirst], []), atOnce: tenthOfWorkers },
-  rolling([controlPlaneSettings, kubeletSettings], servingChecks),
+  rolling([controlPlaneSettings, liveness, kubeletSettings, reservedMemory], servingChecks),
   rolling([etcdSettings], [etcdRedundancy, ...servingChecks]),
-  { ...rolling([workerSettings], []), atOnce: tenthOfWorkers },
+  { ...rolling([workerSettings, workersMemory], []), atOnce: tenthOfWorkers },
   parallel(publishSettings, standardFailover),
 ];
 
@@ -57,7 +61,7 @@ export const up: Operation = {
     parallel(machine),
     parallel(mountDirectories),
     parallel(packages, binaries),
-    parallel(runtime, etcdAuthority, kernelState),
+    parallel(runtime, etcdAuthority, kernelState, priority, firstPatches),
     parallel(foundersImages, endpoint, etcdCertificates),
     rolling([etcdMembers, etcdQuota], [etcdRedundancy]),
     parallel(etcdAccess, approver),

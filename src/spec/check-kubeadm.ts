@@ -54,6 +54,12 @@ export function kubeadmFindings(draft: Draft): Meaning {
   return { findings, warnings: scheme?.warnings?.(record(kubeadm.kubeProxyConfiguration), endpoint?.value.text ?? '') ?? [] };
 }
 
+export function reservedTwice(data: unknown, { kubeadm }: Draft): readonly Finding[] {
+  const path: Path = ['kubeletConfiguration', 'systemReserved', 'memory'];
+  if ((valueAt(['spec', 'reservedMemory'], data) ?? 'none') === 'none' || valueAt(path, kubeadm) === undefined) return [];
+  return [atKey(path, 'spec.reservedMemory sets this too; leave one of them out')];
+}
+
 /** The kubelet's probes, and nodes that join, have no credentials. */
 function anonymousFindings(kubeadm: Draft['kubeadm']): readonly Finding[] {
   const path: Path = ['clusterConfiguration', 'apiServer', 'extraArgs'];

@@ -32,6 +32,8 @@ export function clusterFileData(spec: ClusterSpec, shared: Partial<Ssh> = common
       etcd: etcd(spec.etcdOptions),
       profile: spec.profile,
       ...(spec.nodeFailover && { nodeFailover: spec.nodeFailover }),
+      ...(spec.controlPlaneFirst !== undefined && { controlPlaneFirst: spec.controlPlaneFirst }),
+      ...(spec.reservedMemory && { reservedMemory: spec.reservedMemory }),
       certificates: spec.certificates,
       dns: spec.dns,
       backup: backup(spec.backup),

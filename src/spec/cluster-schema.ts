@@ -217,6 +217,17 @@ export const clusterSchema = z
               .describe(
                 "How soon a dead node leaves Services, and its pods are replaced. fast, which trivet init writes: after 12 s and 27 s. Default: standard, Kubernetes' 50 s and 350 s.",
               ),
+            controlPlaneFirst: z
+              .boolean(expects('true or false'))
+              .optional()
+              .describe(
+                'The control plane and the kubelet get CPU time before pods. On by default, except on adopted hosts. true also restarts apiservers whose probes include etcd, one at a time.',
+              ),
+            reservedMemory: text('auto, none, or a size such as 1536Mi or 2Gi', /^(auto|none|[1-9]\d{0,6}[MG]i)$/)
+              .optional()
+              .describe(
+                'Memory of each node that pods cannot have. auto: by its size. Default: auto for a new cluster; a running one stays as it is.',
+              ),
             certificates: z
               .enum(['upload', 'copy'], expects('upload or copy'))
               .default('upload')

@@ -62,6 +62,8 @@ export function toClusterSpec(file: ClusterFile, context: PathContext): ClusterS
     etcdOptions: toEtcd(spec.etcd, path),
     profile: spec.profile,
     ...(spec.nodeFailover && { nodeFailover: spec.nodeFailover }),
+    ...(spec.controlPlaneFirst !== undefined && { controlPlaneFirst: spec.controlPlaneFirst }),
+    ...(spec.reservedMemory && { reservedMemory: spec.reservedMemory }),
     certificates: spec.certificates,
     dns: spec.dns,
     backup: toBackup(spec.backup, path),

@@ -5,7 +5,7 @@ import { addonFindings } from './check-addons.ts';
 import { endpointFindings } from './check-endpoint.ts';
 import { etcdFindings } from './check-etcd.ts';
 import { hostFindings } from './check-hosts.ts';
-import { kubeadmFindings } from './check-kubeadm.ts';
+import { kubeadmFindings, reservedTwice } from './check-kubeadm.ts';
 import { masterFindings } from './check-masters.ts';
 import { networkFindings } from './check-network.ts';
 import { roleFindings } from './check-roles.ts';
@@ -26,6 +26,7 @@ export function meaningFindings(data: unknown, allowEven: boolean): Meaning {
       ...endpointFindings(draft),
       ...networkFindings(draft),
       ...kubeadm.findings,
+      ...reservedTwice(data, draft),
       ...addonFindings(data, draft),
       ...backupFindings(data),
     ],

@@ -133,6 +133,8 @@ const spec: fc.Arbitrary<ClusterSpec> = fc
       schemeOptions: fc.constant(scheme),
       etcdOptions: fc.constant(etcd),
       nodeFailover: fc.constantFrom('standard', 'fast'),
+      controlPlaneFirst: fc.boolean(),
+      reservedMemory: fc.constantFrom('auto', 'none', '2Gi'),
       profile: fc.constantFrom('standard', 'good-lan'),
       certificates: fc.constantFrom('upload', 'copy'),
       programs: maybe(fc.constantFrom('bundled', 'host')),

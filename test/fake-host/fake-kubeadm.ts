@@ -1,6 +1,8 @@
 /** Simulates kubeadm: its preflight checks, the files that it writes, and crashes between its stages. */
 
 import { z } from 'zod';
+import { reservationPatchPath } from '../../src/components/kubeadm/kubeadm-patches.ts';
+import { merge } from '../../src/components/kubeadm/merge.ts';
 import type { JsonObject } from '../../src/model/cluster.ts';
 import type { RunResult } from '../../src/model/connection.ts';
 import { makeAddons } from './addon-answers.ts';
@@ -202,7 +204,9 @@ function writeSharedFiles(machine: FakeMachine): void {
 }
 
 function startKubelet(machine: FakeMachine, kubeconfig: string, settings: ReadonlyMap<string, JsonObject>): void {
-  machine.put('/var/lib/kubelet/config.yaml', { content: renderPhase('kubelet-start', settings)['config.yaml'] ?? '' });
+  const patch: JsonObject = JSON.parse(machine.files.get(reservationPatchPath)?.content ?? '{}');
+  const patched = new Map(settings).set('KubeletConfiguration', merge(settings.get('KubeletConfiguration') ?? {}, patch));
+  machine.put('/var/lib/kubelet/config.yaml', { content: renderPhase('kubelet-start', patched)['config.yaml'] ?? '' });
   machine.put('/var/lib/kubelet/kubeadm-flags.env', { content: 'KUBELET_KUBEADM_ARGS=""\n' });
   if (!machine.files.has(`${kubernetes}/kubelet.conf`))
     machine.put(`${kubernetes}/${kubeconfig}`, { content: 'kubeconfig\n', mode: 0o600 });

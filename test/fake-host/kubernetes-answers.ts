@@ -2,10 +2,13 @@
 
 import { ownPrograms } from '../../src/components/binaries/own-programs.ts';
 import { installedContainerd } from '../../src/components/containerd/installed-containerd.ts';
+import { hostCapacity } from '../../src/components/host/capacity.ts';
 import { hostClock } from '../../src/components/host/clock.ts';
 import { hostEnvironment } from '../../src/components/host/environment.ts';
 import { kubectl } from '../../src/components/kubeadm/kubectl.ts';
 import { installedPackages } from '../../src/components/packages/installed-packages.ts';
+import { schedulers } from '../../src/components/priority/priority.ts';
+import { podsMemory } from '../../src/components/settings/kubelet-room.ts';
 import type { RunResult } from '../../src/model/connection.ts';
 import type { Host } from '../../src/model/host.ts';
 import { addonAnswers } from './addon-answers.ts';
@@ -103,6 +106,9 @@ const smallScripts: Answer = (argv, machine) => {
   if (is(argv, hostClock.argv)) return { stdout: `${fakeTime}.000000000\n` };
   // No DNS pod is ready, so no pod traffic is tried.
   if (args[2] === 'api-list' && args[3]?.endsWith('%3Dkube-dns')) return { stdout: '==list listed\n' };
+  if (is(argv, schedulers.argv)) return { stdout: 'disk mq-deadline vda\n' };
+  if (is(argv, hostCapacity.argv)) return { stdout: '\n==section memory\nMemTotal: 8000000 kB' };
+  if (is(argv, podsMemory.argv)) return {};
   if (program === 'bridge') return { code: 255 };
   if (is(argv, ['/usr/local/bin/trivet', '--version'])) return { code: machine.files.has(program ?? '') ? 0 : 127 };
   if (is(argv, hostEnvironment.argv)) return { stdout: 'cgroup2fs\nnone\nN\n' };

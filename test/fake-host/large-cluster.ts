@@ -128,6 +128,7 @@ function running(fake: FakeCluster): Answer {
     }
     if (script === viewScript) return { stdout: view(fake) };
     if (name === 'webhooks') return { stdout: 'answered\n' };
+    if (script.includes('lacks memory')) return {};
     // No client uses an API that the next version removes.
     if (script.includes('6443/metrics')) return {};
     // Of what only doctor reads, nothing is known.

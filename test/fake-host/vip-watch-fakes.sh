@@ -1,5 +1,5 @@
 # shellcheck shell=sh disable=SC2154 # `value` sets $value
-# Fakes of the programs that vip-watch runs. Events: api-ADDRESS, etcd-ADDRESS, kubelet-ADDRESS (127.0.0.1 here), balancer, received.
+# Fakes of the programs that vip-watch runs. Events: api-ADDRESS, etcd-ADDRESS, kubelet-ADDRESS (127.0.0.1 here), balancer, received, sent.
 # Values are status codes, refused, or silent.
 : "${track_file:?}"
 
@@ -27,8 +27,10 @@ curl() {
 }
 
 ss() {
+  value sent
+  sent=${value:-2100}
   value received
-  echo "0 0 192.0.2.11:2380 192.0.2.12:40000 cubic lastsnd:70 lastrcv:${value:-10} lastack:9 pacing_rate 1bps"
+  echo "0 0 192.0.2.11:2380 192.0.2.12:40000 cubic lastsnd:$sent lastrcv:${value:-10} lastack:9 pacing_rate 1bps"
 }
 
 # Reports each decision instead of printing its reason.

@@ -33,6 +33,7 @@ RestartSec=2
 RuntimeDirectory=trivet-recorder
 RuntimeDirectoryMode=0700
 Environment=TMPDIR=/run/trivet-recorder
+Slice=trivet.slice
 MemoryMax=1G
 OOMScoreAdjust=500
 NoNewPrivileges=yes

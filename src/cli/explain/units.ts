@@ -31,6 +31,16 @@ export const units: Readonly<Record<string, UnitExplanation>> = {
     hosts: 'control-plane nodes, unless etcd is your own',
     stopped: 'The running backup is cancelled. The timer starts the next one.',
   },
+  'trivet-priority.service': {
+    does: 'serves the control plane and the kubelet before pods',
+    hosts: 'control-plane nodes and workers, unless `controlPlaneFirst: false`',
+    stopped: 'Kubernetes’ own weights apply again: busy pods can starve etcd, the apiserver and the kubelet.',
+  },
+  'trivet.slice': {
+    does: 'work that can wait',
+    hosts: 'control-plane nodes, unless `controlPlaneFirst: false`',
+    stopped: 'A running backup and the recorder stop with it.',
+  },
   'trivet-recorder.service': {
     does: 'copies backups and changes of etcd to the storage',
     hosts: 'control-plane nodes, with spec.backup.copies.url',

@@ -19,6 +19,7 @@ ExecStart=${program} timer
 Restart=on-failure
 RestartSec=10min
 TimeoutStartSec=5h
+Slice=trivet.slice
 Nice=19
 IOSchedulingClass=idle
 `;

@@ -34,6 +34,7 @@ begin() {
 }
 
 end() {
+  [ -z "${turn:-}" ] || kill "$turn" 2> /dev/null || true
   scratch_stop
   unmount_image
   rm -rf -- "$work"
@@ -140,10 +141,22 @@ copy() {
   prune "$target" "$1"
 }
 
+# Timers that were missed, and recorders that have just started, would load all control-plane nodes at once. The lock ends 10 s after its
+# holder. No backup depends on it: etcd refuses it without a quorum or space, and after a quarter of an hour this one begins anyway.
+wait_for_turn() {
+  [ -n "$leader" ] || return 0
+  etcdctl --dial-timeout=3s --cacert="$ca" --cert="$cert" --key="$key" --endpoints="$endpoint" lock --ttl=10 /trivet/backup \
+    > "$work/turn" 2> /dev/null 9>&- &
+  turn=$!
+  retry 900 1 has_turn || true
+}
+has_turn() { [ -s "$work/turn" ] || ! kill -0 "$turn" 2> /dev/null; }
+
 take() {
   mkdir -p "$directory/snapshots"
   begin
   find_member
+  [ "$2" != timer ] || wait_for_turn
   collect
   refuse_lost_data
   make_room "$(backup_bytes "$bytes")" "$(reserve "$directory")"

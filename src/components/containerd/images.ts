@@ -81,6 +81,7 @@ async function importSteps({ cluster, host, read }: PlanInput, phase: string): P
             ...references,
           ],
           timeoutSeconds: 600,
+          heavy: true,
           hint: 'containerd may not be running, or its disk may be full: journalctl -u containerd -n 50; df -h /var/lib/containerd',
         },
         undo: undoImages(references),

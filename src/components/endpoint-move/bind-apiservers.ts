@@ -10,9 +10,13 @@ import { asList, asObject } from '../apply-difference.ts';
 import { kubernetesState } from '../kubeadm/kubernetes-state.ts';
 import { replaceFileStep } from '../settings/replace-file.ts';
 
-const path = '/etc/kubernetes/manifests/kube-apiserver.yaml';
+export const apiserverManifestPath = '/etc/kubernetes/manifests/kube-apiserver.yaml';
 
-const manifest: Fact<string> = { name: 'apiserver-manifest', argv: ['cat', path], parse: ({ stdout }) => stdout };
+export const apiserverManifest: Fact<string> = {
+  name: 'apiserver-manifest',
+  argv: ['cat', apiserverManifestPath],
+  parse: ({ stdout }) => stdout,
+};
 
 /** For a rolling stage: each apiserver restarts. Nothing for hosts that have not joined yet: kubeadm applies the scheme's patch there. */
 export const bindApiservers: Phase = {
@@ -23,11 +27,19 @@ export const bindApiservers: Phase = {
   adopted: true,
   plan: async ({ cluster, host, read }) => {
     if (!(await read(host, kubernetesState)).completed) return [];
-    const text = await read(host, manifest);
+    const text = await read(host, apiserverManifest);
     const bound = cluster.scheme.apiserverBindAddress(host) !== undefined;
     const content = withBindAddress(text, host, bound);
     const changes = content === text ? [] : [bound ? `listen on ${host.internalAddress} only` : 'listen on all addresses'];
-    return [replaceFileStep(host, { id: 'apiserver-address/manifest', component: 'kube-apiserver', path, content, changes })];
+    return [
+      replaceFileStep(host, {
+        id: 'apiserver-address/manifest',
+        component: 'kube-apiserver',
+        path: apiserverManifestPath,
+        content,
+        changes,
+      }),
+    ];
   },
 };
 

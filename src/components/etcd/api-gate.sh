@@ -105,7 +105,7 @@ while :; do
     peers_checked=$now
   fi
   awaited=''
-  if [ -n "$lasting" ] && [ -z "$closed" ] && [ $with -ge 2 ]; then seen=$(ask_while all_well 1 "$lasting"); fi
+  if [ -n "$lasting" ] && [ -z "$closed" ] && [ $with -ge 2 ]; then seen=$(ask_while all_well 1/s "$lasting"); fi
   checks=$(ready "$address" 3)
   tick
   # A starting apiserver forbids everything until it has read the roles. After 25 such answers, it is taken to forbid anonymous clients.

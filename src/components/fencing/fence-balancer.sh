@@ -6,6 +6,7 @@
 #   join       records that it joins now
 #   boot       returns once an apiserver has answered, or after some seconds: keepalived waits for it
 #   watch      takes this host out of service once the cluster has removed it
+# uses: ask-while.sh
 set -u
 : "${apiservers:?}" "${ca:?}" "${record:?annotation with the time of the removal}" "${joined:?file with the time of the last join}"
 : "${interval:?seconds}"
@@ -24,6 +25,20 @@ read_record() {
 
 # Only a newer record than the last join counts: a restored backup may contain an older one. Silence or an error is no proof.
 removed() { read_record && read -r since 2> /dev/null < "$joined" && [ "$removed_at" -gt "$since" ]; }
+
+# For ask_while. The apiserver indents its JSON for curl, so the record has a line of its own.
+requests() {
+  for apiserver in $apiservers; do
+    request_text info 3 "https://$apiserver:6443/api/v1/namespaces/kube-public/configmaps/cluster-info" --http1.1 '--noproxy *' "--cacert $ca"
+  done
+}
+as_before() {
+  case ${1:-} in
+    '') return 1 ;;
+    *info) [ "${2:-}" = 200 ] ;;
+    "\"$record\":") [ "${2%,}" = "\"$removed_at\"" ] ;;
+  esac
+}
 
 leave_service() {
   echo "the cluster has removed this host: it no longer claims the VIP. If its line is in the cluster file, trivet up joins it again"
@@ -54,7 +69,11 @@ case ${1:-} in
     pause=1
     until removed; do
       sleep "$pause"
-      [ "$pause" -ge "$interval" ] || pause=$((pause + 1))
+      if [ "$pause" -lt "$interval" ]; then
+        pause=$((pause + 1))
+      elif [ -n "${removed_at:-}" ] && can_ask_while; then
+        ask_while as_before 6/m "$(requests)"
+      fi
     done
     leave_service
     ;;

@@ -2,13 +2,16 @@
 # Takes this control-plane node out of service once the cluster has removed it. A host that was off at that time does not know: its peers no
 # longer talk to its keepalived, which would claim the VIP, and with an external etcd its apiserver would serve again.
 #   boot   returns once an apiserver has answered, or after some seconds: keepalived waits for it
+# uses: ask-while.sh
 set -u
 : "${apiservers:?ADDRESS:PORT of the other control-plane nodes, the endpoint, and this host}"
-: "${record:?name of the record without the machine id}" "${interval:?seconds}"
+: "${record:?name of the record without the machine id}" "${interval:?seconds}" "${endpoint?among the apiservers, or empty}"
 : "${config:?of kubeadm}" "${run:?private directory on a tmpfs}"
 own=$run/own
 issued=$run/issued
 umask 077
+# systemd may set a proxy for all services.
+export no_proxy='*'
 
 # find_record ADDRESS:PORT MACHINE: sets $code to the HTTP status.
 find_record() {
@@ -33,6 +36,18 @@ removed() {
   [ -n "$answered" ] || [ -z "$refused" ] || change_client
   return 1
 }
+
+# For ask_while: both records at every apiserver. Not at the endpoint, which may move to another address.
+requests() {
+  for apiserver in $apiservers; do
+    [ "$apiserver" != "$endpoint" ] || continue
+    for name in "$record$machine" "${record}unknown"; do
+      request record 3 "https://kubernetes:6443/api/v1/namespaces/kube-system/configmaps/$name" '--connect-timeout 1' \
+        '--cacert /etc/kubernetes/pki/ca.crt' "--cert $client" "--connect-to kubernetes:6443:$apiserver"
+    done
+  done
+}
+absent() { [ "${2:-}" = 404 ]; }
 
 # A peer answers 401 if this host was off until its certificates had expired. It has the key of the CA, so it issues one to itself, for an
 # hour. If that is refused too, its own one may have been renewed.
@@ -73,8 +88,15 @@ fi
 
 # More often at first: this host has just booted, or trivet has just changed it.
 pause=1 round=0 whom=all
+lasting=''
+if can_ask_while; then lasting=yes; fi
 until removed "$whom"; do
   sleep "$pause"
+  if [ -n "$lasting" ] && [ -n "$answered" ] && [ "$pause" -ge "$interval" ]; then
+    ask_while absent 24/m "$(requests)"
+    whom=all
+    continue
+  fi
   round=$((round + 1))
   whom=all
   [ "$pause" -lt "$interval" ] || [ $((round % 6)) -eq 0 ] || whom=

@@ -1,6 +1,6 @@
 /** Runs the program that takes a removed host out of service. */
 
-import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
@@ -32,9 +32,9 @@ function runVerb(verbs: readonly string[], codes: readonly string[], unknown = '
     .replace('/etc/machine-id', '/proc/sys/kernel/random/boot_id')
     .replace('/run/trivet-fence', directory)
     .replace('/etc/kubernetes/admin.conf', adminConf);
-  return runProgram(program, verbs, {
+  const result = runProgram(program, verbs, {
     kubeadm: `cat ${adminConf}`,
-    curl: `case $* in *-unknown) printf %s ${unknown}; exit ;; esac
+    curl: `case $* in --rate*) exit 2 ;; *-unknown) printf %s ${unknown}; exit ;; esac
 n=$(cat "$state" 2> /dev/null || echo 0); n=$((n + 1)); echo $n > "$state"
 set -- ${codes.join(' ')}
 [ $n -le $# ] || { kill $PPID; exit; }
@@ -43,7 +43,25 @@ shift $((n - 1)); printf %s "$1"`,
     ctr: 'echo 1234',
     sleep: '',
   });
+  // As before version 7.84 of curl: ask_while would need real time.
+  return { ...result, calls: result.calls.filter((call) => !call.startsWith('curl --rate')) };
 }
+
+test('fence.sh: while all apiservers answer, one curl asks them until it finds the record', () => {
+  const program = fenced
+    .replace('/etc/machine-id', '/proc/sys/kernel/random/boot_id')
+    .replace('/run/trivet-fence', directory)
+    .replace('/etc/kubernetes/admin.conf', adminConf);
+  const curl = `case $* in
+  *--version) ;;
+  --rate*) grep -o 'connect-to.*' | sort -u > $state; printf 'record %s\\n' 404 404 200 >&2 ;;
+  *) if [ -e $state ]; then cp $state ${files}/asked; printf 200; else printf 404; fi ;;
+esac`;
+  const { calls } = runProgram(program, [], { curl, systemctl: '', ctr: '', sleep: '' });
+  expect(calls.filter((call) => call.startsWith('curl --rate 24/m'))).toHaveLength(1);
+  expect(readFileSync(`${files}/asked`, 'utf8').match(/192[\d.]+/g)).toEqual(['192.0.2.11', '192.0.2.12', '192.0.2.13']);
+  expect(calls).toContain('systemctl disable --now keepalived');
+});
 
 test('fence.sh: stops the control plane once a peer has the record of the removal', () => {
   const { status, calls, stdout } = run('000', '404', '000', '404', '000', '200');

@@ -54,18 +54,17 @@ function fenceSteps({ cluster, host }: PlanInput, phase: string, { starts }: { r
   ];
 }
 
-/** A program for sh. A round costs about 10 ms of CPU time. */
+/** A program for sh. */
 export function fence(cluster: Cluster, host: Host): string {
   const { scheme, endpoint } = cluster;
   const others = masters(cluster).filter((other) => other !== host);
-  const apiservers = [
-    ...others.map(({ internalAddress }) => `${internalAddress}:6443`),
-    // An address that every node has for itself leads to the same apiservers.
-    ...(scheme.address.kind === 'every-node' ? [] : [`${endpoint.address}:${endpoint.port}`]),
-    `${host.internalAddress}:6443`,
-  ];
+  const addressOf = ({ internalAddress }: Host) => `${internalAddress}:6443`;
+  // An address that every node has for itself leads to the same apiservers.
+  const shared = scheme.address.kind === 'every-node' ? [] : [`${endpoint.address}:${endpoint.port}`];
+  const apiservers = [...others.map(addressOf), ...shared, addressOf(host)];
   return shellProgram('components/fencing/fence.sh', {
     apiservers: [...new Set(apiservers)].join(' '),
+    endpoint: shared.filter((address) => !masters(cluster).map(addressOf).includes(address)).join(),
     record: removalRecord(host.name),
     interval: 10,
     config: renewalConfigPath,

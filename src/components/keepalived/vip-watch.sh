@@ -119,6 +119,11 @@ receives() {
   echo "$connections" | grep . | grep -qvE ' lastrcv:([5-9][0-9]{3}|[0-9]{5,})( |$)'
 }
 
+# lately snd|rcv FILTER: whether such a connection has sent or received data in the last second. The kernel of a frozen program only acknowledges.
+lately() { ss -HtinO state established "( $2 )" 2> /dev/null | grep -qE " last$1:[0-9]{1,3}( |\$)"; }
+sends() { lately snd "sport = :$port"; }
+etcd_talks() { lately snd 'sport = :2380 or dport = :2380' && lately rcv 'sport = :2380 or dport = :2380'; }
+
 decision=none
 # decide VALUE REASON: writes and logs a new decision.
 decide() {
@@ -143,6 +148,7 @@ if can_ask_while; then lasting=$(requests); fi
 tick
 kubelet_seen=$now
 etcd_seen=$now
+served=$now
 worked=$now # like $etcd_seen, but it also ages while the endpoint does not serve
 while :; do
   # Peers first, this host last. When all hosts fail and recover together, the last check finds this host recovered, and the VIP stays.
@@ -150,9 +156,12 @@ while :; do
   if [ -n "$doubt" ] && { [ $bad -eq 0 ] || [ "$decision" != -254 ]; }; then check_peers; fi
   set -- "$kubelet_seen" "$etcd_seen"
   # shellcheck disable=SC2046 # up to four words
-  if [ -n "$lasting" ] && [ -z "$doubt" ] && [ "$decision" = 0 ]; then set -- $(ask_while all_well 6 "$lasting"); fi
+  if [ -n "$lasting" ] && [ -z "$doubt" ] && [ "$decision" = 0 ]; then set -- $(ask_while all_well 6/s "$lasting"); fi
   kubelet_seen=$1 etcd_seen=$2
   if [ -n "$doubt" ]; then :; elif [ -n "$etcd" ]; then worked=$etcd_seen; else worked=$kubelet_seen; fi
+  tick
+  asked=$now
+  [ -n "$doubt" ] || served=$now
   # shellcheck disable=SC2046 # two words
   case ${3:-} in
     here) set -- "$4" 200 ;;
@@ -163,7 +172,9 @@ while :; do
   esac
   tick
   here=${1:-000}
-  if serves "$here"; then bad=0 good=$((good + 1)); else bad=$((bad + 1)) good=0; fi
+  if serves "$here"; then bad=0 good=$((good + 1)) served=$now; else bad=$((bad + 1)) good=0; fi
+  # Slow is not dead, for 10 s: its clients would only overload the next apiserver.
+  if [ "$what $bad $here" = 'apiserver 2 000' ] && [ $((now - asked)) -ge 90 ] && [ $((now - served)) -lt 1000 ] && sends; then bad=1; fi
 
   silent=0
   if [ -n "$control_plane" ]; then
@@ -186,7 +197,12 @@ while :; do
       with=0
       tick
     fi
-    if [ $with -ge 2 ]; then behind=''; elif [ $with -eq 0 ] && [ $((now - etcd_seen)) -ge 400 ]; then behind=yes; fi
+    if [ $with -ge 2 ]; then
+      behind=''
+    elif [ $with -eq 0 ] && [ $((now - etcd_seen)) -ge 400 ]; then
+      # A member that talks with its peers is only slow, as long as that lasts no longer than 15 s.
+      if [ $((now - etcd_seen)) -ge 1500 ] || ! etcd_talks; then behind=yes; fi
+    fi
   fi
 
   failing=''

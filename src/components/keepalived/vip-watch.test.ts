@@ -48,6 +48,20 @@ describe('vipWatch', () => {
     expect(delay({ 0: healthy, 2: answers('api', 'silent', [own]) }, 2)).toBeLessThan(2.8);
   });
 
+  test('keeps the VIP for 15 s beside a slow etcd that talks with its peers, but not beside one that receives nothing', () => {
+    const slow = { ...answers('etcd', 'silent', [own]), sent: '100' };
+    expect(values({ 0: healthy, 2: slow, 13: healthy }, 17)).toEqual(['-254', '0']);
+    expect(values({ 0: healthy, 2: slow }, 21)).toEqual(['-254', '0', '-254']);
+    expect(values({ 0: healthy, 2: { ...slow, received: '2000' } }, 9)).toEqual(['-254', '0', '-254']);
+  });
+
+  test('keeps the VIP for 10 s on an apiserver that is too slow for its checks, but answers others', () => {
+    const slow = { ...answers('api', 'silent', [own]), sent: '300' };
+    expect(values({ 0: healthy, 2: slow, 9: healthy }, 14)).toEqual(['-254', '0']);
+    expect(decisions({ 0: healthy, 2: slow }, 16).at(-1)).toEqual({ text: '-254', seconds: expect.closeTo(13.5, -0.5) });
+    expect(delay({ 0: healthy, 2: { ...answers('api', 'refused', [own]), sent: '0' } }, 2)).toBeLessThan(0.7);
+  });
+
   test.each([
     ['apiservers are frozen for 3.5 s', 'api', 'silent', 3.5],
     ['apiservers are frozen for 10 s', 'api', 'silent', 10],

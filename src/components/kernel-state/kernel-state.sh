@@ -11,7 +11,7 @@
 #   check WHAT -- COMMAND      must succeed; runs once a minute, as it costs a process
 #   while COMMAND              the file counts only while this succeeds. Runs only when something is missing.
 #   restore COMMAND            brings all but the sysctls back
-# uses: deadline.sh
+# uses: deadline.sh polling.sh
 set -uf
 : "${directory:?}" "${protocol:?}" "${interval:?seconds between two checks}"
 sysctls=${sysctls:-/proc/sys}
@@ -73,7 +73,36 @@ restore_missing() {
   done
 }
 
+# Whether the tables, the routes and the sysctls are as at the last call. Starts no process: it asks one nft again and again.
+unchanged() {
+  [ -n "$idle" ] || return
+  former=$state
+  slurp /proc/net/route
+  state=$content
+  IFS=$newline
+  for line in $wanted; do
+    case $line in *:sysctl\ *) line=${line#*:sysctl } && slurp "$sysctls/${line% *}" && state=$state$content ;; esac
+  done
+  unset IFS
+  [ -z "$uses_tables" ] || add_tables || return
+  [ "$state" = "$former" ]
+}
+
+# The second command has a constant answer, which marks the end. An nft that cannot do this is not started again.
+# shellcheck disable=SC2016 # for bash alone
+add_tables() {
+  [ -n "${session:-}" ] || { session=yes && eval 'coproc tables_nft { exec nft -i; } 2> /dev/null'; }
+  [ -n "${tables_nft_PID:-}" ] || return
+  eval 'printf "list tables\ndescribe ip saddr\n" >&"${tables_nft[1]}" &&
+    while read -r -t 5 line <&"${tables_nft[0]}"; do
+      case $line in "payload expression"*) return ;; *) state=$state$line ;; esac
+    done'
+  kill "$tables_nft_PID"
+  return 1
+}
+
 watch() {
+  content='' state=''
   round=0
   logged=
   while :; do
@@ -84,7 +113,7 @@ watch() {
       load
     fi
     round=$((round + 1))
-    find_missing
+    if ! unchanged || [ -n "$thorough$logged" ]; then find_missing; fi
     if [ -n "$missing" ]; then
       load
       find_missing
@@ -96,7 +125,7 @@ watch() {
     else
       logged=
     fi
-    sleep "$interval"
+    pause "$interval"
   done
 }
 
@@ -113,6 +142,7 @@ restore() {
   done
 }
 
+[ "${1:-}" != watch ] || in_bash "$@"
 thorough=yes
 load
 case ${1:-} in

@@ -96,7 +96,7 @@ export function keepStep(host: Host, id: string, state: KernelState): Step {
   return { id, host: host.name, title: `write ${path}`, action: { kind: 'file', path, content, mode: 0o644, owner: 'root:root' } };
 }
 
-/** Every 8 s: a round costs 9 ms of CPU time on a busy host, and a Service that lost its rules is back within 11 s. */
+/** Every 8 s: a Service that lost its rules is back within 11 s. */
 export function kernelStateScript(path: string, intervalSeconds = 8): string {
   return shellProgram('components/kernel-state/kernel-state.sh', { directory: path, protocol: routeProtocol, interval: intervalSeconds });
 }

@@ -108,7 +108,7 @@ export function joinDocuments({ cluster, host, discovery, certificateKey }: Join
           },
         }
       : {}),
-    ...patches(cluster, host),
+    patches,
   };
   return documents([ignoreExpected(merge(ours, cluster.kubernetes.kubeadm.join), cluster, host)]);
 }
@@ -145,7 +145,7 @@ function initConfiguration(cluster: Cluster, host: Host): JsonObject {
     kind: 'InitConfiguration',
     localAPIEndpoint: { advertiseAddress: host.internalAddress, bindPort: 6443 },
     nodeRegistration: registration(cluster, host),
-    ...patches(cluster, host),
+    patches,
   };
   return ignoreExpected(merge(ours, cluster.kubernetes.kubeadm.init), cluster, host);
 }
@@ -273,10 +273,7 @@ export const ownEntries: readonly string[] = [...clientGoTimeouts, ...apiserverA
 const timeouts: readonly JsonObject[] = clientGoTimeouts.map(({ name, value }) => ({ name, value }));
 
 /** Kept on the host, because kubeadm upgrade applies them again. */
-function patches(cluster: Cluster, host: Host): JsonObject {
-  const bound = host.roles.includes('master') && cluster.scheme.apiserverBindAddress(host) !== undefined;
-  return bound ? { patches: { directory: patchesDirectory } } : {};
-}
+const patches = { directory: patchesDirectory };
 
 function endpointOf(cluster: Cluster): string {
   return `${cluster.endpoint.domain}:${cluster.endpoint.port}`;

@@ -3,7 +3,6 @@
 import { nodes } from '../../model/cluster.ts';
 import { unlessUnreadable } from '../../model/failure.ts';
 import type { Phase } from '../../model/phase.ts';
-import type { Step } from '../../model/step.ts';
 import { watcherSteps } from '../etcd/watcher-steps.ts';
 import { watcherUnit } from '../etcd/watcher-unit.ts';
 import { completedMaster } from '../kubeadm/joining.ts';
@@ -11,7 +10,7 @@ import { currentSettings } from '../settings/cluster-settings.ts';
 import { workerSettings } from '../settings/phases.ts';
 import { wantedSettings } from '../settings/settings.ts';
 import { shellProgram } from '../shell-program.ts';
-import { fileStep, serviceStep, stoppedStep } from '../steps.ts';
+import { fileStep, serviceStep, stepsOf, stoppedStep } from '../steps.ts';
 
 const unitName = 'trivet-node-lease.service';
 const program = '/usr/local/lib/trivet/node-lease';
@@ -46,11 +45,11 @@ export const fastFailover: Phase = {
     const title = 'renew the lease of the node while its kubelet is late';
     const unit = watcherUnit({ description: title.replace('renew', 'renews'), program });
     const script = shellProgram('components/node-failover/node-lease.sh', { node: host.name });
-    return [
+    return stepsOf('node-failover', [
       fileStep(host, 'conntrack-unit', `/etc/systemd/system/${conntrackName}`, conntrackUnit, { restarts: conntrackName }),
       serviceStep(host, conntrackName, 'forget unanswered connections after 3 s'),
       ...(host.roles.includes('master') ? watcherSteps(host, { id: 'node-lease', title, program, script, unitName, unit }) : []),
-    ].map(own);
+    ]);
   },
 };
 
@@ -59,12 +58,12 @@ export const standardFailover: Phase = {
   name: 'standard-failover',
   summary: 'without nodeFailover: fast, stop its units',
   hosts: (cluster) => (cluster.nodeFailover === 'fast' ? [] : nodes(cluster)),
-  plan: async ({ host }) => [unitName, conntrackName].map((unit) => own(stoppedStep(host, unit, `stop ${unit}`))),
+  plan: async ({ host }) =>
+    stepsOf(
+      'node-failover',
+      [unitName, conntrackName].map((unit) => stoppedStep(host, unit, `stop ${unit}`)),
+    ),
 };
-
-function own(step: Step): Step {
-  return { ...step, id: step.id.replace(/^[^/]*/, 'node-failover') };
-}
 
 /** Other changes reach the workers after the control plane. */
 export const workersFirst: Phase = {

@@ -2,7 +2,9 @@
 
 import type { Check, Problem } from '../../model/check.ts';
 import { type JsonObject, masters, nodes } from '../../model/cluster.ts';
+import type { Fact } from '../../model/fact.ts';
 import { Failure } from '../../model/failure.ts';
+import type { PlanInput } from '../../model/phase.ts';
 import { asObject } from '../apply-difference.ts';
 import { apiFor, list } from '../drain/cluster-objects.ts';
 import { type KubeNode, milli } from '../drain/objects.ts';
@@ -10,6 +12,7 @@ import { type Pod, podsOn, requested } from '../drain/pods.ts';
 import { hostCapacity } from '../host/capacity.ts';
 import { completedMaster } from '../kubeadm/joining.ts';
 import { currentSettings } from './cluster-settings.ts';
+import { askedReservation, nextReservation, withReservation } from './reservation.ts';
 import { sameSettings, wantedSettings } from './settings.ts';
 
 const reservations = ['kubeReserved', 'systemReserved'];
@@ -27,7 +30,7 @@ export function diskThreshold(kubelet: JsonObject, signal: string, totalBytes: n
 const limiting = {
   pods: ['maxPods', 'podsPerCore'],
   cpu: [...reservations, 'reservedSystemCPUs'],
-  memory: [...reservations, ...thresholds],
+  memory: [...reservations, ...thresholds, 'reservedMemory'],
   'ephemeral-storage': [...reservations, ...thresholds],
 } as const;
 
@@ -36,16 +39,21 @@ export const kubeletRoom: Check = {
   name: 'kubelet-room',
   run: async ({ cluster, hosts, read }) => {
     const master = await completedMaster({ ...cluster, hosts: masters(cluster).filter((host) => hosts.includes(host)) }, read);
-    if (master === undefined) return [];
+    const own = nodes({ ...cluster, hosts });
+    const tooSmall = (await Promise.all(own.map((host) => withoutRoom({ cluster, host, read })))).flat();
+    if (master === undefined || tooSmall.length > 0) return tooSmall;
     const before = await currentSettings(cluster, master, read).catch((error: unknown) => {
       if (!(error instanceof Failure && error.code === 'KUBERNETES_UNREACHABLE')) throw error;
     });
     if (before === undefined) return [];
     const { kubelet } = wantedSettings(cluster, before);
-    const changed = [...new Set(Object.values(limiting).flat())].filter((key) => !sameSettings(before.kubelet[key], kubelet[key]));
-    if (changed.length === 0) return [];
+    const changed = [...new Set(Object.values(limiting).flat())].filter(
+      (key) => key !== 'reservedMemory' && !sameSettings(before.kubelet[key], kubelet[key]),
+    );
+    if (changed.length === 0 && cluster.reservedMemory === undefined) return [];
+    const memories = await Promise.all(own.map((host) => nextReservation(cluster, host, read)));
+    if (changed.length === 0 && memories.every(({ has, wants }) => has === wants)) return [];
     const api = await apiFor({ cluster, host: master, read });
-    const own = nodes({ ...cluster, hosts });
     const [known, pods] = await Promise.all([
       list<KubeNode>(api, '/api/v1/nodes'),
       podsOn(
@@ -55,7 +63,7 @@ export const kubeletRoom: Check = {
     ]);
     const byName = new Map(known.map((node) => [node.metadata.name, node]));
     const byNode = Map.groupBy(pods, ({ node }) => node);
-    const found = own.map(async (host) => {
+    const found = own.map(async (host, index) => {
       const node = byName.get(host.name);
       if (node?.status?.capacity === undefined) return [];
       const disks = changed.some((key) => thresholds.includes(key)) ? (await read(host, hostCapacity)).disks : [];
@@ -71,16 +79,38 @@ export const kubeletRoom: Check = {
           ];
         }),
       );
-      return [...shortages(node, byNode.get(host.name) ?? [], kubelet, changed), ...full];
+      const { has, wants } = memories[index] ?? {};
+      const causes = has === wants || cluster.reservedMemory === undefined ? changed : [...changed, 'reservedMemory'];
+      const used = milli(wants) > milli(has) || changed.includes('kubeReserved') ? await read(host, podsMemory) : 0;
+      return [...shortages(node, { pods: byNode.get(host.name) ?? [], used }, withReservation(kubelet, wants), causes), ...full];
     });
     return (await Promise.all(found)).flat();
   },
 };
 
+/** Bytes that all pods use and the kernel cannot drop, with either version of cgroups. */
+export const podsMemory: Fact<number> = {
+  name: 'pods-memory',
+  argv: ['sh', '-c', 'cat /sys/fs/cgroup/kubepods*/memory.stat /sys/fs/cgroup/memory/kubepods*/memory.stat'],
+  parse: ({ stdout }) =>
+    Array.from(stdout.matchAll(/^(?:anon|total_rss|total_shmem) (\d+)$/gm)).reduce((sum, [, bytes]) => sum + Number(bytes), 0),
+};
+
+/** Also for a node that has not joined yet: its kubelet would not start, or have no room for the cluster's own pods. */
+async function withoutRoom({ cluster, host, read }: PlanInput): Promise<readonly Problem[]> {
+  const asked = await askedReservation(cluster, host, read);
+  if (asked === undefined) return [];
+  const all = (await read(host, hostCapacity)).memoryBytes * 1000;
+  const least = milli(host.roles.includes('master') ? '1Gi' : '256Mi');
+  if (all === 0 || all - milli(asked) >= least) return [];
+  const message = `it has ${shown('memory', all)} of memory, and reservedMemory ${asked} would leave its pods less than ${shown('memory', least)}`;
+  return [{ severity: 'error', check: 'kubelet-room', host: host.name, message, remedy: 'lower spec.reservedMemory, or set it to auto' }];
+}
+
 /** A kubelet that restarts admits its pods anew, against its capacity less what is reserved and its hard thresholds. */
 function shortages(
   { metadata, status }: KubeNode,
-  pods: readonly Pod[],
+  { pods, used }: { readonly pods: readonly Pod[]; readonly used: number },
   kubelet: JsonObject,
   changed: readonly string[],
 ): readonly Problem[] {
@@ -99,10 +129,14 @@ function shortages(
     'ephemeral-storage': left('ephemeral-storage', 'nodefs.available'),
   };
   return Object.entries(limiting).flatMap(([resource, keys]) => {
-    const [has, needs] = [Math.max(0, room[resource] ?? 0), requested(pods, resource)];
+    const asked = requested(pods, resource);
+    const [has, needs] = [Math.max(0, room[resource] ?? 0), Math.max(asked, resource === 'memory' ? used * 1000 : 0)];
     const causes = keys.filter((key) => changed.includes(key));
     if (causes.length === 0 || needs <= has || has >= milli(status?.allocatable?.[resource])) return [];
-    const use = resource === 'pods' ? `it runs ${needs / 1000} pods` : `its pods request ${shown(resource, needs)} of ${resource}`;
+    const use =
+      resource === 'pods'
+        ? `it runs ${needs / 1000} pods`
+        : `its pods ${needs > asked ? 'use' : 'request'} ${shown(resource, needs)} of ${resource}`;
     return [
       problem(
         metadata.name,
@@ -136,6 +170,7 @@ function shown(resource: string, amount: number): string {
 }
 
 function problem(host: string, message: string): Problem {
-  const remedy = `correct spec.kubernetes.kubeadm.kubeletConfiguration, or first move pods away: kubectl drain ${host} --ignore-daemonsets`;
+  const key = message.includes('reservedMemory') ? 'reservedMemory' : 'kubernetes.kubeadm.kubeletConfiguration';
+  const remedy = `correct spec.${key}, or first move pods away: kubectl drain ${host} --ignore-daemonsets`;
   return { severity: 'error', check: 'kubelet-room', host, message, remedy };
 }

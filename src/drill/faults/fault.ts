@@ -43,6 +43,8 @@ export type Effect =
   | 'frozen'
   /** The victim is the load balancer in front of the apiservers. */
   | 'balancer'
+  /** The hosts are only busy: no write may fail, and nothing may restart or move. */
+  | 'load'
   /** Clients are served slowly, which does not count as a failure. */
   | 'slow'
   /** The host's API server and etcd reconnect in a busy loop. */

@@ -3,6 +3,7 @@
 import { clockMoved } from './clock-fault.ts';
 import { etcdDiskFull } from './disk-fault.ts';
 import type { Effect, Fault } from './fault.ts';
+import { loadFaults } from './load-faults.ts';
 import { deaf, isolated, masterCutOff, multicastBlocked, mute, packetDelay, packetLoss } from './network-faults.ts';
 import { frozen, powerOff, reboot } from './power-faults.ts';
 import { processFaults } from './process-faults.ts';
@@ -23,6 +24,7 @@ export const faults: readonly Fault[] = [
   etcdDiskFull,
   clockMoved,
   ...processFaults,
+  ...loadFaults,
 ];
 
 /** Names in the first recordings of the matrix. */

@@ -47,7 +47,7 @@ export function schemeBudgets(header: Judged, done: Done): ReadonlyMap<string, n
   const { faults } = done;
   const scheme = everyScheme.find(({ variant }) => variant === header.scheme);
   const effects = effectsOf(faults);
-  const slow = effects.has('slow');
+  const slow = effects.has('slow') || effects.has('load');
   const connectMs = slow || scheme === undefined ? patientMs : connectOf(scheme.budgets, header, done, effects);
   const electMs = Math.max(connectMs, electionMs[profile]);
   // If only etcd is lost, its API server stays up and no load balancer cuts its watches. The health gate does, within the general watch budget.
@@ -64,6 +64,7 @@ export function schemeBudgets(header: Judged, done: Done): ReadonlyMap<string, n
     ['application', slow || header.drill === 'announcer-power-off' ? patientMs : applicationMs],
     ['dns', slow ? patientMs : applicationMs],
     ...(faults.some((name) => gentle.test(name)) ? [['application-failures', 0] as const] : []),
+    ...(effects.has('load') ? [['writes-failures', 0] as const] : []),
     ...(cutMs === undefined ? [] : [['watch-cut', cutMs] as const]),
     ['recover', 120_000],
     ['own-delay', 250],

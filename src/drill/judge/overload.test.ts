@@ -35,6 +35,17 @@ describe('overloadOf', () => {
     expect(overload([1000, 1], [6000, busy], [11_000, busy])).toEqual({ host: undefined, tasksPerCore: busy, durationMs: 15_000 });
   });
 
+  test('counts stolen time, which alone excuses a drill of a load', () => {
+    const stolen = (tasksPerCore: number, share: number, faults: readonly string[] = []) =>
+      overloadOf({ lines: [{ line: 2, event: { kind: 'load', atMs: 6000, tasksPerCore, stolen: share } }] }, { ...fault, faults }, 20_000);
+    expect([stolen(7, 0.1), stolen(busy, 0.1, ['pods-take-cpu'])]).toEqual([undefined, undefined]);
+    expect([stolen(7.5, 0.1), stolen(1, 0.3), stolen(1, 0.3, ['pods-take-cpu'])]).toMatchObject([
+      { stolen: 0.1 },
+      { stolen: 0.3 },
+      { stolen: 0.3 },
+    ]);
+  });
+
   test('finds the busiest host other than the victims, and ignores the time after the clients ended', () => {
     expect(overload([6000, busy, 'm1'], [6000, busy + 1, 'm2'], [6000, busy + 2, 'm3'])).toMatchObject({ host: 'm3' });
     expect(overload([6000, busy, 'm1'], [6000, 1, 'm2'])).toBeUndefined();

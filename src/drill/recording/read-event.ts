@@ -83,8 +83,18 @@ function readOther(kind: unknown, fields: Fields): RecordedEvent | undefined {
       const tasksPerCore = fields.get('tasksPerCore');
       if (typeof tasksPerCore !== 'number' || !(tasksPerCore >= 0)) throw new Unreadable('tasksPerCore is not a number');
       const host = optionalText(fields, 'host');
-      return { kind, ...at(), ...(host !== undefined && { host }), tasksPerCore };
+      const stolen = fields.get('stolen') ?? 0;
+      if (typeof stolen !== 'number' || !(stolen >= 0 && stolen <= 1)) throw new Unreadable('stolen is not a share');
+      return { kind, ...at(), ...(host !== undefined && { host }), tasksPerCore, ...(stolen > 0 && { stolen }) };
     }
+    case 'pod':
+      return {
+        kind,
+        ...at(),
+        pod: text(fields, 'pod'),
+        host: text(fields, 'host'),
+        state: oneOf(fields, 'state', ['restarted', 'evicted']),
+      };
     case 'health':
       return { kind, ...at(), healthy: bool(fields, 'healthy'), problems: list(fields, 'problems', textOf) };
     case 'read-back':

@@ -51,6 +51,8 @@ export function eventTexts(): (event: RecordedEvent) => EventText | undefined {
         return plain(faultText(event), event.state === 'injected' ? 'bad' : 'good');
       case 'health':
         return healthText(event);
+      case 'pod':
+        return plain(`the pod ${event.pod} on ${event.host} was ${event.state}`, 'bad');
       case 'read-back':
         return plain(`${plural(event.writes.length, 'write')} from ${event.from} read back`);
       case 'warning':

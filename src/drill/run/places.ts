@@ -55,7 +55,6 @@ export interface ApplicationPlace {
   readonly dns: NonNullable<ProbePlan['dns']>;
 }
 
-const timeoutMs = 1000;
 /** More outside, so that a load balancer spreads them over all apiservers. */
 const watches = { outside: 4, onMachines: 1 };
 
@@ -78,13 +77,15 @@ export function placesOf(input: PlacesInput): Places {
   const nodePort = application && observer && `http://${observer.address}:${application.nodePort}/`;
   const applicationUrl = nodePort ?? input.url;
   const small = cluster.lab !== undefined && input.cores < cluster.hosts.length;
+  // Under a load, what counts is whether requests fail, not the length of a gap.
+  const isLoad = plan.drill.group === 'load';
   // For new connections. The other probes run less often, to limit the load on small clusters.
-  const everyMs = input.halfRate ? 100 : 50;
-  const othersEveryMs = small ? 250 : 100;
+  const everyMs = isLoad ? 250 : input.halfRate ? 100 : 50;
+  const othersEveryMs = small || isLoad ? 250 : 100;
   const base = {
     everyMs,
     othersEveryMs,
-    timeoutMs,
+    timeoutMs: isLoad ? 3000 : 1000,
     maximumSeconds: input.maximumSeconds,
     namespace: input.namespace,
     run: input.run,

@@ -16,6 +16,7 @@ import { type Stopped, startClients } from './clients.ts';
 import type { DrillContext } from './context.ts';
 import { drillFaults } from './drill-faults.ts';
 import type { DrillTools } from './drill-tools.ts';
+import { notePods } from './harmed-pods.ts';
 import { type ClientTokens, makeNamespace, removeNamespace } from './namespace.ts';
 import { type ApplicationPlace, outside, type Places, placesOf } from './places.ts';
 import { type DrillPlan, exerciseSeconds, refused } from './plan-drill.ts';
@@ -193,7 +194,9 @@ async function recorded(
   const faults = drillFaults(plan, context, { id: options.id, run }, tools);
   let trouble: unknown;
   try {
+    const harmed = plan.fault?.effects.includes('load') ? await notePods(client, plan.victims, context.signal) : undefined;
     await runSequence({ plan, run, faults, application, readStatus: context.readStatus });
+    for (const pod of (await harmed?.()) ?? []) run.record({ ...pod, atMs: clock.nowMs() });
   } catch (error) {
     trouble = error ?? new Failure('INTERNAL', 'stopped without a reason');
   }

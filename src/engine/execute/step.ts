@@ -1,6 +1,6 @@
 /** Executes steps. */
 
-import { receiptDirectory } from '../../model/receipt.ts';
+import { completedMarker, receiptDirectory } from '../../model/receipt.ts';
 import type { Step } from '../../model/step.ts';
 import type { HostSession } from '../host-session.ts';
 import { writeBlock } from './block.ts';
@@ -24,7 +24,7 @@ export async function executeStep(session: HostSession, step: Step): Promise<'ch
       return action.attempt === undefined ? 'unchanged' : 'changed';
     case 'command':
       session.units.stale = true;
-      return runCommand(session, step, action);
+      return action.heavy ? inTurn(session, () => runCommand(session, step, action)) : runCommand(session, step, action);
     case 'file':
       session.units.stale = true;
       await writeFile(session, action);
@@ -38,7 +38,7 @@ export async function executeStep(session: HostSession, step: Step): Promise<'ch
       return 'changed';
     case 'upload':
       session.units.stale = true;
-      await uploadFile(session, action);
+      await inTurn(session, () => uploadFile(session, action));
       return 'changed';
     case 'remove':
       session.units.stale = true;
@@ -60,6 +60,17 @@ export async function executeBatch(session: HostSession, steps: readonly Step[])
   if (files.length > 0 && !(await writeFiles(session, files))) return false;
   if (links.length > 0) await makeLinks(session, links);
   return true;
+}
+
+/** If all members of etcd are busy at once, none makes up for the others. A host that has not joined yet has no clients. */
+async function inTurn<T>({ connection, heavy, signal }: HostSession, work: () => Promise<T>): Promise<T> {
+  const { roles, adopted } = connection.host;
+  if (heavy === undefined || !roles.includes('master')) return work();
+  if (!adopted && (await connection.read(completedMarker)) === undefined) return work();
+  return heavy(() => {
+    signal.throwIfAborted();
+    return work();
+  });
 }
 
 /** Must precede the entries of the action itself: reset undoes the newest entries first. */

@@ -64,6 +64,10 @@ const ofStatus: Readonly<Record<string, Explanation>> = {
     means: 'An admission webhook with failurePolicy: Fail is down, so the apiserver refuses every write that the webhook should see.',
     see: 'kubectl get validatingwebhookconfigurations,mutatingwebhookconfigurations',
   },
+  starved: {
+    means: 'Programs on this host wait for CPU time, memory or the disk. The control plane comes first; other pods are slow, or are ended.',
+    see: 'grep . /proc/pressure/*; free -m',
+  },
   'pod-traffic': {
     means: 'Nodes are Ready, but pods do not reach those on other nodes, or the DNS.',
     see: 'ip route show proto 201; tcpdump -ni any port 53 or udp port 8472',

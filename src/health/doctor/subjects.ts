@@ -20,6 +20,7 @@ import { containerRuntime, kubeletFlags, packageHolds, swap } from './kubelet.ts
 import { endpointName, nameServers } from './name-resolution.ts';
 import { nodeState } from './node-state.ts';
 import { ports } from './ports.ts';
+import { priority } from './priority.ts';
 import { staticPods } from './static-pods.ts';
 import type { Subject } from './subject.ts';
 import { sysctls } from './sysctls.ts';
@@ -41,6 +42,7 @@ export const subjects: Readonly<Record<string, Subject>> = {
     judge: ({ facts }) => cpuTimeProblems(facts.hosts),
   },
   units,
+  priority,
   keepalived,
   'virtual-router': virtualRouter,
   'vrrp-filter': vrrpFilter,

@@ -43,7 +43,6 @@ describe('the scheme local-care', () => {
         joinDocuments({ cluster, host, discovery: discoveryByFile('/run/discovery.conf', 'a.b'), certificateKey: undefined }),
       );
       expect(join?.toJS().nodeRegistration.ignorePreflightErrors).not.toContain('Port-6443');
-      expect(join?.toJS()).not.toHaveProperty('patches');
     }
   });
 

@@ -38,12 +38,11 @@ describe('the scheme local-proxy', () => {
     expect(patches).toEqual([['m1', bound('192.0.2.11')], ['m2', bound('192.0.2.12')], ['m3', bound('192.0.2.13')], ['w1']]);
   });
 
-  test('sets kubeadm’s patch directory on control-plane nodes only', () => {
+  test('sets kubeadm’s patch directory on control-plane nodes', () => {
     expect(parseAllDocuments(initDocuments(cluster, first, { cgroupV1: false, insideContainer: false }))[0]?.toJS()).toMatchObject({
       patches: { directory: '/etc/trivet/kubeadm-patches' },
     });
     expect(join(second)).toMatchObject({ patches: { directory: '/etc/trivet/kubeadm-patches' } });
-    expect(join(worker)).not.toHaveProperty('patches');
   });
 
   test('ignores only kubeadm’s check of the port that the balancer uses', () => {

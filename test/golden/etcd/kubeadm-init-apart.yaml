@@ -13,6 +13,8 @@ nodeRegistration:
     - name: hostname-override
       value: m1
   ignorePreflightErrors: []
+patches:
+  directory: /etc/trivet/kubeadm-patches
 ---
 apiVersion: kubeadm.k8s.io/v1beta4
 kind: ClusterConfiguration

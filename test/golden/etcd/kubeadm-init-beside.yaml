@@ -14,6 +14,8 @@ nodeRegistration:
       value: m1
   ignorePreflightErrors: []
   taints: []
+patches:
+  directory: /etc/trivet/kubeadm-patches
 ---
 apiVersion: kubeadm.k8s.io/v1beta4
 kind: ClusterConfiguration

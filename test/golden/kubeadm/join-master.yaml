@@ -22,3 +22,5 @@ controlPlane:
     advertiseAddress: 192.0.2.12
     bindPort: 6443
   certificateKey: "1111111111111111111111111111111111111111111111111111111111111111"
+patches:
+  directory: /etc/trivet/kubeadm-patches

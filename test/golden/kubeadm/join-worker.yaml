@@ -16,3 +16,5 @@ nodeRegistration:
   ignorePreflightErrors: []
 timeouts:
   etcdAPICall: 5m0s
+patches:
+  directory: /etc/trivet/kubeadm-patches

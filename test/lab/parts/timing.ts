@@ -25,7 +25,9 @@ export function inconclusive(reason: string): void {
 /** A bad result is inconclusive if this computer was overloaded, by the rule of drills. Otherwise it fails once the `tries` are used up. */
 export async function expectInTime<T>(what: string, measure: () => Promise<T>, isGood: (found: T) => boolean, tries = 2): Promise<void> {
   const loads: number[] = [];
-  const stop = sampleComputerLoad((event) => event.kind === 'load' && loads.push(event.tasksPerCore));
+  const stop = sampleComputerLoad(
+    (event) => event.kind === 'load' && loads.push(event.tasksPerCore / Math.max(0.1, 1 - (event.stolen ?? 0))),
+  );
   const found = await measure().finally(stop);
   if (isGood(found)) return;
   const load = loads.reduce((sum, one) => sum + one, 0) / Math.max(1, loads.length);

@@ -7,7 +7,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { nodeTurns } from '../../../src/components/drain/node-turns.ts';
 import type { PodObject } from '../../../src/components/drain/pods.ts';
 import { detachVolumes } from '../../../src/components/nodes/leaving-nodes.ts';
-import { kubeletRoom } from '../../../src/components/settings/kubelet-room.ts';
+import { kubeletRoom, podsMemory } from '../../../src/components/settings/kubelet-room.ts';
 import type { Bundle } from '../../../src/model/bundle.ts';
 import { workers } from '../../../src/model/cluster.ts';
 import type { Connection } from '../../../src/model/connection.ts';
@@ -92,6 +92,25 @@ describe('kubelet settings', () => {
     const cluster = withKubelet(settings);
     const expected = message === undefined ? [] : [{ severity: 'error', host: 'w2', message: expect.stringContaining(message) }];
     expect(await kubeletRoom.run({ cluster, hosts: cluster.hosts, read: read() })).toMatchObject(expected);
+  });
+
+  test.each([
+    ['1400Mi', 0, 'its pods request 2600Mi of memory, and the new reservedMemory would leave room for 2596Mi'],
+    ['1Gi', 3000, 'its pods use 3000Mi of memory'],
+    ['7600Mi', 0, 'reservedMemory 7600Mi would leave its pods less than 256Mi'],
+    ['1Gi', 2000, undefined],
+    ['none', 4000, undefined],
+  ])('kubeletRoom with reservedMemory %s, and %i MiB in use', async (size, used, message) => {
+    const stat = `file 9999999999\nanon ${used * 2 ** 20}\n`;
+    const { fake, read } = await livingCluster(file, bundle, [
+      (argv, { host }) => (argv[2] === podsMemory.argv[2] && host.name === 'w2' ? { stdout: stat } : undefined),
+    ]);
+    fake.objects.set('pods', pods);
+    const cluster = bind(specOf(file.replace('  hosts:', `  reservedMemory: ${size}\n$&`)), bundle);
+    const found = await kubeletRoom.run({ cluster, hosts: cluster.hosts, read: read() });
+    expect(found.filter(({ host }) => host === 'w2')).toMatchObject(
+      message ? [{ severity: 'error', message: expect.stringContaining(message) }] : [],
+    );
   });
 
   test('kubeletRoom lists nothing while these settings stay', async () => {

@@ -59,7 +59,7 @@ test.each(all.filter(({ text }) => /^Restart=/m.test(text)))('$path is restarted
 });
 
 describe('trivet explain and docs/reference/units.md', () => {
-  const own = [...units.keys()].filter((path) => path.startsWith('trivet-'));
+  const own = [...units.keys()].filter((path) => /^trivet[-.]/.test(path));
 
   test('have every unit, with its own description', () => {
     expect(Object.keys(explanations).sort()).toEqual(own.toSorted());
@@ -70,6 +70,8 @@ describe('trivet explain and docs/reference/units.md', () => {
   /** The wording for hosts, and what it means. */
   const runsOn: Readonly<Record<string, (host: Host, cluster: Cluster) => boolean>> = {
     'control-plane nodes': isMaster,
+    'control-plane nodes, unless `controlPlaneFirst: false`': isMaster,
+    'control-plane nodes and workers, unless `controlPlaneFirst: false`': isNode,
     'control-plane nodes, with spec.backup.copies.url': (host, { backup }) => isMaster(host) && backup.storage !== undefined,
     'control-plane nodes and workers, with `nodeFailover: fast`': (host, { nodeFailover }) => isNode(host) && nodeFailover === 'fast',
     'control-plane nodes, with `nodeFailover: fast`': (host, { nodeFailover }) => isMaster(host) && nodeFailover === 'fast',
