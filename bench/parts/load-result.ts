@@ -19,7 +19,6 @@ const scheme = z
   .extend({ on: environmentSchema });
 
 export const loadSchema = z.record(z.string(), scheme);
-export type LoadFigures = z.infer<typeof scheme>;
 
 export function loadTable(result: z.infer<typeof loadSchema>): string {
   const all = Object.entries(result);
@@ -74,8 +73,7 @@ export function loadTable(result: z.infer<typeof loadSchema>): string {
   return [
     markdownTable(['scheme', '', 'measured', 'in the same run', 'ratio', 'goal'], pairs),
     '',
-    markdownTable(['scheme', 'drill', 'duration', 'writes: p99', 'verdict'], drills),
-    '',
+    ...(drills.length > 0 ? [markdownTable(['scheme', 'drill', 'duration', 'writes: p99', 'verdict'], drills), ''] : []),
     ...new Set(all.map(([, { on }]) => describeEnvironment(on))),
   ].join('\n');
 }

@@ -1,0 +1,81 @@
+/** Runs priority.sh on a directory that looks like the memory cgroups of a control-plane node. */
+
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { bind, clusterFile, specOf } from '../../../test/fake-host/rehearsal.ts';
+import { runProgram } from '../../../test/fake-host/run-program.ts';
+import { priorityScript } from './priority.ts';
+
+const cluster = bind(specOf(clusterFile({ masters: 3, workers: 0 })), undefined);
+const mib = 2 ** 20;
+const pods = 'kubepods';
+const burstable = `${pods}/burstable`;
+const etcdUid = 'a'.repeat(32);
+const [etcd, hungry, limited] = [`${burstable}/pod${etcdUid}`, `${pods}/besteffort/pod1-1`, `${burstable}/pod2-2`];
+let root = '';
+
+function write(path: string, text: string | number) {
+  mkdirSync(dirname(join(root, path)), { recursive: true });
+  writeFileSync(join(root, path), `${text}\n`);
+}
+const read = (path: string) => readFileSync(join(root, path), 'utf8').trim();
+
+function run(verb: 'watch' | 'restore') {
+  const program = priorityScript(cluster, cluster.hosts[0] ?? expect.fail(), join(root, 'state'));
+  const text = `cgroups=${root}\n${program.replace('/var/log/pods', join(root, 'logs'))}`;
+  expect(runProgram(text, [verb], { sleep: 'kill $PPID', ionice: '' }).stderr).toBe('');
+}
+
+beforeEach(() => {
+  root = mkdtempSync(join(tmpdir(), 'trivet-pages-'));
+  for (const directory of ['state', `logs/kube-system_etcd-m1_${etcdUid}`]) mkdirSync(join(root, directory), { recursive: true });
+});
+afterEach(() => rmSync(root, { recursive: true, force: true }));
+
+test('cgroup v2 protects what the control plane uses and has mapped, along the whole path, until restore', () => {
+  write('cgroup.controllers', 'cpu memory');
+  const groups = [pods, burstable, etcd, `${etcd}/container`, limited];
+  for (const group of groups) write(`${group}/memory.min`, 0);
+  write(`${etcd}/memory.stat`, `anon ${100 * mib}\nfile ${900 * mib}\nfile_mapped ${60 * mib}\nanon_thp ${50 * mib}`);
+  const kept = () => groups.map((group) => read(`${group}/memory.min`));
+  run('watch');
+  expect(kept()).toEqual([`${256 * mib}`, `${256 * mib}`, 'max', 'max', '0']);
+  run('restore');
+  expect(kept()).toEqual(groups.map(() => '0'));
+});
+
+describe('cgroup v1', () => {
+  const none = '9223372036854771712';
+  const limit = (group: string) => read(`memory/${group}/memory.limit_in_bytes`);
+  const uses = (group: string, size: number) => write(`memory/${group}/memory.stat`, `rss 1\ntotal_rss ${size * mib}\ntotal_shmem 0`);
+
+  beforeEach(() => {
+    mkdirSync(join(root, 'cpu', etcd), { recursive: true });
+    for (const [group, most, size] of [
+      [pods, 2048 * mib, 768],
+      [etcd, none, 512],
+      [hungry, none, 128],
+      [limited, 1024 * mib, 128],
+    ] as const) {
+      write(`memory/${group}/memory.limit_in_bytes`, most);
+      uses(group, size);
+    }
+  });
+
+  test('lets a pod without a limit grow until 256 MiB are left; the control plane and limits of the user stay as they are', () => {
+    run('watch');
+    expect([Math.floor(Number(limit(hungry)) / mib), limit(etcd), limit(limited)]).toEqual([128 + 1024, none, `${1024 * mib}`]);
+    run('restore');
+    expect([limit(hungry), limit(etcd), limit(limited)]).toEqual(['-1', none, `${1024 * mib}`]);
+  });
+
+  test('lowers no limit while memory is short, so that a pod which has not grown is not the one to die', () => {
+    run('watch');
+    const before = limit(hungry);
+    uses(pods, 1700);
+    run('watch');
+    expect(limit(hungry)).toBe(before);
+  });
+});
