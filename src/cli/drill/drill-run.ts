@@ -90,13 +90,14 @@ function withoutFault(error: unknown): unknown {
 
 const refusals = new Set<Failure['code']>(['DRILL_REFUSED', 'CONFIRMATION', 'LOCKED']);
 
-function wantedDrills(wanted: Wanted): readonly Drill[] {
+export function wantedDrills(wanted: Wanted): readonly Drill[] {
   if (wanted.kind === 'named') return wanted.names.map(named);
   const groups = new Set<string>(allDrills.map(({ group }) => group));
   const unknown = wanted.groups.filter((group) => !groups.has(group));
   if (unknown.length > 0)
     throw new Failure('USAGE', `--only ${unknown.join(', ')}: unknown group`, { remedy: `groups are ${[...groups].join(', ')}` });
-  return allDrills.filter(({ group }) => wanted.groups.length === 0 || wanted.groups.includes(group));
+  // Loads slow the user's own pods down, so they run only on request.
+  return allDrills.filter(({ group }) => (wanted.groups.length === 0 ? group !== 'load' : wanted.groups.includes(group)));
 }
 
 function named(name: string): Drill {
