@@ -49,6 +49,8 @@ export interface SchemeBudgets {
   readonly deafHolder?: number;
   /** Time until watches on a lost apiserver are closed. Absent: nothing closes them, and the client has to notice. */
   readonly watchCut?: number;
+  /** The same if the apiserver is frozen. Default: `frozen`. */
+  readonly frozenWatchCut?: number;
 }
 
 /** A scheme with its options, which can change its claims: haproxy survives other faults than nginx. */

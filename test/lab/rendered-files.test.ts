@@ -83,7 +83,7 @@ describe.each(['trixie', 'bookworm'] as const)('on %s', (release) => {
     const { stdout } = await script(
       `cd /root && cat > haproxy.cfg; haproxy -D -f haproxy.cfg -p haproxy.pid > /dev/null 2>&1
 openssl req -x509 -newkey rsa:2048 -nodes -keyout key -out certificate -days 9 -subj /CN=kubernetes 2> /dev/null
-printf 'events {}\npid /root/nginx.pid;\nhttp { access_log off; server { listen 127.0.0.13:6443 ssl; ssl_certificate /root/certificate; ssl_certificate_key /root/key; location / { return 200; } } }\n' > nginx.conf
+printf 'events {}\npid /root/nginx.pid;\nhttp { log_format ids $connection; access_log /root/checks ids; server { listen 127.0.0.13:6443 ssl; ssl_certificate /root/certificate; ssl_certificate_key /root/key; location / { return 200; } } }\n' > nginx.conf
 nginx -e stderr -c /root/nginx.conf > /dev/null 2>&1
 before=$(cat haproxy.pid)
 ( ${haproxyApply(input(1, 3), 'none.service')} ) > taken 2>&1 || cat taken
@@ -93,6 +93,8 @@ up() { case $(show) in 1 | 2) echo yes ;; *) echo no ;; esac; }
 for try in $(seq 150); do [ "$(up)" = yes ] && break; sleep 0.2; done; echo "m3 is up: $(up)"
 socat -u TCP:127.0.0.1:8443 - > /dev/null 2>&1 & session=$!
 sleep 3; kill -0 $session && echo "a session is open"
+[ "$(wc -l < checks)" -ge $((3 * $(sort -u checks | wc -l))) ] && echo "checks share connections"
+pkill -STOP -P "$(cat nginx.pid)"; sleep 1.5; pkill -CONT -P "$(cat nginx.pid)"; sleep 1; kill -0 $session && echo "slow is not dead"
 nft 'add table ip silence; add chain ip silence input { type filter hook input priority 0; }; add rule ip silence input ip daddr 127.0.0.13 drop; add rule ip silence input ip saddr 127.0.0.13 drop'
 for try in $(seq 300); do kill -0 $session 2> /dev/null || break; sleep 0.1; done
 kill -0 $session 2> /dev/null && echo "it is still open" || echo "it was cut"
@@ -106,6 +108,8 @@ kill $before $(cat nginx.pid)`,
       // State 2, or 1 during its slow start.
       'm3 is up: yes',
       'a session is open',
+      'checks share connections',
+      'slow is not dead',
       'it was cut',
       'the same haproxy',
     ]);

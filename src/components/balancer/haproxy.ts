@@ -22,6 +22,8 @@ export interface BalancerInput {
 }
 
 export const haproxySocket = '/run/trivet-balancer/haproxy.sock';
+/** Abstract, so that haproxy reaches it from its chroot. */
+const checkSocket = 'abns@trivet-balancer';
 
 /**
  * The whole file. Servers can change without a reload, through the socket; everything else is identified by the fingerprint, which the
@@ -52,12 +54,15 @@ export function haproxyFingerprint(input: BalancerInput): string {
     .slice(0, 16)}`;
 }
 
+/** Budgets in milliseconds for three failed checks: of a dead host, and of an apiserver that accepts connections but does not answer. */
+export const haproxyCuts = { watchCut: 1200, frozenWatchCut: 4000 } as const;
+
 /** The options of a server, in the file and in the socket's `add server`, which ignores default-server. */
 export function serverOptions({ balancers }: Pick<BalancerInput, 'balancers'>): string {
   // With up to 200 balancers, an apiserver gets at most about 100 checks a second.
   const inter = Math.min(2000, Math.max(250, balancers * 10));
-  // Three failed checks in a row: a lost packet, or an apiserver that is busy for half a second, costs no connection.
-  const health = `check check-ssl verify none inter ${inter}ms fastinter 50ms downinter 500ms fall 3 rise 3`;
+  // Three failed checks in a row: a lost packet, or an apiserver that is busy for two seconds, costs no connection.
+  const health = `check inter ${inter}ms fastinter 50ms downinter 500ms fall 3 rise 3`;
   // An apiserver that returns answers before its etcd has caught up, so it starts with one connection in thirty while others serve.
   return `${health} slowstart 30s on-marked-down shutdown-sessions`;
 }
@@ -75,7 +80,7 @@ function settings({ listenAddress, listenPort, programs: { haproxy } = distribut
 
 defaults
     mode tcp
-    # A host without power does not answer: try the next after 250 ms. Also limits the handshake of a health check.
+    # A host without power does not answer: try the next after 250 ms.
     timeout connect 250ms
     retries 3
     option redispatch 1
@@ -97,13 +102,32 @@ frontend endpoint
     use_backend unchecked if { nbsrv(apiservers) eq 0 }
     default_backend apiservers
 
+# Carries the health checks on connections that stay open: haproxy's own would make a TLS handshake each.
+listen checks
+    mode http
+    bind ${checkSocket}
+    retries 0
+    timeout connect 2s
+    timeout client 2s
+    timeout server 2s
+    http-reuse always
+    http-request deny unless METH_GET { path /readyz }
+    http-request set-dst req.hdr(host),field(1,:)
+    http-request set-dst-port req.hdr(host),field(2,:)
+    # The certificate is not verified: the check only selects a server, and every client verifies the certificate itself.
+    server any 0.0.0.0:0 ssl verify none pool-purge-delay 1m
+
 backend apiservers
     balance roundrobin
+    option tcp-check
+    # The kernel of a living host accepts at once, however busy its apiserver is. That has the time of "timeout check" for its answer.
+    tcp-check connect
+    tcp-check set-var(check.address) bc_dst
+    tcp-check set-var(check.port) bc_dst_port
+    tcp-check connect addr ${checkSocket}
     # Checks whether this apiserver serves, not whether etcd has a leader: without one, all would fail at the same moment.
-    # The certificate is not verified: the check only selects a server, and every client verifies the certificate itself.
-    option httpchk
-    http-check send meth GET uri /readyz?exclude=etcd&exclude=etcd-readiness ver HTTP/1.1 hdr Host apiserver hdr Connection close
+    tcp-check send-lf "GET /readyz?exclude=etcd&exclude=etcd-readiness HTTP/1.1\\r\\nHost: %[var(check.address)]:%[var(check.port)]\\r\\nConnection: close\\r\\n\\r\\n"
     # 401: a cluster without anonymous access serves too. Not 403: a starting apiserver answers so until it has read the roles.
-    http-check expect rstatus ^(2..|401)$
+    tcp-check expect min-recv 12 error-status L7STS status-code res.payload(9,3),field(1,:) rstring "^HTTP/1.. (2..|401)"
 `;
 }

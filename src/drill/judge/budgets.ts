@@ -90,7 +90,7 @@ function connectOf(
 function cutOf({ budgets, address }: Scheme, { victims, vipOwner }: Done, effects: ReturnType<typeof effectsOf>): number | undefined {
   const cuts = address.kind === 'every-node' || (vipOwner !== undefined && !victims.includes(vipOwner));
   if (budgets.watchCut === undefined || !cuts) return undefined;
-  return effects.has('frozen') ? budgets.frozen : budgets.watchCut;
+  return effects.has('frozen') ? (budgets.frozenWatchCut ?? budgets.frozen) : budgets.watchCut;
 }
 
 /** The command line overrides the recording, and the recording overrides the scheme. */

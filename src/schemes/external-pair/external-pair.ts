@@ -2,6 +2,7 @@
 
 import * as z from 'zod';
 import { balancerInput, balancerPackages, balancerSocket, balancerSteps, noBalancerSteps } from '../../components/balancer/balancer.ts';
+import { haproxyCuts } from '../../components/balancer/haproxy.ts';
 import { vipPackages, vipSteps } from '../../components/keepalived/keepalived.ts';
 import { lvsSteps } from '../../components/lvs/lvs.ts';
 import { hostPrograms } from '../../components/tools/installed-tools.ts';
@@ -59,7 +60,7 @@ export const externalPair = defineScheme({
         newConnectionsWithoutBalancer: 1000,
         frozen: 1500,
         frozenBalancer: 4000,
-        ...(proxy === 'haproxy' ? { watchCut: 1200 } : {}),
+        ...(proxy === 'haproxy' ? haproxyCuts : {}),
       },
       address: { kind: 'one-host', role: 'lb' },
       port: { kind: 'listener', default: 6443, role: 'lb' },

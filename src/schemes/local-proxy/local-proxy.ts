@@ -2,6 +2,7 @@
 
 import * as z from 'zod';
 import { balancerInput, balancerPackages, balancerSteps } from '../../components/balancer/balancer.ts';
+import { haproxyCuts } from '../../components/balancer/haproxy.ts';
 import { apiserverPatchPath, bindAddressPatch } from '../../components/kubeadm/kubeadm-patches.ts';
 import { fileStep } from '../../components/steps.ts';
 import { hostPrograms } from '../../components/tools/installed-tools.ts';
@@ -32,7 +33,7 @@ export const localProxy = defineScheme({
       'clients outside the cluster connect to a control-plane node: the kubeconfig has a context for each',
       ...(proxy === 'nginx' ? ['a frozen apiserver is not detected'] : []),
     ],
-    budgets: { newConnections: proxy === 'haproxy' ? 700 : 1200, frozen: 1500, ...(proxy === 'haproxy' ? { watchCut: 1200 } : {}) },
+    budgets: proxy === 'haproxy' ? { newConnections: 700, frozen: 1500, ...haproxyCuts } : { newConnections: 1200, frozen: 1500 },
     address: { kind: 'every-node', default: '127.0.0.1', fixed: true },
     port: { kind: 'fixed', default: 6443, reason: 'the balancer on each node listens on 127.0.0.1:6443' },
     balancer: proxy,

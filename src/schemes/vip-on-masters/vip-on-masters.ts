@@ -4,6 +4,7 @@
 
 import * as z from 'zod';
 import { balancerInput, balancerPackages, balancerSocket, balancerSteps, noBalancerSteps } from '../../components/balancer/balancer.ts';
+import { haproxyCuts } from '../../components/balancer/haproxy.ts';
 import { vipPackages, vipSteps } from '../../components/keepalived/keepalived.ts';
 import { hostPrograms } from '../../components/tools/installed-tools.ts';
 import { type ClusterSpec, masters } from '../../model/cluster.ts';
@@ -34,7 +35,7 @@ const survives: Readonly<Record<Proxy, readonly SurvivableFault[]>> = {
  */
 const budgets: Readonly<Record<Proxy, SchemeBudgets>> = {
   none: { newConnections: 650, frozen: 4000, deafHolder: 8000 },
-  haproxy: { newConnections: 900, frozen: 1500, frozenBalancer: 4000, deafHolder: 8000, watchCut: 1200 },
+  haproxy: { newConnections: 900, frozen: 1500, frozenBalancer: 4000, deafHolder: 8000, ...haproxyCuts },
   nginx: { newConnections: 900, frozen: 1500, frozenBalancer: 4000 },
 };
 

@@ -7,7 +7,7 @@ import { isMaster, isNode, type Survey, type SurveyedHost } from '../survey.ts';
 import { installCommand } from './programs.ts';
 
 const packageOf: Readonly<Record<string, string>> = { awk: 'gawk', find: 'findutils', useradd: 'passwd', cmp: 'diffutils' };
-const oldest: Readonly<Record<string, string>> = { nginx: '1.19.5', haproxy: '2.3' };
+const oldest: Readonly<Record<string, string>> = { nginx: '1.19.5', haproxy: '2.4' };
 /** And for certificates; cmp also for the kubelet's settings. */
 const forBackups = ['tar', 'gzip', 'cmp'];
 
