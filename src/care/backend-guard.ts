@@ -73,7 +73,8 @@ export function guardBackend({ address, prober, pace, policy, now, random, crowd
     const heldSession = prober.held;
     const sinceCheckMs = nowMs - checkBegunMs;
     const next = nextProbe(health, { pace, heldSession, sinceCheckMs, ...crowd(), random, underWay: { pending: underWay, nowMs } });
-    timer = setTimeout(begin, next.afterMs, next.kind);
+    const isCalm = heldSession && health.state === 'UP' && health.misses === 0;
+    timer = setTimeout(begin, isCalm ? onTheBeat(nowMs, next.afterMs, pace) : next.afterMs, next.kind);
   };
   prober.onClosed((event) => {
     if (closed) return;
@@ -93,6 +94,16 @@ export function guardBackend({ address, prober, pace, policy, now, random, crowd
       prober.close();
     },
   };
+}
+
+/**
+ * Moves a probe to the nearest moment that all backends share: waking the process costs more than a PING. The process id keeps hosts that
+ * share a clock apart.
+ */
+function onTheBeat(nowMs: number, afterMs: number, { everyMs, checkEveryMs }: Pace): number {
+  const beatMs = Math.min(everyMs, checkEveryMs);
+  const ownMs = nowMs + process.pid;
+  return Math.max(0, Math.round((ownMs + afterMs) / beatMs) * beatMs - ownMs);
 }
 
 function withProbe(history: ProbeHistory, probe: Probe, changed: boolean): ProbeHistory {

@@ -148,7 +148,6 @@ function start(backends: readonly Address[], changes: Partial<CareLoopInput> = {
   });
   endings.push(async () => {
     await loop.close();
-    clock.close();
   });
   return { loop, dataplane, log };
 }
@@ -288,7 +287,6 @@ describe('startCareLoop', () => {
 
 function wellProber(): Prober {
   const clock = openOwnClock();
-  endings.push(clock.close);
   const probe = async (kind: ProbeKind): Promise<Probe> => {
     const startedMs = clock.now();
     await new Promise((resolve) => setImmediate(resolve));

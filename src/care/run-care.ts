@@ -31,7 +31,6 @@ export async function runCare(settings: CareSettings, { kind, onceMs, ...input }
     return 0;
   } finally {
     process.stderr.off('error', ignore);
-    clock.close();
   }
 }
 

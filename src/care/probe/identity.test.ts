@@ -39,7 +39,6 @@ afterEach(() => {
   for (const server of servers.splice(0)) server.close();
 });
 afterAll(() => {
-  clock.close();
   pki.remove();
 });
 

@@ -57,7 +57,6 @@ afterEach(() => {
   for (const child of children.splice(0)) child.kill('SIGKILL');
 });
 afterAll(() => {
-  clock.close();
   rmSync(directory, { recursive: true });
 });
 

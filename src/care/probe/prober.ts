@@ -55,9 +55,9 @@ export function openProber(address: Address, check: HealthCheck, pace: Pace, { c
   let closed = false;
   let callback: (event: ClosedEvent) => void = () => undefined;
 
-  const probeOf = (startedMs: number, { kind, result, detail, ownFault }: Seen): Probe => {
+  const probeOf = (startedMs: number, { kind, result, detail, ownFault }: Seen, pausedMs = 0): Probe => {
     // Running out of file descriptors counts as a pause of this process.
-    const ownDelayMs = ownFault === true ? Number.MAX_SAFE_INTEGER : clock.delaySince(startedMs);
+    const ownDelayMs = ownFault === true ? Number.MAX_SAFE_INTEGER : pausedMs;
     return { kind, result, startedMs, endedMs: clock.now(), ownDelayMs, detail };
   };
   const connectOnly = async (kind: ProbeKind): Promise<Seen> => {
@@ -135,7 +135,9 @@ export function openProber(address: Address, check: HealthCheck, pace: Pace, { c
   return {
     probe: async (kind, returns = false) => {
       const startedMs = clock.now();
-      return probeOf(startedMs, await runProbe(kind, returns));
+      const longestPause = clock.watch();
+      const seen = await runProbe(kind, returns);
+      return probeOf(startedMs, seen, longestPause());
     },
     onClosed: (next) => {
       callback = next;
