@@ -1,6 +1,6 @@
 #!/bin/sh
 # Prints what a host lacks, and what its pods and services take of it. Starts no process unless something is short.
-#   lacks cpu|disk|memory      then, for cpu and disk twice: time HUNDREDTHS, and lines FILE:CONTENT of the cgroups
+#   lacks cpu|disk|memory      then, for cpu and disk twice: time HUNDREDTHS, and lines FILE:CONTENT of the cgroups and of runnable threads
 set -u
 : "${address?of its apiserver, or empty}" "${logs:?of pods}"
 proc=${proc:-/proc} cgroups=${cgroups:-/sys/fs/cgroup}
@@ -44,6 +44,7 @@ sample() {
   read -r now _ < "$proc/uptime"
   echo "time ${now%.*}${now#*.}"
   for counter in $counters; do show "$counter"; done
+  printf '%s\n' "$proc"/[0-9]*/task/*/stat | xargs grep -ls ') R ' | sed 's/stat$/cgroup/' | xargs -r grep -sHoE -m 1 'pod[0-9a-f_-]{32,36}'
 }
 
 counters='' short=''

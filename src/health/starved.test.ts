@@ -55,6 +55,17 @@ describe.for([1, 2])('starved with cgroup v%i', (version) => {
     expect(run({ ...busy, ...spins(groupOf(etcd), 3), ...spins(groupOf(user), 1) }).messages).toEqual([]);
   });
 
+  test('names a pod that gets little beside the control plane only if it never rests', () => {
+    const thread = (later: string) => ({
+      ...busy,
+      ...spins(groupOf(etcd), 3.6),
+      ...spins(groupOf(user), 0.2),
+      'proc/7/task/8/cgroup': `0::/${groupOf(user)}/cri.scope`,
+      'proc/7/task/8/stat': ['8 (sh) R 1', `8 (sh) ${later} 1`] satisfies [string, string],
+    });
+    expect([run(thread('R')).messages, run(thread('S')).messages]).toEqual([['lacks CPU time: the pod shop/web-1 takes 5 % of it'], []]);
+  });
+
   test('names the pod that writes', () => {
     const file = version === 2 ? `${groupOf(user)}/io.stat` : `blkio/${groupOf(user)}/blkio.throttle.io_service_bytes_recursive`;
     const text = (bytes: number) =>

@@ -43,19 +43,26 @@ function findings(stdout: string): readonly Finding[] {
     return new Map([...amounts(second, file)].map(([group, now]) => [group, (now - (before.get(group) ?? now)) / seconds]));
   };
   const cpu = rates(/^cpu/);
-  const [spinning, writing, eating] = [cpu, rates(/io/), amounts(head, /^memory/)].map((groups) => largest(groups, head));
+  const [busiest, writing, eating] = [cpu, rates(/io/), amounts(head, /^memory/)].map((groups) => largest(groups, head));
   const sum = (all: readonly Taker[] = []): number => all.reduce((total, { amount }) => total + amount, 0);
   const all = cpu.get('.') ?? 0;
+  // Below a tenth of a core, the time goes to something outside this host, as in a container.
+  const spinning = sum(busiest) >= Math.max(0.1, all / 2) ? busiest : largest(restless(cpu, first, second), head);
   const megabytes = (bytes: number): number => Math.round(bytes / 2 ** 20);
   return [
-    // Below a tenth of a core, the time goes to something outside this host, as in a container.
-    ...(lacks('cpu') && sum(spinning) >= Math.max(0.1, all / 2)
+    ...(lacks('cpu') && sum(spinning) > 0
       ? [finding('CPU time', spinning, (cores) => `${Math.min(100, Math.round((100 * cores) / Math.max(all, cores)))} % of it`, 'cpu')]
       : []),
     ...(lacks('disk') && sum(writing) >= 2 ** 23 ? [finding('disk bandwidth', writing, (bytes) => `${megabytes(bytes)} MiB/s`)] : []),
     ...(lacks('memory') && sum(eating) > 0 ? [finding('memory', eating, (bytes) => `${megabytes(bytes)} MiB`, 'memory')] : []),
     ...floods(first),
   ];
+}
+
+/** The pods with a thread that was runnable in both samples. They take all that they get, which is little where the control plane comes first. */
+function restless(cpu: ReadonlyMap<string, number>, first: string, second: string): ReadonlyMap<string, number> {
+  const pods = [...second.matchAll(/^\S+\/cgroup:(pod\S+)$/gm)].flatMap(([line, pod = '']) => (first.includes(line) ? [pod] : []));
+  return new Map([...cpu].filter(([group]) => pods.some((pod) => group.includes(pod))));
 }
 
 function finding(what: string, takers: readonly Taker[] = [], shown: (amount: number) => string, limit?: string): Finding {
