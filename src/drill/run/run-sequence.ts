@@ -15,6 +15,7 @@ const afterMs = 3000;
 const healthyWithinSeconds = 300;
 const pollMs = 2000;
 const stalledMs = 4000;
+const asideMs = 60_000;
 
 export interface SequenceInput {
   readonly plan: DrillPlan;
@@ -47,7 +48,7 @@ async function watchReplicas({ application, run }: SequenceInput, signal: AbortS
 }
 
 async function sequence(input: SequenceInput): Promise<void> {
-  const { plan, run, faults, readStatus } = input;
+  const { plan, run, faults } = input;
   run.record({ kind: 'health', atMs: run.clock.nowMs(), healthy: plan.status.healthy, problems: plan.status.problems });
   run.report('recording before the fault', quietMs / 1000);
   const quietSinceMs = run.clock.nowMs();
@@ -71,7 +72,7 @@ async function sequence(input: SequenceInput): Promise<void> {
     throw trouble === undefined || (error instanceof Failure && error.code === 'DRILL_HEAL') ? error : trouble;
   }
   if (trouble !== undefined) throw trouble;
-  await untilHealthy(readStatus, run);
+  await untilHealthy(input);
   const healedMs = run.clock.nowMs();
   await run.pause(afterMs);
   if (run.resting()) return;
@@ -138,7 +139,7 @@ async function exercise(name: Parameters<Application['exercise']>[0], applicatio
  * Records each change of the problems until the cluster is healthy or the time is over. Ends the clients if they may keep an overloaded cluster
  * from recovering; elsewhere they measure whether the return of a host interrupts them.
  */
-async function untilHealthy(readStatus: DrillContext['readStatus'], run: Running): Promise<void> {
+async function untilHealthy({ readStatus, run, faults }: SequenceInput): Promise<void> {
   run.report('waiting until the cluster is healthy', 30);
   const startMs = run.clock.nowMs();
   const endMs = startMs + healthyWithinSeconds * 1000;
@@ -154,6 +155,8 @@ async function untilHealthy(readStatus: DrillContext['readStatus'], run: Running
     const [first = 'unknown problem', ...others] = problems;
     run.report(`waiting until the cluster is healthy: ${first}${others.length === 0 ? '' : `; and ${others.length} more`}`, 30);
     restIfOverloaded(run, startMs);
+    // A practice host boots with few CPU shares for the sake of the clients. Beside busy hosts, it would never finish.
+    if (run.resting() || run.clock.nowMs() - startMs > asideMs) await faults.release();
     await run.pause(pollMs);
   }
 }
