@@ -93,8 +93,8 @@ up() { case $(show) in 1 | 2) echo yes ;; *) echo no ;; esac; }
 for try in $(seq 150); do [ "$(up)" = yes ] && break; sleep 0.2; done; echo "m3 is up: $(up)"
 socat -u TCP:127.0.0.1:8443 - > /dev/null 2>&1 & session=$!
 sleep 3; kill -0 $session && echo "a session is open"
-[ "$(wc -l < checks)" -ge $((3 * $(sort -u checks | wc -l))) ] && echo "checks share connections"
-pkill -STOP -P "$(cat nginx.pid)"; sleep 1.5; pkill -CONT -P "$(cat nginx.pid)"; sleep 1; kill -0 $session && echo "slow is not dead"
+[ "$(wc -l < checks)" -gt "$(sort -u checks | wc -l)" ] && echo "checks share connections"
+pkill -STOP -P "$(cat nginx.pid)"; sleep 1.2; pkill -CONT -P "$(cat nginx.pid)"; sleep 1; kill -0 $session && echo "slow is not dead"
 nft 'add table ip silence; add chain ip silence input { type filter hook input priority 0; }; add rule ip silence input ip daddr 127.0.0.13 drop; add rule ip silence input ip saddr 127.0.0.13 drop'
 for try in $(seq 300); do kill -0 $session 2> /dev/null || break; sleep 0.1; done
 kill -0 $session 2> /dev/null && echo "it is still open" || echo "it was cut"

@@ -106,7 +106,8 @@ frontend endpoint
 listen checks
     mode http
     bind ${checkSocket}
-    retries 0
+    # A connection may be from before a reboot.
+    retry-on empty-response
     timeout connect 2s
     timeout client 2s
     timeout server 2s
@@ -115,7 +116,7 @@ listen checks
     http-request set-dst req.hdr(host),field(1,:)
     http-request set-dst-port req.hdr(host),field(2,:)
     # The certificate is not verified: the check only selects a server, and every client verifies the certificate itself.
-    server any 0.0.0.0:0 ssl verify none pool-purge-delay 1m
+    server any 0.0.0.0:0 ssl verify none pool-low-conn 8 pool-purge-delay 1m
 
 backend apiservers
     balance roundrobin
