@@ -8,6 +8,7 @@ import { openAskpass } from './askpass.ts';
 import type { Passwords } from './read-passwords.ts';
 import { type SshProcess, spawnSsh, sshEnd } from './spawn-ssh.ts';
 import { formatSshCommand, masterArgv } from './ssh-argv.ts';
+import { setsCiphers } from './ssh-defaults.ts';
 import { asksForOtherUser, isOldClient, sshFailure } from './ssh-failure.ts';
 import type { Link } from './start-session.ts';
 
@@ -52,7 +53,8 @@ async function open(context: MasterContext, host: Host, oldClient: boolean, sign
     // It also tries sudo, which saves a session for that.
     const sudo = host.ssh.user === 'root' || password !== undefined ? '' : `env LC_ALL=C sudo -k -n -- echo ${sudoMarker(context.token)}; `;
     const remote = `${sudo}echo ${context.token}-open $SHELL; exec cat >/dev/null`;
-    const argv = masterArgv({ host, prefix: context.prefix, socket, password: password !== undefined, remote, oldClient });
+    const prefersAes = process.arch === 'x64' && !setsCiphers();
+    const argv = masterArgv({ host, prefix: context.prefix, socket, password: password !== undefined, remote, oldClient, prefersAes });
     const child = spawnSsh({ argv, environment: { ...context.environment, ...askpass?.environment } });
     const sshCommand = formatSshCommand(host, context.prefix);
     const { shell, before } = await login({ child, host, sshCommand, marker: `${context.token}-open `, signal });

@@ -14,13 +14,15 @@ export interface MasterArgv {
   readonly remote: string;
   /** OpenSSH before 8.7. */
   readonly oldClient: boolean;
+  /** Puts AES-GCM first among OpenSSH's default ciphers: with the processor's help, an upload takes far less CPU time than with ChaCha20. */
+  readonly prefersAes?: boolean;
 }
 
 /** Timeout for the TCP connection and the key exchange, for which a busy host needs seconds. */
 export const connectTimeoutSeconds = 15;
 
 /** Opens a connection for the sessions. The user's ssh_config applies to all options that are not set here. */
-export function masterArgv({ host, prefix, socket, password, remote, oldClient }: MasterArgv): readonly string[] {
+export function masterArgv({ host, prefix, socket, password, remote, oldClient, prefersAes }: MasterArgv): readonly string[] {
   const options = [
     'ControlMaster=yes',
     `ControlPath=${socket}`,
@@ -37,6 +39,7 @@ export function masterArgv({ host, prefix, socket, password, remote, oldClient }
     'RemoteCommand=none',
     // Not IgnoreUnknown, which would override that of the user's ssh_config.
     ...(oldClient ? [] : ['SessionType=default', 'ForkAfterAuthentication=no', 'StdinNull=no']),
+    ...(prefersAes && !oldClient ? ['Ciphers=^aes256-gcm@openssh.com'] : []),
     'ClearAllForwardings=yes',
     'ForwardAgent=no',
     'ForwardX11=no',

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { sshDefaults } from './ssh-defaults.ts';
+import { setsCiphers, sshDefaults } from './ssh-defaults.ts';
 
 let file = '';
 beforeEach(() => {
@@ -22,4 +22,13 @@ test('sshDefaults: does not start ssh if no configuration names a user or a port
   writeFileSync(file, 'Host *\n  IdentityFile ~/.ssh/other\n');
   expect(sshDefaults(file)).toBeUndefined();
   expect(sshDefaults(join(file, 'missing'))).toBeUndefined();
+});
+
+test.each([
+  ['Include /etc/ssh/ssh_config.d/*.conf\nHost *\n#   Ciphers aes128-ctr\n', false],
+  ['Host old\n  ciphers=aes128-ctr\n', true],
+  ['Match final all\n\tInclude /etc/crypto-policies/back-ends/openssh.config\n', true],
+])('setsCiphers: %j gives %s', (text, expected) => {
+  writeFileSync(file, text);
+  expect(setsCiphers([file, `${file}-missing`])).toBe(expected);
 });

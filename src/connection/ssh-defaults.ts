@@ -1,4 +1,4 @@
-/** The user and the port for hosts whose cluster file names none, from the operator's ssh_config. */
+/** What the operator's ssh_config decides: the user and the port for hosts whose cluster file names none, and the ciphers. */
 
 import { spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
@@ -18,7 +18,7 @@ const systemWide = '/etc/ssh/ssh_config';
  * `file`: for tests, instead of the operator's own and the system's.
  */
 export function sshDefaults(file?: string): ((address: string) => SshDefaults) | undefined {
-  const files = file === undefined ? [personal, systemWide, ...included(`${systemWide}.d`)] : [file];
+  const files = file === undefined ? configFiles() : [file];
   if (!files.some(setsLogin)) return undefined;
   // The first value counts: trivet's default comes last. ssh itself would use the operator's name on this computer.
   const includes = file === undefined ? ['~/.ssh/config', '/etc/ssh/ssh_config'] : [file];
@@ -37,6 +37,15 @@ export function sshDefaults(file?: string): ((address: string) => SshDefaults) |
   };
 }
 
+/** Whether a configuration names ciphers, or includes a file that may, such as the crypto policy of a distribution. */
+export function setsCiphers(files: readonly string[] = configFiles()): boolean {
+  return files.some((path) => /^\s*(ciphers|include)[\s=]/im.test(textOf(path).replace(`Include ${systemWide}.d/*.conf\n`, '')));
+}
+
+function configFiles(): readonly string[] {
+  return [personal, systemWide, ...included(`${systemWide}.d`)];
+}
+
 /** The *.conf files of a directory. */
 function included(directory: string): readonly string[] {
   try {
@@ -47,10 +56,14 @@ function included(directory: string): readonly string[] {
 }
 
 function setsLogin(path: string): boolean {
+  const text = textOf(path);
+  return /^\s*(user|port)[\s=]/im.test(text) || (!path.startsWith('/etc/') && /^\s*include[\s=]/im.test(text));
+}
+
+function textOf(path: string): string {
   try {
-    const text = readFileSync(path, 'utf8');
-    return /^\s*(user|port)[\s=]/im.test(text) || (!path.startsWith('/etc/') && /^\s*include[\s=]/im.test(text));
+    return readFileSync(path, 'utf8');
   } catch {
-    return false;
+    return '';
   }
 }
