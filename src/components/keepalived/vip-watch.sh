@@ -145,6 +145,8 @@ doubt=yes  # something failed in the last round
 if [ "$decision" = 0 ]; then behind='' with=2; fi
 lasting=   # requests for ask_while
 if can_ask_while; then lasting=$(requests); fi
+# On a new host, no request can succeed yet.
+until [ "$etcd$decision" != yes-254 ] || test -e /etc/kubernetes/pki/ca.crt; do sleep 1; done
 tick
 kubelet_seen=$now
 etcd_seen=$now
@@ -239,5 +241,5 @@ while :; do
   doubt=''
   if [ -n "$failing$behind" ] || [ $silent -ge 100 ]; then doubt=yes; fi
   # Nothing answered at all: an apiserver that is gone does not return within a second.
-  if [ "$what" = apiserver ] && [ $bad -eq 1 ] && [ "$here" = 000 ]; then sleep 0.1; else sleep 0.4; fi
+  [ "$what $bad $here" = 'apiserver 1 000' ] || sleep 0.4
 done
