@@ -29,7 +29,7 @@ export const priority: Phase = {
     const runs: Step = { ...serviceStep(host, unitName, 'serve the control plane and the kubelet first'), ...(warning && { warning }) };
     return stepsOf('priority', [
       fileStep(host, 'program', priorityProgram, priorityScript(cluster, host), { mode: 0o755, restarts: unitName }),
-      fileStep(host, 'unit', `/etc/systemd/system/${unitName}`, unit, { restarts: unitName }),
+      fileStep(host, 'unit', `/etc/systemd/system/${unitName}`, priorityUnit, { restarts: unitName }),
       ...(host.roles.includes('master') ? [fileStep(host, 'slice', '/etc/systemd/system/trivet.slice', slice, {})] : []),
       runs,
     ]);
@@ -81,7 +81,7 @@ async function unprotected({ cluster, read }: PlanInput): Promise<string | undef
   return [...(withoutCpu.length > 0 ? [cpu] : []), ...(disks.length > 0 ? [disk] : [])].join('. Also, ') || undefined;
 }
 
-const unit = `# Written by trivet.
+export const priorityUnit = `# Written by trivet.
 [Unit]
 Description=trivet: serves the control plane and the kubelet before pods
 Before=kubelet.service
