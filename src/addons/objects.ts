@@ -30,7 +30,7 @@ export function readDocuments(text: string, source: string): readonly { readonly
       if (error !== undefined) throw error;
       const keys = isMap(document.contents) ? document.contents.items.map(({ key }) => String(key)) : [];
       if (keys.indexOf('kind') !== keys.lastIndexOf('kind')) throw new Error('two objects have no line --- between them');
-      const value: unknown = JSON.parse(JSON.stringify(document.toJS()));
+      const value: unknown = JSON.parse(JSON.stringify(document.toJS(), refuseInfinite));
       return value === null ? [] : [{ place, value }];
     } catch (cause) {
       throw new Failure('ADDON', `${place}: not valid YAML: ${messageOf(cause).replace(/[:\n].*/s, '')}`, {
@@ -38,6 +38,12 @@ export function readDocuments(text: string, source: string): readonly { readonly
       });
     }
   });
+}
+
+/** As Helm and kubectl do. JSON would make null of it. */
+function refuseInfinite(_key: string, value: unknown): unknown {
+  if (typeof value === 'number' && !Number.isFinite(value)) throw new Error('.inf and .nan need quotes');
+  return value;
 }
 
 /** Unpacks lists. Gives `namespace` to each object without one; kubectl ignores it where it does not apply. Throws ADDON. */
