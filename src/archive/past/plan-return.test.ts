@@ -4,7 +4,7 @@ import { planReturn } from './plan-return.ts';
 import { apiObject, objectName } from './resources.ts';
 
 function object(type: string, rest = {}, metadata = {}) {
-  const [kind = '', group = ''] = type.split('.');
+  const [kind = '', group = ''] = type.split(/\.(.*)/);
   return apiObject(
     { kind, group, name: '', apiVersion: 'v1', namespaced: true, verbs: [], shortNames: [] },
     { metadata: { name: 'a', namespace: 'shop', uid: '1', ...metadata }, ...rest },
@@ -29,6 +29,26 @@ test('planReturn replaces nothing, runs no Job again, and leaves to controllers 
   expect(leftOut.map(({ reason }) => reason)).toEqual(['made by a controller', 'exists', 'had finished, and would run again']);
 });
 
+test.each([
+  ['PerconaServerMongoDBRestore', { state: 'ready' }],
+  ['RestoreSession', { phase: 'Running' }],
+  ['Backup', { phase: 'PartiallyFailed' }],
+  ['Backup', { state: 'ready', completed: '2026-12-18T14:03:00Z' }],
+  ['PipelineRun', { conditions: [{ type: 'Succeeded', status: 'True' }] }],
+  ['Import', { state: 'Succeeded' }],
+])('planReturn leaves a %s with %j out, unless it is named', (kind, status) => {
+  const order = object(`${kind}.example.org`, { status });
+  expect(planReturn([order], []).create).toEqual([]);
+  expect(planReturn([order], [], order).create).toMatchObject([{ note: 'which RUNS AGAIN' }]);
+});
+
+test.each([
+  ['Database', { state: 'error', conditions: [{ type: 'Complete', status: 'False' }] }],
+  ['ScheduledBackup', { lastScheduleTime: '2026-12-18T14:03:00Z', conditions: 'none' }],
+])('planReturn brings a %s with %j back, and says what its operator sees', (kind, status) => {
+  expect(planReturn([object(`${kind}.example.org`, { status })], []).create).toMatchObject([{ note: 'which its operator takes for new' }]);
+});
+
 test('planReturn refuses while a claim of that time is being deleted', () => {
   const ending = object('PersistentVolumeClaim', {}, { deletionTimestamp: '2026-12-18T14:03:00Z' });
   const set = object('StatefulSet.apps');
@@ -39,7 +59,7 @@ test('planReturn refuses while a claim of that time is being deleted', () => {
 test.each([
   ['Retain', 'shop', 'a', 'retained'],
   ['Retain', 'other', undefined, 'WITHOUT ITS DATA'],
-  ['Delete', 'shop', undefined, 'WITHOUT ITS DATA'],
+  ['Delete', 'shop', undefined, 'WITHOUT ITS DATA, although the volume a still exists'],
 ])('a claim whose volume has the policy %s and a claim in %s', (persistentVolumeReclaimPolicy, namespace, volumeName, note) => {
   const volume = object('PersistentVolume', { spec: { persistentVolumeReclaimPolicy, claimRef: { name: 'a', namespace } } });
   const [claim] = planReturn([object('PersistentVolumeClaim', { spec: { volumeName: 'a' } })], [volume]).create;

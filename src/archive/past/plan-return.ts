@@ -1,6 +1,7 @@
 /** Decides which objects of the past are created again in the running cluster, and in which form. Pure. */
 
 import { Failure } from '../../model/failure.ts';
+import { isCustom, isFinished, ordersRestore } from './finished.ts';
 import { type ApiObject, objectName } from './resources.ts';
 
 export interface Return {
@@ -66,9 +67,8 @@ function refuseEndingClaims(past: readonly ApiObject[], living: ReadonlyMap<stri
 }
 
 function whyNot(object: ApiObject, all: readonly ApiObject[]): string | undefined {
-  const { metadata, status } = object.body;
+  const { metadata } = object.body;
   const name = objectName(object);
-  const { phase, conditions } = Object(status);
   const isSelected = (one: ApiObject) => objectName(one) === `service/${metadata.name}` && Object(one.body.spec).selector !== undefined;
   if (metadata.deletionTimestamp !== undefined) return 'was being deleted at that time';
   // A controller would make these again, but with other data.
@@ -76,11 +76,8 @@ function whyNot(object: ApiObject, all: readonly ApiObject[]): string | undefine
   const isOwned = !holdsData && metadata.ownerReferences?.some(({ controller }) => controller);
   if (isOwned || name === 'configmap/kube-root-ca.crt' || (name.startsWith('endpoints/') && all.some(isSelected)))
     return 'made by a controller';
-  const hasEnded = (one: Readonly<Record<string, string>>) => /^(Complete|Failed)$/.test(one.type ?? '') && one.status === 'True';
-  const isFinished = name.startsWith('pod/')
-    ? /^(Succeeded|Failed)$/.test(phase)
-    : name.startsWith('job.batch/') && conditions?.some(hasEnded);
-  return isFinished ? 'had finished, and would run again' : undefined;
+  if (ordersRestore(object)) return 'would restore a backup over the data';
+  return isFinished(object) ? 'had finished, and would run again' : undefined;
 }
 
 function returned(past: ApiObject, living: ReadonlyMap<string, ApiObject>): Return {
@@ -120,10 +117,15 @@ function returned(past: ApiObject, living: ReadonlyMap<string, ApiObject>): Retu
         return { past, body, note: `with its retained volume ${former}`, ...(claimRef && { releases: volume }) };
       }
       drop(spec, /^volumeName$/);
+      if (volume && isOwn && !volume.body.metadata.deletionTimestamp) {
+        const retain = `kubectl patch pv ${former} -p '{"spec":{"persistentVolumeReclaimPolicy":"Retain"}}'`;
+        return { past, body, note: `WITHOUT ITS DATA, although the volume ${former} still exists. To get them back, first: ${retain}` };
+      }
       if (former !== undefined) return { past, body, note: `WITHOUT ITS DATA: the volume ${former} is deleted, or has another claim` };
     }
   }
-  return { past, body };
+  if (ordersRestore(past) || isFinished(past)) return { past, body, note: 'which RUNS AGAIN' };
+  return { past, body, ...(isCustom(past) && status !== undefined && { note: 'which its operator takes for new' }) };
 }
 
 /** A StatefulSet that comes back without its claims would make empty ones. */
