@@ -3,28 +3,31 @@
 import { fieldsOf, recordsOf } from '../../model/json.ts';
 import type { AddonInput } from '../named-addon.ts';
 import { isDefinition, isSame, type KubeObject, titleOf } from '../objects.ts';
+import { readDeletedWith } from './deleted-with.ts';
 import { getObjects } from './live-objects.ts';
 
 /** On a definition whose objects only report a state. */
 export const statusOnly = 'trivet.dev/status-only';
 
-/** Names the object with its data; undefined if it has none. `own`: objects that are deleted anyway. */
-export async function heldData(input: AddonInput, live: KubeObject, own: readonly KubeObject[]): Promise<string | undefined> {
-  const { kind, metadata, spec } = live;
-  const title = titleOf(live);
-  const claimsIn = (namespace: string) => getObjects(input, ['persistentvolumeclaims', '-n', namespace]);
-  const withAll = (objects: readonly KubeObject[]) =>
-    objects.length === 0 ? undefined : `${title}, with ${listed(objects.map(titleOf), 20)}`;
-  if (kind === 'PersistentVolumeClaim' || kind === 'PersistentVolume') return `${title}, with its data`;
-  if (kind === 'Namespace') return `${withAll(await claimsIn(metadata.name)) ?? title} and whatever else is in it`;
-  if (isDefinition(live) && metadata.annotations?.[statusOnly] === undefined)
-    return withAll(
-      (await getObjects(input, [metadata.name, '--all-namespaces'])).filter((one) => !own.some((other) => isSame(one, other))),
-    );
-  if (!metadata.namespace || spec === undefined || ['Service', 'Deployment', 'DaemonSet'].includes(kind)) return undefined;
-  // Kubernetes deletes a claim with its owner: a StatefulSet with such a policy, or the custom resource of a database.
-  const isOwned = (claim: KubeObject) => recordsOf(fieldsOf(claim.metadata).ownerReferences).some(({ uid }) => uid === metadata.uid);
-  return withAll((await claimsIn(metadata.namespace)).filter(isOwned));
+/** For each of the objects that are deleted and have data, a text that names them. */
+export async function heldData(input: AddonInput, own: readonly KubeObject[]): Promise<ReadonlyMap<KubeObject, string>> {
+  const held = new Map<KubeObject, string>();
+  if (own.length === 0) return held;
+  const deletedWith = await readDeletedWith(input);
+  for (const live of own) {
+    const following = deletedWith(live).filter(isForData);
+    const lost = following.filter((one) => !isDefinition(one));
+    for (const { metadata } of [live, ...following].filter(isDefinition)) {
+      if (metadata.annotations?.[statusOnly] !== undefined) continue;
+      for (const one of await getObjects(input, [metadata.name, '--all-namespaces']))
+        if (!own.some((other) => isSame(one, other))) lost.push(one);
+    }
+    const names = [...(/^PersistentVolume(Claim)?$/.test(live.kind) ? ['its data'] : []), ...lost.map(titleOf)];
+    const text = `${titleOf(live)}${names.length === 0 ? '' : `, with ${listed(names, 20)}`}`;
+    if (live.kind === 'Namespace') held.set(live, `${text} and whatever else is in it`);
+    else if (names.length > 0) held.set(live, text);
+  }
+  return held;
 }
 
 /** `a, b and 3 more` */

@@ -20,9 +20,14 @@ export async function ownerProblems(input: AddonInput, record: AddonRecord, live
       const [addon, release] = [annotations?.[ownerKey], annotations?.['meta.helm.sh/release-name']];
       const owner = addon ? `the add-on ${addon}` : release ? `the Helm release ${release}` : 'someone else';
       const type = [object.kind.toLowerCase(), groupOf(object)].filter(Boolean).join('.');
-      const annotate = quote(['kubectl', ...(place ? ['-n', place] : []), 'annotate', '--overwrite', type, own, `${ownerKey}=${name}`]);
+      const mark = (verb: string, ...marks: readonly string[]): string =>
+        quote(['kubectl', ...(place ? ['-n', place] : []), verb, '--overwrite', type, own, ...marks]);
+      const forHelm = mark('annotate', `meta.helm.sh/release-name=${name}`, `meta.helm.sh/release-namespace=${namespace}`);
+      // Never its deletion: any object may own data.
       const remedy =
-        kind === 'chart' ? 'remove it first, or change the values of the chart' : `remove it first, or hand it over: ${annotate}`;
+        kind === 'chart'
+          ? `change the values of the chart, or let Helm adopt it: ${forHelm} && ${mark('label', 'app.kubernetes.io/managed-by=Helm')}`
+          : `leave it out of the add-on, or hand it over: ${mark('annotate', `${ownerKey}=${name}`)}`;
       return addonProblem('error', name, `${titleOf(object)} exists, and belongs to ${owner}`, remedy);
     });
 }

@@ -158,10 +158,11 @@ async function noteDropped(
   { name, kind }: AddonRecord,
   dropped: readonly KubeObject[],
 ): Promise<void> {
+  const data = await heldData(input, kind === 'chart' ? dropped.filter((object) => !isKeptByHelm(object)) : []);
   for (const object of dropped) {
     const stays = `${titleOf(object)} is no longer in its files, and stays until you delete it with kubectl`;
     if (kind !== 'chart' || isKeptByHelm(object)) plan.problems.push(addonProblem('warning', name, stays, ''));
-    else plan.destroys.push(`${(await heldData(input, object, dropped)) ?? titleOf(object)}: the chart of ${name} no longer has it`);
+    else plan.destroys.push(`${data.get(object) ?? titleOf(object)}: the chart of ${name} no longer has it`);
   }
 }
 

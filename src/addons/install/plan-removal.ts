@@ -35,11 +35,7 @@ export async function planRemoval(input: AddonInput, record: AddonRecord, delete
   ).filter((object) => kind === 'chart' || belongsTo(record, object));
   const claims = (await Promise.all(found.map((object) => lastingClaims(input, object)))).flat();
   const own = [...claims, ...found];
-  const data = new Map<KubeObject, string>();
-  for (const object of own) {
-    const held = await heldData(input, object, own);
-    if (held !== undefined) data.set(object, held);
-  }
+  const data = await heldData(input, own);
   const canStay = (object: KubeObject) => (kind === 'chart' ? claims.includes(object) : isForData(object));
   const lost = [...data].filter(([object]) => deleteData || !canStay(object)).map(([, held]) => held);
   if (lost.length > 0 && !deleteData) {

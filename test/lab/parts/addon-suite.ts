@@ -38,7 +38,12 @@ export function addonSuite(name: string, step: (what: string, work: () => Promis
     const add = ['addon', 'add', 'greeter', '--chart', join(charts, 'greeter'), '-n', 'greeter'];
     const password = `s3cr3t-${Date.now()} '$(x)" 密码`;
     expect(await refusal(...add)).toMatch(/does not render.*set a password/);
-    await run(...add, '--values', write('values.json', JSON.stringify({ password })));
+    add.push('--values', write('values.json', JSON.stringify({ password })));
+    await kubectl('create namespace greeter');
+    await kubectl('-n greeter create secret generic greeter');
+    const [, adopt = 'false'] = /let Helm adopt it: (.*)/.exec(await refusal(...add)) ?? [];
+    await outputOf(name, 'm1', `export KUBECONFIG=/etc/kubernetes/admin.conf; ${adopt}`);
+    await run(...add);
     expect(await kubectl(`-n greeter get secret greeter -o 'jsonpath={.data.password}' | base64 -d`)).toBe(password);
     write('values.json', JSON.stringify({ password, image: 'trivet.dev/hello:v2' }));
     expect(await trivetOk('plan', '-f', file)).toContain('update the add-on greeter (change Deployment greeter)');
@@ -71,6 +76,24 @@ export function addonSuite(name: string, step: (what: string, work: () => Promis
     await kubectl(`apply -f - <<< '${note('other')}'`);
     await run('addon', 'remove', 'own');
     expect([await kubectl('get notes -o name'), readFileSync(file, 'utf8')]).toEqual(['note.example.org/other', before]);
+  });
+
+  step('an add-on whose object owns a namespace through another one is removed only with that named', async () => {
+    const role = (name: string) => ({ apiVersion: 'rbac.authorization.k8s.io/v1', kind: 'ClusterRole', metadata: { name } });
+    const createOwned = async (object: ReturnType<typeof role>, owner: string) => {
+      const { apiVersion, kind, metadata } = JSON.parse(await kubectl(`get clusterrole ${owner} -o json`));
+      const ownerReferences = [{ apiVersion, kind, name: owner, uid: metadata.uid }];
+      await kubectl(`apply -f - <<< '${JSON.stringify({ ...object, metadata: { ...object.metadata, ownerReferences } })}'`);
+    };
+    await run(...own(JSON.stringify(role('tenant'))));
+    await createOwned(role('team'), 'tenant');
+    await createOwned({ apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'owned' } }, 'team');
+    const spec = { storageClassName: 'none', accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Mi' } } };
+    await kubectl(`-n owned apply -f - <<< '${JSON.stringify({ apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata: { name: 'data' }, spec })}'`);
+    expect(await refusal('addon', 'remove', 'own')).toContain('ClusterRole tenant, with Namespace owned, PersistentVolumeClaim owned/data');
+    await kubectl(`patch namespace owned --type merge -p '{"metadata":{"ownerReferences":null}}'`);
+    await run('addon', 'remove', 'own');
+    expect(await kubectl('-n owned delete pvc data -o name')).toBe('persistentvolumeclaim/data');
   });
 
   step('an add-on that does not become ready fails with its events, and its webhook blocks nobody', async () => {
