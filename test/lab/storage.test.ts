@@ -12,6 +12,9 @@ import { storageAccess } from '../../src/archive/storage/access.ts';
 import { type BackupKey, newKeyText, parseSeal, readBackupKey, sealText } from '../../src/archive/storage/keys.ts';
 import { type Store, withRclone } from '../../src/archive/storage/rclone.ts';
 import { allFolders, encrypterFor, getSealed, listSealed, putSealed } from '../../src/archive/storage/sealed-files.ts';
+import { tryRights } from '../../src/archive/storage/try-rights.ts';
+import { withStorage } from '../../src/cli/backup/with-storage.ts';
+import { createServer } from 'node:http';
 import { wholeBackups } from '../../src/archive/timeline.ts';
 import { localProgram } from '../../src/bundle/local-program.ts';
 import { openBundle } from '../../src/bundle/open-bundle.ts';
@@ -93,4 +96,43 @@ test('SFTP takes a key or a password from a file that Windows has saved, and onl
   server.kill();
   await once(server, 'close');
   await expect(copy('password=a #b$')).rejects.toThrow('connection refused');
+});
+
+/** As much of S3 as rclone needs. It answers 403 where METHOD URL matches. */
+async function bucket(denied: RegExp) {
+  const files = new Map<string, Buffer>();
+  const server = createServer(async (request, response) => {
+    const { pathname, searchParams } = new URL(request.url ?? '', 'http://bucket');
+    const [path, body] = [pathname.slice('/backups/'.length), await buffer(request)];
+    if (denied.test(`${request.method} ${request.url}`)) return void response.writeHead(403).end('<Error><Code>AccessDenied</Code></Error>');
+    if (request.method === 'PUT') files.set(path, body);
+    if (request.method === 'DELETE') files.delete(path);
+    const entries = [...files]
+      .filter(([name]) => name.startsWith(searchParams.get('prefix') ?? ''))
+      .map(([name, { length }]) => `<Contents><Key>${name}</Key><Size>${length}</Size></Contents>`);
+    const read = path === '' ? `<ListBucketResult>${entries.join('')}</ListBucketResult>` : files.get(path);
+    const answer = /GET|HEAD/.test(request.method ?? '') ? read : '';
+    response.writeHead(answer === undefined ? 404 : 200, { 'content-length': answer?.length ?? 0 }).end(answer);
+  });
+  await once(server.listen(0, '127.0.0.1').unref(), 'listening');
+  const storage = `s3://backups/prod?endpoint=http://127.0.0.1:${Object(server.address()).port}`;
+  const credentials = write('s3.env', 'AWS_ACCESS_KEY_ID=id\nAWS_SECRET_ACCESS_KEY=secret\n');
+  return { files, storage, credentials, access: await storageAccess(storage, credentials) };
+}
+
+test.each([
+  ['read', /^(GET|HEAD|DELETE) \/backups\/prod\/./],
+  ['delete', /^DELETE/],
+])('an account that may write but not %s is named', async (verb, denied) => {
+  await expect(withRclone(rclone, (await bucket(denied)).access, (store) => tryRights(store, 'm1'))).rejects.toThrow(`but not ${verb} there`);
+});
+
+test('backups are found although the changes cannot be listed, but are not taken for the newest state', async () => {
+  const { files, access, ...flags } = await bucket(/prefix=prod%2Frecent/);
+  const path = await withRclone(rclone, access, (store) => tryRights(store, 'm1').then(() => putSealed(store, key, what, () => [Buffer.of(1)])));
+  expect([...files.keys()]).toEqual([`prod/${path}`]);
+  const pkg = await testBundle();
+  const open = (backupsSuffice: boolean) => withStorage({ ...flags, pkg, backupsSuffice }, undefined, async (archive) => archive.files);
+  expect(await open(true)).toMatchObject([what]);
+  await expect(open(false)).rejects.toThrow('the archived changes cannot be listed');
 });

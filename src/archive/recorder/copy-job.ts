@@ -4,10 +4,12 @@ import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { backupSuffix, snapshotDirectory, timeOf } from '../../components/backup/backup-paths.ts';
 import { backupServiceName } from '../../components/backup/backup-units.ts';
 import { runLocal } from '../../local/run-local.ts';
+import { messageOf } from '../../model/failure.ts';
 import { isRecord, parseJson } from '../../model/json.ts';
 import { pruneStorage, putBackup } from '../storage/copies.ts';
 import type { Store } from '../storage/rclone.ts';
 import { allFolders, listSealed } from '../storage/sealed-files.ts';
+import { tryRights } from '../storage/try-rights.ts';
 import { openGap, wholeBackups } from '../timeline.ts';
 import { recorderDirectory } from './paths.ts';
 import type { RecorderContext } from './settings.ts';
@@ -16,7 +18,7 @@ const auditMs = 600_000;
 const manifestPath = '/etc/kubernetes/manifests/kube-apiserver.yaml';
 const filesPath = `${recorderDirectory}/files.age`;
 
-/** Returns one round. It reaches the storage only after a new backup, and for an audit. */
+/** Returns one round. It reaches the storage only after a new backup, for an audit, and to try its rights. */
 export function copyJob(context: RecorderContext): () => Promise<void> {
   let copied: string | undefined;
   let [nextBackup, inRow] = [0, 0];
@@ -27,7 +29,15 @@ export function copyJob(context: RecorderContext): () => Promise<void> {
     // Backups that do not help must not displace the others. status reports one that has failed.
     nextBackup = performance.now() + Math.min(Math.max(5000 * 4 ** inRow++, code === 0 ? 0 : 600_000), 3_600_000);
   };
+  let nextTrial = 0;
+  const tryStorage = async (): Promise<void> => {
+    const name = `${context.of.cluster}-${context.settings.host}-running`;
+    const problem = await context.withStore((store) => tryRights(store, name)).then(() => undefined, messageOf);
+    context.report('rights', problem);
+    nextTrial = performance.now() + (problem === undefined ? auditMs : 10_000);
+  };
   return async () => {
+    if (performance.now() >= nextTrial) await tryStorage();
     if (isOutdated(ownBackups(context).at(-1))) await backUp();
     const names = ownBackups(context);
     if (names.join() !== copied) {

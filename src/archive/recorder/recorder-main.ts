@@ -10,6 +10,7 @@ import { parseRecord } from '../../model/stored-format.ts';
 import { etcdClient } from '../etcd-client.ts';
 import { parseSeal } from '../storage/keys.ts';
 import { withRclone } from '../storage/rclone.ts';
+import { tryRights } from '../storage/try-rights.ts';
 import { archiveJob } from './archive-job.ts';
 import { copyJob } from './copy-job.ts';
 import { recorderDirectory, recorderStatusPath } from './paths.ts';
@@ -22,12 +23,7 @@ export async function recorderMain([verb]: readonly string[]): Promise<number> {
   try {
     const context = recorderContext();
     if (verb === 'check') {
-      await context.withStore(async (store) => {
-        const path = `recent/check-${context.of.cluster}-${context.settings.host}`;
-        await store.put(path, 1, [Buffer.of(10)]);
-        await store.list('backups');
-        await store.remove(path);
-      });
+      await context.withStore((store) => tryRights(store, `${context.of.cluster}-${context.settings.host}`));
       return 0;
     }
     const { archive } = context.settings;

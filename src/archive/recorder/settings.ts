@@ -26,7 +26,7 @@ export interface RecorderContext {
   readonly etcd: EtcdClient;
   readonly withStore: <T>(work: (store: Store) => Promise<T>) => Promise<T>;
   /** undefined: the problem with that subject is over. */
-  readonly report: (subject: 'state' | 'copies' | 'archive' | 'gap' | 'etcd', text: string | undefined) => void;
+  readonly report: (subject: 'state' | 'copies' | 'archive' | 'gap' | 'rights' | 'etcd', text: string | undefined) => void;
   /** When the archive is next checked for gaps, by performance.now(); undefined while another host records. */
   auditAt: number | undefined;
 }

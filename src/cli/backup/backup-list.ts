@@ -18,7 +18,7 @@ export async function backupList(options: StorageFlags & { readonly output?: Out
   const files =
     spec &&
     (await withStorageOr<readonly SealedFile[] | undefined>(
-      options,
+      { ...options, backupsSuffice: true },
       spec,
       async (archive) => archive.files,
       async ({ message }) => void printWarning(message),

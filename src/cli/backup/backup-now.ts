@@ -26,7 +26,7 @@ export interface BackupNowOptions extends StorageFlags {
 /** Needs neither a lock nor a question, as it changes nothing in the cluster: it can run from cron, and while etcd has no quorum. */
 export async function backupNow(options: BackupNowOptions): Promise<void> {
   const { to = '' } = options;
-  const flags = { ...options, storage: to };
+  const flags = { ...options, storage: to, backupsSuffice: true };
   // host:/backups is refused as an address, instead of becoming a folder with a colon in its name.
   const spec = /^([\w.+-]{2,}:\/|[\w.-]+@[\w.-]+:)/.test(to) ? await specWithStorage(flags) : undefined;
   if (spec === undefined) return backUpTo(options, async (path) => path);

@@ -14,7 +14,7 @@ import { type StorageFlags, withStorage } from './with-storage.ts';
 
 /** Returns the path of NAME/cluster.yaml. One that exists is kept: the user may have entered the new hosts. */
 export function recoverClusterFile(options: StorageFlags): Promise<string> {
-  return withStorage(options, undefined, async ({ store, files, key: readKey }) => {
+  return withStorage({ ...options, backupsSuffice: true }, undefined, async ({ store, files, key: readKey }) => {
     const names = [...new Set(files.map(({ cluster }) => cluster))];
     const newest = filesOfCluster(files, []).findLast(({ folder, isWhole }) => folder === 'files' && isWhole);
     if (newest === undefined || names.length > 1) {

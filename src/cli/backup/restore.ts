@@ -40,7 +40,7 @@ export async function restore(name: string | undefined, options: RestoreOptions)
   if (spec === undefined && options.at !== undefined) throw noStorage();
   if (spec === undefined) return restoreFrom(name, options);
   await withStorageOr(
-    options,
+    { ...options, backupsSuffice: name !== undefined },
     spec,
     async (archive) => {
       if (name === undefined) refuseEmpty(archive, '; to restore from disks and backups: --without-storage');

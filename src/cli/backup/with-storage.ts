@@ -27,6 +27,8 @@ export interface StorageFlags extends ClusterOptions {
   readonly storage?: string;
   readonly credentials?: string;
   readonly backupKey?: string;
+  /** No flag: the command also works with backups alone, if the changes cannot be listed. */
+  readonly backupsSuffice?: boolean;
 }
 
 export function keyPath({ backupKey }: StorageFlags, spec: ClusterSpec | undefined): string {
@@ -79,7 +81,16 @@ export async function withStorage<T>(
       });
     };
     return withRclone(await program('rclone'), access, async (store) => {
-      const files = await listSealed(store, allFolders, { cluster: spec?.name ?? options.name });
+      const of = { cluster: spec?.name ?? options.name };
+      const files = await listSealed(store, allFolders, of).catch(async (error: unknown) => {
+        if (!(error instanceof Failure) || error.code !== 'STORAGE') throw error;
+        const backups = await listSealed(store, ['backups', 'files'], of);
+        const message = `the archived changes cannot be listed: ${error.message}`;
+        if (!options.backupsSuffice)
+          throw new Failure('STORAGE', message, { remedy: 'its backups can still be used: trivet backup list, then trivet restore NAME' });
+        printWarning(message);
+        return backups;
+      });
       const [latest] = filesOfCluster(files, []);
       const earlier = spec && files.findLast(({ ca }) => ca !== latest?.ca);
       if (earlier)
