@@ -23,9 +23,7 @@ fi
 signer=spec.signerName=kubernetes.io/kubelet-serving
 # Whoever asks chooses the name of a request, so it is escaped.
 pending='{{range .items}}{{if not .status.conditions}}{{urlquery .metadata.name}} {{.spec.request}} {{printf "%q" .spec.username}}{{"\n"}}{{end}}{{end}}'
-while sleep 5; do
-  [ -e /etc/kubernetes/admin.conf ] || continue
-  api_list "/apis/certificates.k8s.io/v1/certificatesigningrequests?fieldSelector=$signer" 2> /dev/null | grep -F '"status":{}' > /dev/null || continue
+approve_pending() {
   admin_kubectl get csr --field-selector "$signer" -o "go-template=$pending" | sed -n 's/^\([a-z0-9][a-z0-9.-]* [^ ]*\) "\([a-z0-9:.-]*\)"$/\1 \2/p' |
     while read -r name request user; do
       refused=$HOME/$(printf %s "$user $request" | sha256sum | cut -c 1-32)
@@ -36,4 +34,11 @@ while sleep 5; do
         echo "$name of $user is not approved: it does not match a host of the cluster file" && : > "$refused"
       fi
     done
+}
+
+# A watch begins with the requests that exist. Once grep has found one, curl ends at the next change, such as the approval.
+while sleep 2; do
+  server=$(sed -n 's/^ *server: //p' /etc/kubernetes/admin.conf 2> /dev/null) || continue
+  api_curl -N --max-time 65 "$server/apis/certificates.k8s.io/v1/certificatesigningrequests?fieldSelector=$signer&watch=1&timeoutSeconds=60" |
+    if grep -qF '"status":{}'; then exec < /dev/null && approve_pending; fi
 done
