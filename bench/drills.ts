@@ -1,11 +1,14 @@
 /**
  * Records the drills behind the READMEs' table, one cluster for each scheme, and with `picture` their first screen:
  * `node bench/drills.ts [--overloaded] [SCHEME…]`. With --overloaded, only the cells that are empty or that overload left inconclusive.
+ * With `--name LAB` and its scheme, on the cluster of a running lab.
  */
 
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { drills } from '../src/drill/drills/drills.ts';
+import { labDirectories } from '../src/lab/lab-directories.ts';
+import { requireLab } from '../src/lab/lab-file.ts';
 import { everyScheme } from '../src/schemes/schemes.ts';
 import { removeLab } from './parts/bench-lab.ts';
 import { untilHealthy } from './parts/cluster-state.ts';
@@ -22,7 +25,7 @@ const variants: readonly Variant[] = [
     (['haproxy', 'nginx'] as const).map((proxy) => ({ scheme, proxy })),
   ),
 ];
-const { values, positionals: wanted } = parseArgs({ allowPositionals: true, options: { overloaded: { type: 'boolean' } } });
+const { values, positionals: wanted } = parseArgs({ allowPositionals: true, options: { overloaded: { type: 'boolean' }, name: { type: 'string' } } });
 const choices = [...variants.map(variantName), 'picture'];
 const unknown = wanted.filter((name) => !choices.includes(name));
 if (unknown.length > 0) {
@@ -34,7 +37,8 @@ const isWanted = (name: string): boolean => wanted.length === 0 || wanted.includ
 
 await interruptible(180, async (signal) => {
   const record = async (variant: Variant, runs: readonly (readonly string[])[], use: '--take' | '--proof'): Promise<void> => {
-    const lab = await labWithVariant({ name: 'bench-drills', bundle: undefined, variant, keep: false }, signal);
+    const { name } = values;
+    const lab = name === undefined ? await labWithVariant({ name: 'bench-drills', bundle: undefined, variant, keep: false }, signal) : { lab: await requireLab(name), clusterFile: labDirectories(name).clusterFile, made: false };
     try {
       for (const args of runs) {
         await attempt(`${variantName(variant)}: ${args[0]}`, signal, async () => {

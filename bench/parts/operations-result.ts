@@ -26,21 +26,22 @@ export const operationsSchema = z.object({
 export type Operations = z.infer<typeof operationsSchema>;
 
 const rows: Readonly<Record<(typeof readers)[number], { readonly name: string; readonly limit?: number }>> = {
-  status: { name: '`trivet status`', limit: 1 },
-  doctor: { name: '`trivet doctor`', limit: 3 },
-  up: { name: '`trivet up` with nothing to do', limit: 3 },
+  status: { name: '`trivet status`', limit: 1.5 },
+  doctor: { name: '`trivet doctor`' },
+  up: { name: '`trivet up` with nothing to do', limit: 4 },
   typed: { name: '`kubectl get nodes,pods -A` and `etcdctl endpoint status --cluster` by SSH' },
 };
 
 export function operationsTable({ on, readers: times, renewal }: Operations): string {
   return [
     markdownTable(
-      ['4 hosts', 'runs', 'median', 'worst', 'goal'],
+      ['4 hosts', 'runs', 'median', 'worst', 'ratio of medians', 'goal'],
       readers.map((reader) => {
         const { name, limit } = rows[reader];
         const own = times[reader];
         const most = own.length === 0 ? Number.NaN : worst(own);
-        return [name, String(own.length), seconds(median(own)), seconds(most), limit === undefined ? '' : goal(most, limit, ' s')];
+        const ratio = median(own) / median(times.typed);
+        return [name, String(own.length), seconds(median(own)), seconds(most), figure(ratio, 1), limit === undefined ? '' : goal(ratio, limit)];
       }),
     ),
     '',

@@ -165,11 +165,36 @@ describe.for<Variant & { name: string }>([
   test('a power-off during the CPU load loses no write, and the weights return with the host', async () => {
     const gap = async () => {
       await healthyStatus(file);
-      return ((await drill('machine-power-off')).newConnectionsGapMs ?? Number.NaN) / 1000;
+      const { result, reasons, newConnectionsGapMs = Number.NaN } = await drill('machine-power-off');
+      expect(result, reasons.join('; ')).not.toBe('fail');
+      return newConnectionsGapMs / 1000;
     };
     await store({ powerOff: { quiet: await gap(), loaded: await underCpuLoad(gap) } });
     for (const host of masters)
       expect(await onHost(name, host, '/usr/local/lib/trivet/priority check')).toMatchObject({ code: 0, stdout: '' });
+  });
+
+  test('uploads and backups run on one control-plane node at a time, without a failed write', async () => {
+    await healthyStatus(file);
+    const onMasters = (script: string) => Promise.all(masters.map((host) => outputOf(name, host, script)));
+    /** Each host notes when it first and last has such a file. They share a clock. */
+    const expectTurns = async (pattern: string, work: () => Promise<unknown>) => {
+      const script = `has() { compgen -G '${pattern}' > /dev/null; }; until has; do [ $SECONDS -lt 110 ] || exit 1; sleep 0.1; done
+while now=$EPOCHREALTIME; has; do echo $now; sleep 0.1; done`;
+      const [seen] = await Promise.all([onMasters(script), delay(2000).then(work)]);
+      const turns = seen.map((text) => text.split('\n').map(Number)).toSorted(([one = 0], [other = 0]) => one - other);
+      expect(Math.min(...turns.flat())).toBeGreaterThan(0);
+      expect(turns.flat()).toEqual(turns.flat().toSorted((one, other) => one - other));
+    };
+    const clients = await startSteadyClients(await requireLab(name), variant, { namespace: `clients-${Date.now()}` });
+    try {
+      await onMasters('rm "$(readlink /usr/local/bin/crictl)"');
+      await expectTurns('/opt/trivet/bin/*/.crictl.*', () => run('up'));
+      await expectTurns('/var/lib/trivet-backup/work.*/content/etcd.db*', () => onMasters('systemctl start trivet-backup'));
+      expect(summary(clients.writes())).toMatchObject({ failed: 0, p99Ms: expect.any(Number) });
+    } finally {
+      await clients.stop();
+    }
   });
 
   test('the key turns the weights off and on again, without a failed write', async () => {
