@@ -83,4 +83,4 @@ while kill -0 $gate; do
   publish
   if [ "$lasting$endpoint_up$kubelet_up" = yes11 ]; then pause 5 && ask_while all_well $rate "$(requests)"; else pause 10; fi
 done
-exit 1
+false
