@@ -30,7 +30,9 @@ ss() {
   value sent
   sent=${value:-2100}
   value received
-  echo "0 0 192.0.2.11:2380 192.0.2.12:40000 cubic lastsnd:$sent lastrcv:${value:-10} lastack:9 pacing_rate 1bps"
+  echo "0 0 192.0.2.11:2380 192.0.2.12:40000 cubic data_segs_out:8 data_segs_in:9 lastsnd:$sent lastrcv:${value:-10} lastack:9 pacing_rate 1bps"
+  # A client that has just connected, and waits for an answer.
+  case $* in *'( sport = :6443 )') echo '0 0 192.0.2.11:6443 192.0.2.21:40000 cubic data_segs_in:1 lastsnd:50 lastrcv:50' ;; esac
 }
 
 # Reports each decision instead of printing its reason.

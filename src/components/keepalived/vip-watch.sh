@@ -119,10 +119,11 @@ receives() {
   echo "$connections" | grep . | grep -qvE ' lastrcv:([5-9][0-9]{3}|[0-9]{5,})( |$)'
 }
 
-# lately snd|rcv FILTER: whether such a connection has sent or received data in the last second. The kernel of a frozen program only acknowledges.
-lately() { ss -HtinO state established "( $2 )" 2> /dev/null | grep -qE " last$1:[0-9]{1,3}( |\$)"; }
-sends() { lately snd "sport = :$port"; }
-etcd_talks() { lately snd 'sport = :2380 or dport = :2380' && lately rcv 'sport = :2380 or dport = :2380'; }
+# lately out|in snd|rcv FILTER: whether such a connection has sent or received data in the last second. The kernel of a frozen program only
+# acknowledges, and accepts connections: these count the time from their start, but have no segments with data.
+lately() { ss -HtinO state established "( $3 )" 2> /dev/null | grep -qE " data_segs_$1:.* last$2:[0-9]{1,3}( |\$)"; }
+sends() { lately out snd "sport = :$port"; }
+etcd_talks() { lately out snd 'sport = :2380 or dport = :2380' && lately in rcv 'sport = :2380 or dport = :2380'; }
 
 decision=none
 # decide VALUE REASON: writes and logs a new decision.
