@@ -36,14 +36,20 @@ exec systemctl show "$@"
 `;
 
 /**
- * Changes a unit. Arguments: unit, restart marker to delete afterwards (''), systemctl verbs. Not with --no-reload: `systemctl show` would
- * call an enabled unit disabled until the next daemon-reload.
+ * Changes a unit. Arguments: unit, restart marker to delete afterwards (''), systemctl verbs. Prints `deferred` if it has enabled the unit
+ * without a daemon-reload. That is enough for one of trivet's that only a target wants, and that systemd had not loaded: it calls a loaded one
+ * disabled until the reload.
  */
 export const SET_UNIT = `
 unit=$1 marker=$2
 shift 2
 for verb do
-  systemctl "$verb" -- "$unit" || exit
+  if [ "$verb \${unit%%-*}" = 'enable trivet' ] && ! grep -qs 'By=.*service' "/etc/systemd/system/$unit"; then
+    systemctl enable --no-reload -- "$unit" || exit
+    if [ "$(systemctl show --property=UnitFileState -- "$unit")" = UnitFileState=enabled ]; then echo deferred; else systemctl daemon-reload; fi
+  else
+    systemctl "$verb" -- "$unit"
+  fi || exit
 done
 [ -z "$marker" ] || rm -f -- "$marker"
 `;

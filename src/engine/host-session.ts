@@ -15,6 +15,8 @@ export interface HostSession {
   readonly operator: string;
   /** As in Run. Absent: no other host is changed. */
   readonly heavy?: <T>(work: () => Promise<T>) => Promise<T>;
+  /** As in Run. */
+  readonly toReload?: Set<Connection>;
   /** Whether systemd needs a daemon-reload: true after any change. */
   readonly units: { stale: boolean };
 }

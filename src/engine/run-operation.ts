@@ -63,6 +63,7 @@ export async function runOperation(input: RunOperationInput): Promise<RunOperati
     clock,
     limit: pLimit(input.limit ?? 16),
     heavy: pLimit(1),
+    toReload: new Set(),
     receipt: receipts(input.connect, input.signal),
     shared: { results: undefined },
     restarted: new Set(),
@@ -100,6 +101,8 @@ export async function runOperation(input: RunOperationInput): Promise<RunOperati
     }
     stopAt(combineFailures(failures));
   }
+  // Only a warning of systemctl depends on it.
+  await Promise.allSettled([...run.toReload].map((host) => host.run(['systemctl', 'daemon-reload'], { signal: input.signal })));
   const checks = operation.settled?.filter((check) => changed > 0 || (check === proof && !isProved)) ?? [];
   if (input.only === undefined && checks.length > 0) {
     stopAt(

@@ -2,7 +2,7 @@
 
 import type { LimitFunction } from 'p-limit';
 import type { Cluster } from '../model/cluster.ts';
-import type { Connect } from '../model/connection.ts';
+import type { Connect, Connection } from '../model/connection.ts';
 import type { Emit } from '../model/event.ts';
 import type { Host } from '../model/host.ts';
 import type { Clock } from './clock.ts';
@@ -19,6 +19,8 @@ export interface Run {
   readonly limit: LimitFunction;
   /** For heavy steps on control-plane nodes that serve: one at a time. */
   readonly heavy: LimitFunction;
+  /** Hosts that get one daemon-reload after the last stage, instead of one for each new unit. */
+  readonly toReload: Set<Connection>;
   readonly operator: string;
   readonly clock: Clock;
   readonly shared: SharedFacts;

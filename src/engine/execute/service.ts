@@ -24,7 +24,7 @@ export async function setService(session: HostSession, action: ServiceAction): P
   return 'changed';
 }
 
-/** A daemon-reload takes seconds on a busy host. A unit that is yet to be enabled needs none: `enable` has its own. */
+/** A daemon-reload takes seconds on a busy host. A unit that is yet to be enabled needs none: SET_UNIT sees to that. */
 async function readUnit(
   session: HostSession,
   action: ServiceAction,
@@ -58,6 +58,7 @@ function verbsFor(action: ServiceAction, state: UnitState, restart: boolean): re
 async function setUnit(session: HostSession, unit: string, verbs: readonly string[], marker: string): Promise<void> {
   const { connection, signal } = session;
   const result = await connection.run(script(SET_UNIT, unit, marker, ...verbs), { signal, timeoutSeconds: 240 });
+  if (result.stdout.includes('deferred')) session.toReload?.add(connection);
   if (result.code === 0) return;
   const host = connection.host.name;
   const journal = await connection.run(['journalctl', '--no-pager', '--lines=15', '--output=cat', '--unit', unit], { signal });
