@@ -45,9 +45,9 @@ export function hostHealth(address: string, endpoint: { readonly address: string
       {
         // A cluster may refuse anonymous clients.
         requests: `pem=/var/lib/kubelet/pki/kubelet-client-current.pem; [ -r $pem ] || pem=
-get() { echo "$1 $(curl -sk --noproxy '*' \${pem:+--cert $pem --key $pem} -o /dev/null --max-time "$2" -w '%{http_code}' "$3")"; }
-get apiserver 2 "https://$1:6443/readyz" &
-get endpoint 3 "https://$2:$3/readyz?exclude=etcd&exclude=etcd-readiness" & wait`,
+flags="-sk \${pem:+--cert $pem --key $pem} -o /dev/null"
+curl $flags --noproxy '*' --max-time 3 -w 'endpoint %{http_code}\\n' "https://$2:$3/readyz?exclude=etcd&exclude=etcd-readiness" \\
+  --next $flags --noproxy '*' --max-time 2 -w 'apiserver %{http_code}\\n' "https://$1:6443/readyz"`,
         // A systemctl takes as long as a request to the apiserver.
         units: `set -- $(systemctl is-active containerd kubelet keepalived ${kernelStateUnit}); kubelet=$2 state=$4; printf '%s\\n' "$1" "$2" "$3"`,
         'kubelet-error': `[ "$kubelet" = active ] || journalctl -u kubelet -n 50 -o cat --no-pager | sed -n 's/.*"command failed" err="\\(.*\\)"$/\\1/p' | tail -n 1`,

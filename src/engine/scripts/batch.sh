@@ -19,10 +19,12 @@ work() {
   for command do
     number=$((number + 1))
     { true > "$directory/$number"; } 2> /dev/null || continue
-    timeout -k 5 60 sh -c "$command" < /dev/null >> "$directory/$number" 2> "$directory/$number.errors" &
+    # Most commands are a shell already.
+    case $command in 'sh -c '*) eval "set -- $command" ;; *) set -- sh -c "$command" ;; esac
+    timeout -k 5 60 "$@" < /dev/null >> "$directory/$number" 2> "$directory/$number.errors" &
     running=$!
     wait "$running"
-    echo $? > "$directory/$number.status"
+    echo "$separator $?" > "$directory/$number.status"
     running=''
   done
 }
@@ -32,18 +34,18 @@ while [ $workers -lt $# ] && [ $workers -lt 24 ]; do
   work "$@" &
 done
 wait
-number=0
+# Otherwise a full /run would look like success without output.
+full() { echo 'results cannot be stored in /run: is it full (df /run)?' >&2; exit 1; }
+cd "$directory" || exit 1
+echo > newline || full
+number=0 parts=''
 for command do
   number=$((number + 1))
-  # Otherwise a full /run would look like success without output.
-  read -r status < "$directory/$number.status" || { echo 'results cannot be stored in /run: is it full (df /run)?' >&2; exit 1; }
-  printf '%s %s\n' "$separator" "$status"
-  # Most checks print nothing.
-  [ ! -s "$directory/$number" ] || cat "$directory/$number"
-  echo
-  if [ -s "$directory/$number.errors" ]; then
-    printf '%s:\n' "$separator"
-    tail -n 20 "$directory/$number.errors"
-    echo
-  fi
+  [ -s $number.status ] || full
+  parts="$parts $number.status $number newline"
+  [ -s $number.errors ] || continue
+  { echo "$separator:" && tail -n 20 $number.errors; } > $number.tail || full
+  parts="$parts $number.tail newline"
 done
+# shellcheck disable=SC2086 # words
+cat $parts
