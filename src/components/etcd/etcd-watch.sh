@@ -19,7 +19,9 @@ unacknowledged() { case $1 in *'timer:('[op]*,*,[3-9]')'* | *'timer:('[op]*,*,[1
 # Whether the kernel has retransmitted any segment since the last call.
 retransmitted() {
   slurp /proc/net/snmp
-  # shellcheck disable=SC2086 # the numbers of the second line for TCP
+  # The second line for TCP comes last then: the shell tries every length, from the end.
+  content=${content%%Udp:*}
+  # shellcheck disable=SC2086 # its numbers
   set -- "$segments" ${content##*Tcp: }
   segments=${13:-}
   [ -z "$segments" ] || [ "$segments" != "$1" ]

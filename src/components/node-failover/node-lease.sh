@@ -21,7 +21,8 @@ on_time() {
   case $answer in
     'lease 200') endpoint && [ "$content" = "$asked" ] && return ;;
     *'"renewTime":"'*)
-      answer=${answer#*\"renewTime\":\"}
+      # From the end, where it is: the shell tries every length.
+      answer=${answer##*\"renewTime\":\"}
       seen=\"renewTime\":\"${answer%%\"*}
       if [ "$seen" != "$last" ] && [ -n "${seen##*000Z}" ]; then
         read -r since_boot _ < "${clock:-/proc/uptime}"
@@ -51,6 +52,8 @@ failed() {
 in_bash "$@"
 last='' due=0 next=0 lasting='' well=''
 if [ -n "$idle" ] && can_ask_while; then lasting=yes; fi
+# On a host that has not joined yet, no request can succeed.
+until find_url && [ "${url#/}" = "$url" ]; do pause 1; done
 while :; do
   if [ -n "$lasting" ] && [ -n "$well" ] && find_url; then
     endpoint && asked=$content

@@ -3,18 +3,12 @@
 # kernel drops those pages again and again before it ends the pod that eats memory: the API stood still for 12 s (measured).
 # shellcheck disable=SC2154 # $cgroups and $cpu are those of priority.sh
 
-# stat_of GROUP NAME…: sets $bytes to the sum of these lines of its memory.stat.
+# stat_of GROUP NAME NAME: sets $bytes to the sum of these lines of its memory.stat, which has them in this order.
 stat_of() {
-  bytes=0 content=''
-  slurp "$1/memory.stat"
-  shift
-  content="
-$content"
-  for name; do
-    case $content in *"
-$name "*) rest=${content#*"
-$name "} && bytes=$((bytes + ${rest%%[!0-9]*})) ;; esac
-  done
+  bytes=0
+  while read -r name amount; do
+    case $name in "$2") bytes=$amount ;; "$3") bytes=$((bytes + amount)) && break ;; esac
+  done 2> /dev/null < "$1/memory.stat"
 }
 
 # put FILE VALUE

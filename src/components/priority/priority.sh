@@ -84,8 +84,8 @@ find_etcd() {
   done
 }
 
+# After find_groups.
 round() {
-  find_groups
   sum=0
   for group in $first; do
     wanted "$group"
@@ -149,11 +149,15 @@ case ${1:-} in
   watch)
     in_bash "$@"
     had_first=0 had_pods=0 had_class=0 had_etcd='' had_groups='' rounds=0
+    find_groups
     while :; do
-      round
       # A new pod may take all memory within seconds.
-      set -- "$pods"/*/*pod*
-      [ $((rounds % 5)) -ne 0 ] && [ "$*" = "$had_groups" ] || slow_round
+      set -- "$pods"/*/*pod* "$logs"/kube-system_*
+      if [ $((rounds % 5)) -eq 0 ] || [ "$*" != "$had_groups" ]; then
+        find_groups
+        slow_round
+      fi
+      round
       had_groups=$*
       # A worker has nothing that follows the load.
       if [ -n "$control_plane" ]; then rounds=$((rounds + 1)) && pause 1; else pause 5; fi
