@@ -1,4 +1,4 @@
-/** Runs priority.sh on a directory that looks like the memory cgroups of a control-plane node. */
+/** Runs priority.sh on a directory that looks like the cgroups of memory and disks of a control-plane node. */
 
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -22,10 +22,10 @@ function write(path: string, text: string | number) {
 }
 const read = (path: string) => readFileSync(join(root, path), 'utf8').trim();
 
-function run(verb: 'watch' | 'restore') {
+function run(verb: 'watch' | 'restore', sleep = 'kill $PPID') {
   const program = priorityScript(cluster, cluster.hosts[0] ?? expect.fail(), join(root, 'state'));
-  const text = `cgroups=${root}\n${program.replace('/var/log/pods', join(root, 'logs'))}`;
-  expect(runProgram(text, [verb], { sleep: 'kill $PPID', ionice: '' }).stderr).toBe('');
+  const text = `cgroups=${root} devices=${root}/devices\n${program.replace('/var/log/pods', join(root, 'logs'))}`;
+  expect(runProgram(text, [verb], { sleep, ionice: '', findmnt: 'echo 8:0' }).stderr).toBe('');
 }
 
 beforeEach(() => {
@@ -77,5 +77,47 @@ describe('cgroup v1', () => {
     uses(pods, 1700);
     run('watch');
     expect(limit(hungry)).toBe(before);
+  });
+});
+
+describe.for([1, 2])('the writes of pods with cgroup v%i', (version) => {
+  const fileOf = (pod: string) => (version === 2 ? `${pod}/io.max` : `blkio/${pod}/container/blkio.throttle.write_bps_device`);
+  const limit = (bytes?: number) => (version === 2 ? `8:0 wbps=${bytes ?? 'max'}` : `8:0 ${bytes ?? 0}`);
+  const limits = () => [etcd, hungry, limited].map((pod) => read(fileOf(pod)));
+
+  /** For each second, the time of a flush while the disk writes 400 MB. */
+  function watch(...flushMs: number[]) {
+    const sum = (count: number) => flushMs.slice(0, count).reduce((total, ms) => total + ms, 0);
+    const stat = (second: number) => `0 0 0 0 ${second} 0 ${second * 800_000} 0 0 0 0 0 0 0 0 ${second} ${sum(second)}`;
+    write('devices/8:0/stat', stat(0));
+    write('seconds', flushMs.map((_, index) => stat(index + 1)).join('\n'));
+    run('watch', `cd ${root}; [ -s seconds ] || kill $PPID; head -n 1 seconds > devices/8:0/stat; sed -i 1d seconds`);
+  }
+
+  beforeEach(() => {
+    if (version === 2) write('cgroup.controllers', 'cpu io');
+    for (const pod of [etcd, hungry, limited]) {
+      write(version === 2 ? `${pod}/container/cgroup.threads` : `cpu/${pod}/container/tasks`, 7);
+      write(fileOf(pod), pod === limited ? limit(1000) : '');
+    }
+  });
+
+  test('are left alone while the disk keeps up', () => {
+    watch(5, 40);
+    expect(limits()).toEqual(['', '', limit(1000)]);
+  });
+
+  test('halve while it is congested, but not those of etcd or with a limit of the user, until restore', () => {
+    watch(300, 300, 5);
+    expect(limits()).toEqual(['', limit(106_004_711), limit(1000)]);
+    watch(...Array(8).fill(300));
+    expect(limits()).toEqual(['', limit(16_004_711), limit(1000)]);
+    run('restore');
+    expect(limits()).toEqual(['', limit(), limit(1000)]);
+  });
+
+  test('are free again after a calm minute', () => {
+    watch(300, ...Array(60).fill(5));
+    expect(limits()).toEqual(['', limit(), limit(1000)]);
   });
 });

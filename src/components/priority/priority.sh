@@ -4,7 +4,7 @@
 #   watch     sets the weights every second; those of services, and on a worker, every five
 #   check     prints the groups that lack theirs
 #   restore   gives all of them the weights of the kubelet and systemd again
-# uses: polling.sh priority/kept-pages.sh
+# uses: polling.sh priority/kept-pages.sh priority/paced-writes.sh
 set -u
 : "${node:?}" "${logs:?of pods}" "${services:?}" "${control_plane?yes or empty}" "${state:?directory on a tmpfs}"
 cgroups=${cgroups:-/sys/fs/cgroup}
@@ -129,8 +129,10 @@ slow_round() {
   keep_pages yes
   for service in $services; do keep "$cpu/system.slice/$service.service" $((usual * 10)); done
   find_etcd
+  [ -n "$found" ] || return 0
   # shellcheck disable=SC2086 # words
-  [ "$found" = "$had_etcd" ] || [ -z "$found" ] || ionice -c 1 -n 4 -p $found 2> /dev/null
+  [ "$found" = "$had_etcd" ] || ionice -c 1 -n 4 -p $found 2> /dev/null
+  [ -n "$disk" ] || [ "$found" = "$had_etcd" ] || find_disk
   had_etcd=$found
 }
 
@@ -158,6 +160,7 @@ case ${1:-} in
         slow_round
       fi
       round
+      [ -z "$disk" ] || [ -z "$control_plane" ] || pace_writes
       had_groups=$*
       # A worker has nothing that follows the load.
       if [ -n "$control_plane" ]; then rounds=$((rounds + 1)) && pause 1; else pause 5; fi
@@ -171,6 +174,8 @@ case ${1:-} in
     done
     find_groups
     keep_pages no
+    find_disk
+    limit_writes ''
     find_etcd
     # shellcheck disable=SC2086 # words
     [ -z "$found" ] || ionice -c 2 -n "$([ -n "$etcd" ] && echo 4 || echo 0)" -p $found 2> /dev/null || true
