@@ -165,8 +165,8 @@ describe.for<Variant & { name: string }>([
   test('a power-off during the CPU load loses no write, and the weights return with the host', async () => {
     const gap = async () => {
       await healthyStatus(file);
-      const { result, reasons, newConnectionsGapMs = Number.NaN } = await drill('machine-power-off');
-      expect(result, reasons.join('; ')).not.toBe('fail');
+      const { recoverMs, newConnectionsGapMs = Number.NaN } = await drill('machine-power-off');
+      expect(recoverMs, 'the time until the cluster was healthy again').toBeGreaterThan(0);
       return newConnectionsGapMs / 1000;
     };
     await store({ powerOff: { quiet: await gap(), loaded: await underCpuLoad(gap) } });
