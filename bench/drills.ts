@@ -25,7 +25,10 @@ const variants: readonly Variant[] = [
     (['haproxy', 'nginx'] as const).map((proxy) => ({ scheme, proxy })),
   ),
 ];
-const { values, positionals: wanted } = parseArgs({ allowPositionals: true, options: { overloaded: { type: 'boolean' }, name: { type: 'string' } } });
+const { values, positionals: wanted } = parseArgs({
+  allowPositionals: true,
+  options: { overloaded: { type: 'boolean' }, name: { type: 'string' } },
+});
 const choices = [...variants.map(variantName), 'picture'];
 const unknown = wanted.filter((name) => !choices.includes(name));
 if (unknown.length > 0) {
@@ -38,7 +41,10 @@ const isWanted = (name: string): boolean => wanted.length === 0 || wanted.includ
 await interruptible(180, async (signal) => {
   const record = async (variant: Variant, runs: readonly (readonly string[])[], use: '--take' | '--proof'): Promise<void> => {
     const { name } = values;
-    const lab = name === undefined ? await labWithVariant({ name: 'bench-drills', bundle: undefined, variant, keep: false }, signal) : { lab: await requireLab(name), clusterFile: labDirectories(name).clusterFile, made: false };
+    const lab =
+      name === undefined
+        ? await labWithVariant({ name: 'bench-drills', bundle: undefined, variant, keep: false }, signal)
+        : { lab: await requireLab(name), clusterFile: labDirectories(name).clusterFile, made: false };
     try {
       for (const args of runs) {
         await attempt(`${variantName(variant)}: ${args[0]}`, signal, async () => {

@@ -41,7 +41,14 @@ export function operationsTable({ on, readers: times, renewal }: Operations): st
         const own = times[reader];
         const most = own.length === 0 ? Number.NaN : worst(own);
         const ratio = median(own) / median(times.typed);
-        return [name, String(own.length), seconds(median(own)), seconds(most), figure(ratio, 1), limit === undefined ? '' : goal(ratio, limit)];
+        return [
+          name,
+          String(own.length),
+          seconds(median(own)),
+          seconds(most),
+          figure(ratio, 1),
+          limit === undefined ? '' : goal(ratio, limit),
+        ];
       }),
     ),
     '',

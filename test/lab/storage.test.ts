@@ -4,6 +4,7 @@ import { spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { mkdtempSync, readFileSync, renameSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
@@ -13,11 +14,10 @@ import { type BackupKey, newKeyText, parseSeal, readBackupKey, sealText } from '
 import { type Store, withRclone } from '../../src/archive/storage/rclone.ts';
 import { allFolders, encrypterFor, getSealed, listSealed, putSealed } from '../../src/archive/storage/sealed-files.ts';
 import { tryRights } from '../../src/archive/storage/try-rights.ts';
-import { withStorage } from '../../src/cli/backup/with-storage.ts';
-import { createServer } from 'node:http';
 import { wholeBackups } from '../../src/archive/timeline.ts';
 import { localProgram } from '../../src/bundle/local-program.ts';
 import { openBundle } from '../../src/bundle/open-bundle.ts';
+import { withStorage } from '../../src/cli/backup/with-storage.ts';
 import { runLocal } from '../../src/local/run-local.ts';
 import { emit, testBundle } from './on-lab.ts';
 
@@ -104,7 +104,8 @@ async function bucket(denied: RegExp) {
   const server = createServer(async (request, response) => {
     const { pathname, searchParams } = new URL(request.url ?? '', 'http://bucket');
     const [path, body] = [pathname.slice('/backups/'.length), await buffer(request)];
-    if (denied.test(`${request.method} ${request.url}`)) return void response.writeHead(403).end('<Error><Code>AccessDenied</Code></Error>');
+    if (denied.test(`${request.method} ${request.url}`))
+      return void response.writeHead(403).end('<Error><Code>AccessDenied</Code></Error>');
     if (request.method === 'PUT') files.set(path, body);
     if (request.method === 'DELETE') files.delete(path);
     const entries = [...files]
@@ -124,12 +125,16 @@ test.each([
   ['read', /^(GET|HEAD|DELETE) \/backups\/prod\/./],
   ['delete', /^DELETE/],
 ])('an account that may write but not %s is named', async (verb, denied) => {
-  await expect(withRclone(rclone, (await bucket(denied)).access, (store) => tryRights(store, 'm1'))).rejects.toThrow(`but not ${verb} there`);
+  await expect(withRclone(rclone, (await bucket(denied)).access, (store) => tryRights(store, 'm1'))).rejects.toThrow(
+    `but not ${verb} there`,
+  );
 });
 
 test('backups are found although the changes cannot be listed, but are not taken for the newest state', async () => {
   const { files, access, ...flags } = await bucket(/prefix=prod%2Frecent/);
-  const path = await withRclone(rclone, access, (store) => tryRights(store, 'm1').then(() => putSealed(store, key, what, () => [Buffer.of(1)])));
+  const path = await withRclone(rclone, access, (store) =>
+    tryRights(store, 'm1').then(() => putSealed(store, key, what, () => [Buffer.of(1)])),
+  );
   expect([...files.keys()]).toEqual([`prod/${path}`]);
   const pkg = await testBundle();
   const open = (backupsSuffice: boolean) => withStorage({ ...flags, pkg, backupsSuffice }, undefined, async (archive) => archive.files);

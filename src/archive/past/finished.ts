@@ -22,6 +22,8 @@ export function isFinished(object: ApiObject): boolean {
   const states = [status.phase, status.state, status.status, ...conditions].filter((state) => typeof state === 'string');
   return (
     states.some((state) => /^(succeed(ed)?|completed?|finished|done)$/i.test(state) || (isTask && /failed$|^error$/i.test(state))) ||
-    Object.entries(status).some(([key, value]) => /^(complet|finish)/.test(key) && typeof value === 'string' && /^\d{4}-\d\d-\d\dT/.test(value))
+    Object.entries(status).some(
+      ([key, value]) => /^(complet|finish)/.test(key) && typeof value === 'string' && /^\d{4}-\d\d-\d\dT/.test(value),
+    )
   );
 }

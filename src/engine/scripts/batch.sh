@@ -36,7 +36,7 @@ done
 wait
 # Otherwise a full /run would look like success without output.
 full() { echo 'results cannot be stored in /run: is it full (df /run)?' >&2; exit 1; }
-cd "$directory" || exit 1
+cd "$directory" || full
 echo > newline || full
 number=0 parts=''
 for command do

@@ -89,7 +89,9 @@ export function addonSuite(name: string, step: (what: string, work: () => Promis
     await createOwned(role('team'), 'tenant');
     await createOwned({ apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'owned' } }, 'team');
     const spec = { storageClassName: 'none', accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Mi' } } };
-    await kubectl(`-n owned apply -f - <<< '${JSON.stringify({ apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata: { name: 'data' }, spec })}'`);
+    await kubectl(
+      `-n owned apply -f - <<< '${JSON.stringify({ apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata: { name: 'data' }, spec })}'`,
+    );
     expect(await refusal('addon', 'remove', 'own')).toContain('ClusterRole tenant, with Namespace owned, PersistentVolumeClaim owned/data');
     await kubectl(`patch namespace owned --type merge -p '{"metadata":{"ownerReferences":null}}'`);
     await run('addon', 'remove', 'own');

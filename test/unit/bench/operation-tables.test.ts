@@ -33,11 +33,11 @@ test('membersTable: marks what was not measured', () => {
   expect(table).toContain('| ratio of 10 workers to one | – |  | at most 4: not measured |');
 });
 
-test('operationsTable: judges the worst run, and failed requests', () => {
+test('operationsTable: judges the ratio to the typed commands, and failed requests', () => {
   const renewal = { trivet: { seconds: 40, requests: 400, failed: 0, longestMs: 120 } };
   const table = operationsTable({ on, readers: { status: [0.7, 0.8, 1.2], doctor: [2], up: [], typed: [0.5] }, renewal });
-  expect(table).toContain('| `trivet status` | 3 | 0.80 s | 1.20 s | at most 1 s: **missed** |');
-  expect(table).toContain('| `trivet up` with nothing to do | 0 | – | – | at most 3 s: not measured |');
+  expect(table).toContain('| `trivet status` | 3 | 0.80 s | 1.20 s | 1.6 | at most 1.5: **missed** |');
+  expect(table).toContain('| `trivet up` with nothing to do | 0 | – | – | – | at most 4: not measured |');
   expect(table).toContain('| `trivet certs renew` | 40.0 s | 400 | 0 | at most 0: met | 120 ms |');
   expect(table).toContain('restarted | not measured | – | – |  | – |');
 });
