@@ -90,6 +90,7 @@ until set -- /var/lib/kubelet/pods/*/volumes/*empty-dir/scratch/"$namespace"; [ 
   }
   sleep 0.5
 done
+: > "$drill/load/go"
 effect
 `,
     recover: `${namespace}

@@ -35,6 +35,8 @@ on() { read -r up _ < /proc/uptime && [ "${up%.*}" -lt "$1" ] && [ -e /drill/on 
 on "$2" || exit 0
 until works "$@"; do on "$2" && sleep 1 || exit 0; done
 : > "/scratch/$0"
+# Otherwise the first pod would starve the start of the next.
+until [ -e /drill/go ]; do on "$2" && sleep 0.5 || exit 0; done
 case $1 in
   cpu) times_over "$(nproc)" spin ;;
   memory) eat & ;;
