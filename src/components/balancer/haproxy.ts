@@ -121,7 +121,7 @@ listen checks
 backend apiservers
     balance roundrobin
     option tcp-check
-    # The kernel of a living host accepts at once, however busy its apiserver is. That has the time of "timeout check" for its answer.
+    # The kernel of a living host accepts at once, however busy its apiserver is. The apiserver must answer within "timeout check".
     tcp-check connect
     tcp-check set-var(check.address) bc_dst
     tcp-check set-var(check.port) bc_dst_port
