@@ -9,12 +9,13 @@ import type { Host } from '../model/host.ts';
 import { stopped, unfinished } from './command-failure.ts';
 import { holdCommand } from './hold-command.ts';
 import { hostFiles } from './host-files.ts';
+import type { Master } from './open-master.ts';
 import { openTunnel, type TunnelTarget } from './open-tunnel.ts';
 import { type RemoteCommand, remoteCommandOf, type StopReason, untilStopped } from './remote-command.ts';
 import { type LinkContext, type ReopeningLink, reopeningLink } from './reopening-link.ts';
 import { formatSshCommand } from './ssh-argv.ts';
 import { isSessionRefused } from './ssh-failure.ts';
-import { type Session, startSession } from './start-session.ts';
+import { type RunningScript, type SessionInput, startSession } from './start-session.ts';
 
 export interface HostContext extends LinkContext {
   /** Called after close(). */
@@ -36,7 +37,8 @@ export function hostConnection(host: Host, context: HostContext): OpenableConnec
   let mayBreak = false;
   const link = reopeningLink(host, { ...context, warn: (...warning) => mayBreak || context.warn(...warning) });
   const place = { host, sshCommand: formatSshCommand(host, context.prefix) };
-  const start = (command: RemoteCommand, whenStopped: Promise<StopReason>) => startCommand({ place, link, command, whenStopped });
+  const start = (command: RemoteCommand, whenStopped: Promise<StopReason>) =>
+    startCommand({ place, link, command, whenStopped }, startSession);
   const { budget } = context;
   // Only workers are many. A held command or a tunnel keeps the connection for the rest of the run.
   let users = host.roles.every((role) => role === 'worker') ? 0 : 1;
@@ -108,14 +110,17 @@ interface Execution {
 const refusedTries = 40;
 
 /** Starts a command. Retries only if it was certainly not sent: once on a new connection, and while sshd refuses more sessions. */
-async function startCommand({ place, link, command, whenStopped }: Execution): Promise<Session> {
+async function startCommand<T extends RunningScript>(
+  { place, link, command, whenStopped }: Execution,
+  start: (input: SessionInput, master: Master) => T,
+): Promise<T> {
   let reopened = false;
   for (let refused = 0; ; ) {
     if (command.signal?.aborted) throw stopped(place, command, 'aborted');
     const { master, root } = await link.get(command.signal);
     // The host's own timeout is later than ours: it only matters if this process has died.
     const timeoutSeconds = command.timeoutSeconds === undefined ? 0 : command.timeoutSeconds + 5;
-    const session = startSession({ ...command, link: master.link, root, timeoutSeconds });
+    const session = start({ ...command, link: master.link, root, timeoutSeconds }, master);
     const begun = await Promise.race([session.started, whenStopped]);
     if (begun === true) return session;
     if (begun !== false) {
@@ -138,7 +143,7 @@ async function startCommand({ place, link, command, whenStopped }: Execution): P
 /** Waits until a command ends, times out or is aborted. */
 async function settle(execution: Execution): Promise<RunResult> {
   const { place, command, whenStopped } = execution;
-  const session = await startCommand(execution);
+  const session = await startCommand(execution, (input, { shell }) => shell(input) ?? startSession(input));
   const end = await Promise.race([session.outcome, whenStopped]);
   if (typeof end === 'object') {
     if (end.kind === 'finished') return end.result;

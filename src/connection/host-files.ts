@@ -24,12 +24,12 @@ const transfers = pLimit(4);
 export function hostFiles(host: Host, execute: Execute): Pick<Connection, 'write' | 'read' | 'upload' | 'download'> {
   return {
     write: async (path, content, mode) => {
-      const bytes = Buffer.from(reveal(content), 'utf8');
+      const input = reveal(content);
       const result = await execute({
-        script: writeScript(path, bytes.length, mode),
+        script: writeScript(path, Buffer.byteLength(input), mode),
         what: `writing ${path}`,
         timeoutSeconds: smallFileSeconds,
-        feed: (stdin) => void stdin.end(bytes),
+        input,
       });
       if (result.code === differentStatus) {
         throw new Failure('CONNECTION_LOST', `the transfer of ${path} to ${host.name} is incomplete; the old file is unchanged`, {

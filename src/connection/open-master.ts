@@ -5,6 +5,7 @@ import { makeDirectory } from '../local/directories.ts';
 import { Failure } from '../model/failure.ts';
 import type { Host } from '../model/host.ts';
 import { openAskpass } from './askpass.ts';
+import { type LastingShell, lastingShell } from './lasting-shell.ts';
 import type { Passwords } from './read-passwords.ts';
 import { type SshProcess, spawnSsh, sshEnd } from './spawn-ssh.ts';
 import { formatSshCommand, masterArgv } from './ssh-argv.ts';
@@ -27,6 +28,7 @@ export interface Master {
   readonly link: Link;
   /** Whether the login has shown that the user needs no password for sudo. */
   readonly hasSudo: boolean;
+  readonly shell: LastingShell;
   readonly isOpen: () => boolean;
   readonly close: () => Promise<void>;
 }
@@ -52,7 +54,7 @@ async function open(context: MasterContext, host: Host, oldClient: boolean, sign
     // This session keeps the connection open. It ends when our end of the pipe is closed, and the connection with it.
     // It also tries sudo, which saves a session for that.
     const sudo = host.ssh.user === 'root' || password !== undefined ? '' : `env LC_ALL=C sudo -k -n -- echo ${sudoMarker(context.token)}; `;
-    const remote = `${sudo}echo ${context.token}-open $SHELL; exec cat >/dev/null`;
+    const remote = `${sudo}echo ${context.token}-open $SHELL; exec env LC_ALL=C /bin/sh`;
     const prefersAes = process.arch === 'x64' && !setsCiphers();
     const argv = masterArgv({ host, prefix: context.prefix, socket, password: password !== undefined, remote, oldClient, prefersAes });
     const child = spawnSsh({ argv, environment: { ...context.environment, ...askpass?.environment } });
@@ -119,6 +121,7 @@ async function login({ child, host, sshCommand, marker, signal }: Login): Promis
     ]);
   } finally {
     clearTimeout(timer);
+    for (const stream of [child.stdout, child.stderr]) stream.removeAllListeners('data');
     signal?.removeEventListener('abort', stop);
   }
 }
@@ -132,6 +135,7 @@ function keep(child: SshProcess, link: Link, hasSudo: boolean): Master {
   return {
     link,
     hasSudo,
+    shell: lastingShell(child),
     isOpen,
     close: async () => {
       child.stdin.end();

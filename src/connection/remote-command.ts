@@ -6,7 +6,7 @@ import { reveal } from '../model/secret.ts';
 import type { SessionInput } from './start-session.ts';
 
 /** The input of a session, except for what the connection adds. */
-export type RemoteCommand = Pick<SessionInput, 'script' | 'feed' | 'sink'> & {
+export type RemoteCommand = Pick<SessionInput, 'script' | 'input' | 'feed' | 'sink'> & {
   /** Name of the command in messages. */
   readonly what: string;
   /** undefined: no limit. */
@@ -16,7 +16,7 @@ export type RemoteCommand = Pick<SessionInput, 'script' | 'feed' | 'sink'> & {
 
 export function remoteCommandOf(argv: readonly string[], { stdin, sink, timeoutSeconds = 60, signal }: RunOptions): RemoteCommand {
   const base = { script: quote(argv), what: commandName(argv), timeoutSeconds, signal, ...(sink && { sink }) };
-  return stdin === undefined ? base : { ...base, feed: (stream) => void stream.end(reveal(stdin)) };
+  return stdin === undefined ? base : { ...base, input: reveal(stdin) };
 }
 
 /** Formats argv for a message: on one line, at most 80 characters. */

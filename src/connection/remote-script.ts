@@ -62,6 +62,11 @@ export function forLoginShell(shell: string, commandLine: string): string {
   return `/bin/sh -c 'eval "$(echo ${Buffer.from(commandLine).toString('base64')} | base64 -d)"'`;
 }
 
+/** What precedes the standard input of a script. */
+export function sudoInput(token: string, root: RootAccess): string {
+  return root.kind === 'sudo-with-password' ? `${root.password.reveal()}\n${stdinMarker(token)}\n` : '';
+}
+
 /** Returns the line that ends sudo's part of standard input. */
 export function stdinMarker(token: string): string {
   return `${token}-stdin`;

@@ -11,7 +11,7 @@ import {
   readOutcome,
   rootCommandLine,
   startedGroup,
-  stdinMarker,
+  sudoInput,
 } from './remote-script.ts';
 import { scriptOutput } from './script-output.ts';
 import { type SshProcess, spawnSsh, sshEnd } from './spawn-ssh.ts';
@@ -31,34 +31,39 @@ export interface SessionInput {
   readonly root: RootAccess;
   readonly script: string;
   readonly timeoutSeconds: number;
-  /** Writes and ends the script's standard input. Absent: it is empty. */
+  /** The script's standard input. Default: empty. */
+  readonly input?: string;
+  /** Writes and ends it instead. */
   readonly feed?: (stdin: Writable) => void;
   /** Receives the script's standard output as a stream, instead of the result. It is not ended. */
   readonly sink?: NodeJS.WritableStream;
 }
 
-export interface Session {
+export interface RunningScript {
   /** Resolves to true when the script starts, to false if it ends before. */
   readonly started: Promise<boolean>;
-  /** The first line of standard output; undefined if there is none. */
-  readonly firstLine: Promise<string | undefined>;
   readonly outcome: Promise<Outcome>;
-  readonly stdin: Writable;
   /** Kills the command with all its processes on the host, then closes the session. */
   readonly end: () => Promise<void>;
 }
 
+export interface Session extends RunningScript {
+  /** The first line of standard output; undefined if there is none. */
+  readonly firstLine: Promise<string | undefined>;
+  readonly stdin: Writable;
+}
+
 /** How long to wait for the output of processes that the script left behind. */
-const graceMs = 1000;
+export const graceMs = 1000;
 /** How long to wait for a sent script to start before killing it. */
 const beginMs = 2000;
 
-export function startSession({ link, root, script, timeoutSeconds, feed, sink }: SessionInput): Session {
+export function startSession({ link, root, script, timeoutSeconds, input = '', feed, sink }: SessionInput): Session {
   const { token } = link;
   const remote = forLoginShell(link.shell, rootCommandLine({ token, root: root.kind, script, timeoutSeconds }));
   const child = spawnSsh({ argv: sessionArgv(link.socket, token, remote), environment: link.environment });
   const seen = collect(child, token, sink);
-  if (root.kind === 'sudo-with-password') child.stdin.write(`${root.password.reveal()}\n${stdinMarker(token)}\n`);
+  child.stdin.write(sudoInput(token, root) + input);
   if (feed === undefined) child.stdin.end();
   else feed(child.stdin);
   const outcome = sshEnd(child).then((code) => readOutcome(token, code, seen.isWhole() ? text(seen.stdout) : undefined, text(seen.stderr)));
@@ -69,10 +74,7 @@ export function startSession({ link, root, script, timeoutSeconds, feed, sink }:
     outcome,
     stdin: child.stdin,
     end: async () => {
-      // A script that was just sent may be about to start.
-      await Promise.race([seen.started, quiet, delay(beginMs, undefined, { ref: false })]);
-      const group = startedGroup(token, text(seen.stderr));
-      if (group !== undefined) await endGroup({ link, root, group });
+      await endScript({ link, root }, Promise.race([seen.started, quiet]), () => text(seen.stderr));
       hangUp(child);
       await quiet;
     },
@@ -146,14 +148,18 @@ function collect(child: SshProcess, token: string, sink: NodeJS.WritableStream |
 }
 
 /** Kills the process group over another session. Gives up after five seconds, because the host may be down. */
-async function endGroup(input: { readonly link: Link; readonly root: RootAccess; readonly group: number }): Promise<void> {
-  const script = endGroupScript(input.group);
+export async function endScript(input: Pick<SessionInput, 'link' | 'root'>, begun: Promise<unknown>, stderr: () => string): Promise<void> {
   const { token, socket, environment, shell } = input.link;
+  // A script that was just sent may be about to start.
+  await Promise.race([begun, delay(beginMs, undefined, { ref: false })]);
+  const group = startedGroup(token, stderr());
+  if (group === undefined) return;
+  const script = endGroupScript(group);
   const remote = forLoginShell(shell, rootCommandLine({ token, root: input.root.kind, script, timeoutSeconds: 10 }));
   const child = spawnSsh({ argv: sessionArgv(socket, token, remote), environment });
   child.stdout.resume();
   child.stderr.resume();
-  child.stdin.end(input.root.kind === 'sudo-with-password' ? `${input.root.password.reveal()}\n${stdinMarker(token)}\n` : '');
+  child.stdin.end(sudoInput(token, input.root));
   const timer = setTimeout(() => hangUp(child), 5000);
   await sshEnd(child).catch(() => undefined);
   clearTimeout(timer);
