@@ -29,10 +29,11 @@ export async function guardService(settings: CareSettings, deps: CareDeps): Prom
   const notifier = openSystemdNotifier({ environment, log, isHealthy: () => clock.now() - lastTurnMs() < staleMs });
   const status = statusOf(settings, deps, () => ({ care, discovery }));
   const { socket, metrics } = settings;
+  const states = () => Object.fromEntries(care?.loop.pool().map(({ address, health }) => [addressText(address), health.state]) ?? []);
   // First: if another daemon owns the socket, its table must not change.
-  const server = await serveStatus({ socket, metrics, status, lastTurnMs, nowMs: clock.now, staleMs, signal });
+  const server = await serveStatus({ socket, metrics, status, states, lastTurnMs, nowMs: clock.now, staleMs, signal });
   try {
-    care = await openCare(settings, deps, applied.resolve);
+    care = await openCare(settings, deps, applied.resolve, server.sendStates);
     void applied.promise.then(notifier.ready);
     const report = (next: DiscoveryStatus): void => {
       discovery = next;

@@ -38,7 +38,7 @@ export interface OpenCare {
 }
 
 /** Returns with the loop running. Throws CARE_DATAPLANE if no data plane is available. `onApplied`: called after each applied table. */
-export async function openCare(settings: CareSettings, deps: CareDeps, onApplied: () => void): Promise<OpenCare> {
+export async function openCare(settings: CareSettings, deps: CareDeps, onApplied: () => void, onStates?: () => void): Promise<OpenCare> {
   const { log, clock } = deps;
   const { service, check, pace, discovery, trackFile } = settings;
   const file = stateFile({ directory: settings.stateDirectory, service, log, now: Date.now });
@@ -70,7 +70,10 @@ export async function openCare(settings: CareSettings, deps: CareDeps, onApplied
     now: clock.now,
     random: Math.random,
     onApplied,
-    onStates: (pool) => void track?.show(pool.filter(({ local }) => local).map(({ health }) => health.state)),
+    onStates: (pool) => {
+      void track?.show(pool.filter(({ local }) => local).map(({ health }) => health.state));
+      onStates?.();
+    },
   });
   return {
     loop,

@@ -1,7 +1,7 @@
 /** Serves /status, /metrics and /healthz over HTTP, on a Unix socket and optionally on a loopback address. */
 
 import { chmod, lstat, mkdir, unlink } from 'node:fs/promises';
-import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
+import { createServer, type IncomingMessage, type RequestListener, type Server, type ServerResponse } from 'node:http';
 import { connect } from 'node:net';
 import { dirname } from 'node:path';
 import { Failure, messageOf } from '../../model/failure.ts';
@@ -14,6 +14,8 @@ export interface ServeStatusInput {
   /** A loopback address; undefined: only the socket. */
   readonly metrics: Address | undefined;
   readonly status: () => CareStatus;
+  /** By the address of each backend, for /states. */
+  readonly states?: () => Readonly<Record<string, string>>;
   /** Monotonic milliseconds of the last turn of the daemon's loop. */
   readonly lastTurnMs: () => number;
   /** Monotonic milliseconds. */
@@ -24,6 +26,8 @@ export interface ServeStatusInput {
 }
 
 export interface StatusServer {
+  /** Sends a line to those who follow /states, as drills do: asking for the status several times a second costs more than all probes. */
+  readonly sendStates: () => void;
   /** Removes the socket file too. Also called when the signal is aborted. */
   readonly close: () => Promise<void>;
 }
@@ -38,20 +42,30 @@ export async function serveStatus(input: ServeStatusInput): Promise<StatusServer
   }
   await prepareSocket(socket);
   const servers: Server[] = [];
+  const followers = new Set<ServerResponse>();
+  const sendStates = (): void => {
+    for (const follower of followers) if (!follower.write(`${JSON.stringify(input.states?.() ?? {})}\n`)) follower.end();
+  };
+  const answerAll: RequestListener = (request, response) => answer(input, request, response);
+  const answerRoot: RequestListener = (request, response) => {
+    if (request.url !== '/states') return answerAll(request, response);
+    followers.add(response.setTimeout(0).once('close', () => followers.delete(response)));
+    sendStates();
+  };
   const close = async () => {
     await Promise.all(servers.splice(0).map(closeServer));
   };
   try {
-    servers.push(await listen(input, { path: socket }, socket));
+    servers.push(await listen(answerRoot, { path: socket }, socket));
     await chmod(socket, 0o600);
-    if (metrics !== undefined) servers.push(await listen(input, { host: metrics.ip, port: metrics.port }, addressText(metrics)));
+    if (metrics !== undefined) servers.push(await listen(answerAll, { host: metrics.ip, port: metrics.port }, addressText(metrics)));
   } catch (error) {
     await close();
     throw error;
   }
   if (input.signal.aborted) await close();
   else input.signal.addEventListener('abort', () => void close(), { once: true });
-  return { close };
+  return { close, sendStates };
 }
 
 /** Rejects other Host headers: a browser may have been tricked into a request by DNS rebinding. */
@@ -82,11 +96,11 @@ function answer(input: ServeStatusInput, request: IncomingMessage, response: Ser
 
 const limits = { maxHeaderSize: 8192, requestTimeout: 5000, headersTimeout: 5000, connectionsCheckingInterval: 5000 };
 
-async function listen(input: ServeStatusInput, where: { path: string } | { host: string; port: number }, name: string): Promise<Server> {
+async function listen(handle: RequestListener, where: { path: string } | { host: string; port: number }, name: string): Promise<Server> {
   const server = createServer(limits, (request, response) => {
     response.on('error', () => undefined);
     try {
-      answer(input, request, response);
+      handle(request, response);
     } catch (error) {
       // The server listens before the daemon is ready, so that a second daemon cannot start.
       const why = messageOf(error);

@@ -4,11 +4,10 @@ import { once } from 'node:events';
 import { networkInterfaces } from 'node:os';
 import type { RecordedEvent } from '../../model/event.ts';
 import { monotonicMs } from '../probes/monotonic.ts';
-import { ownDelayProbe } from '../probes/own-delay-probe.ts';
 import { runProbes } from '../probes/run-probes.ts';
 import { sampleComputerLoad } from '../samples/computer-load.ts';
 import type { AgentPlan } from './agent-plan.ts';
-import { careStates, haproxyStates } from './backend-states.ts';
+import { followCareStates, haproxyStates } from './backend-states.ts';
 import { etcdMember } from './etcd-member.ts';
 import type { Observation } from './observation.ts';
 import { createOutbox } from './outbox.ts';
@@ -82,7 +81,7 @@ export async function runAgent(plan: AgentPlan, signal: AbortSignal): Promise<Ag
   signal.addEventListener('abort', interrupted, { once: true });
   const probing = AbortSignal.any([stop.signal, rest.signal]);
   const work = Promise.all([
-    plan.probes === undefined ? ownDelayProbe(plan.from, probing, report.event) : runProbes(plan.probes, probing, report.event),
+    plan.probes && runProbes(plan.probes, probing, report.event),
     sampleLoad(plan.from, stop.signal, report),
     ...observationsOf(plan, stop.signal, report),
   ]);
@@ -123,7 +122,7 @@ function observationsOf({ from, samples }: AgentPlan, signal: AbortSignal, repor
         ]),
     ...(etcd === undefined ? [] : [pollMember(etcd, from, others, report)]),
     ...(haproxySocket === undefined ? [] : [pollChanges(others, () => haproxyStates(haproxySocket), reportBackends)]),
-    ...(careSocket === undefined ? [] : [pollChanges(others, () => careStates(careSocket), reportBackends)]),
+    ...(careSocket === undefined ? [] : [pollChanges(others, followCareStates(careSocket, signal), reportBackends)]),
   ];
 }
 
@@ -150,7 +149,7 @@ async function pollMember(
 }
 
 /** If the load balancer does not answer, the states of its backends do not change. */
-function backendReporter(on: string, report: Report): (seen: Awaited<ReturnType<typeof careStates>>, when: When) => void {
+function backendReporter(on: string, report: Report): (seen: Awaited<ReturnType<typeof haproxyStates>>, when: When) => void {
   const states = new Map<string, string>();
   return (seen, { atMs }) => {
     for (const [backend, state] of Object.entries(seen ?? {})) {
