@@ -10,7 +10,6 @@ import { openIdentity } from './probe/identity.ts';
 import type { OwnClock } from './probe/own-clock.ts';
 import { openProber } from './probe/prober.ts';
 import { openTrust } from './probe/trust.ts';
-import { compileAgain, type SetFlag, saveMemory } from './save-memory.ts';
 import type { CareSettings } from './settings.ts';
 import { type StateFile, stateFile } from './state-file.ts';
 import { openTrackFile } from './track-file.ts';
@@ -24,8 +23,6 @@ export interface CareDeps {
   readonly log: CareLog;
   readonly clock: OwnClock;
   readonly openDataplane?: (input: DataplaneInput) => Promise<Dataplane>;
-  /** Left out: V8's flags stay unchanged. */
-  readonly setFlag?: SetFlag;
 }
 
 export interface OpenCare {
@@ -44,10 +41,8 @@ export async function openCare(settings: CareSettings, deps: CareDeps, onApplied
   const file = stateFile({ directory: settings.stateDirectory, service, log, now: Date.now });
   // Without discovery, saved members would never be removed.
   const remembered = discovery === undefined ? undefined : await file.read();
-  const setFlag = deps.setFlag ?? (() => undefined);
-  saveMemory(setFlag);
   const open = deps.openDataplane ?? ((input) => openDataplane(settings.dataplane, input));
-  const dataplane = await open({ ...settings, log, onTraffic: () => compileAgain(setFlag) });
+  const dataplane = await open({ ...settings, log });
   const trust = openTrust(check, log);
   const identity = discovery === undefined || check.kind !== 'https' ? undefined : await openIdentity({ ...discovery, log });
   const isLocal = ownAddresses(clock.now);

@@ -47,7 +47,5 @@ export interface DataplaneInput {
   readonly nodeIp: string | undefined;
   readonly masqueradeBit: number;
   readonly stateDirectory: string;
-  /** Called at the first connection through this process. */
-  readonly onTraffic?: () => void;
   readonly log: (level: 'debug' | 'info' | 'warn' | 'error', message: string, fields?: Readonly<Record<string, unknown>>) => void;
 }

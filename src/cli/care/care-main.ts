@@ -75,7 +75,7 @@ async function guard(kind: 'guard' | 'run-once' | 'clean', settings: CareSetting
   const stop = () => controller.abort();
   process.once('SIGTERM', stop).once('SIGINT', stop);
   try {
-    return await runCare(settings, { kind, version, signal: controller.signal, environment: process.env, setFlag: setFlagsFromString });
+    return await runCare(settings, { kind, version, signal: controller.signal, environment: process.env });
   } finally {
     process.off('SIGTERM', stop).off('SIGINT', stop);
   }

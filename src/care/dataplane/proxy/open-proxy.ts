@@ -32,7 +32,6 @@ export function openProxy(input: DataplaneInput, options: ProxyOptions = {}): Da
   let server: Server | undefined;
 
   const take = async (client: Socket): Promise<void> => {
-    if (turn === 0) input.onTraffic?.();
     const backends = inTurn(table, turn++);
     // 'close' follows every error.
     client.on('error', () => undefined);
