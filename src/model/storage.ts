@@ -19,6 +19,7 @@ const s3Options = new Map([
   ['endpoint', /^https?:\/\/[\w.:[\]-]+\/?$/],
   ['region', /^[\w-]+$/],
   ['provider', /^\w+$/],
+  ['profile', /^[\w .@-]+$/],
 ]);
 
 /** undefined: the text is not such an address. */
@@ -35,7 +36,20 @@ export function placeOf(text: string): Place | undefined {
   }
   const isValid = [...url.searchParams].every(([name, value]) => s3Options.get(name)?.test(value));
   if (url.protocol !== 's3:' || url.username !== '' || url.port !== '' || !isValid) return undefined;
-  return { kind: 's3', path: url.hostname + path, options: Object.fromEntries(url.searchParams) };
+  const [, bucket = url.hostname, region] = /^(.*?)\.?\bs3(?:[.-]([a-z]+(?:-[a-z]+)+-\d))?\.amazonaws\.com$/.exec(url.hostname) ?? [];
+  const options = { ...(region && { region }), ...Object.fromEntries(url.searchParams) };
+  return bucket + path === '' ? undefined : { kind: 's3', path: (bucket + path).replace(/^\//, ''), options };
+}
+
+/** The address that was meant by one for scp, with the server in place of the bucket, or without https://. Never has a password. */
+export function probablePlace(text: string): string | undefined {
+  const meant = text
+    .replace(/^([\w.-]+@[\w.-]+):(?:~\/|(?!\/))/, '$1:/~/')
+    .replace(/^([\w.-]+@[\w.-]+):/, 'sftp://$1')
+    .replace(/^s3:\/\/(?![^/]*amazonaws\.com\/)([\w-]+[.:][\w.:-]+\/[^?]+)$/, 'https://$1')
+    .replace(/^(https?:\/\/[\w.:-]+)\/([^?]+)$/, 's3://$2?endpoint=$1')
+    .replace(/([?&]endpoint=)(?!https?:)/, '$1https://');
+  return meant === text || placeOf(meant) === undefined ? undefined : meant;
 }
 
 export function withStoragePaths({ url, credentialsFile, sealFile }: StorageOptions, convert: (path: string) => string): StorageOptions {

@@ -2,7 +2,8 @@
 
 import { Failure } from '../../model/failure.ts';
 import { quote } from '../../model/quote.ts';
-import { placeOf, placeText } from '../../model/storage.ts';
+import { placeOf, placeText, probablePlace } from '../../model/storage.ts';
+import { s3Credentials } from './credentials.ts';
 import { secretText } from './keys.ts';
 
 export interface StorageAccess {
@@ -20,7 +21,8 @@ const remedy = 'name a file as in docs/time-machine.md, in spec.backup.copies.cr
 export async function storageAccess(url: string, file: string | undefined): Promise<StorageAccess> {
   const place = placeOf(url);
   // The text may contain a password.
-  if (place === undefined) throw new Failure('USAGE', 'the address of the storage is not valid', { remedy: `write ${placeText}` });
+  if (place === undefined)
+    throw new Failure('USAGE', 'the address of the storage is not valid', { remedy: `write ${probablePlace(url) ?? placeText}` });
   const { path } = place;
   if (place.kind === 'directory') return { url, path, settings: { type: 'local' }, trusted: '' };
   if (file === undefined)
@@ -29,27 +31,24 @@ export async function storageAccess(url: string, file: string | undefined): Prom
     });
   const text = (await secretText(file, 'the file of credentials', remedy)).replaceAll('\r', '');
   const lacks = (what: string) => new Failure('BACKUP_KEY', `${file} needs ${what}`, { remedy });
-  const value = (name: string): string | undefined => {
-    const found = [
-      ...text.matchAll(
-        new RegExp(`^\\s*(?:export +)?(?:aws_)?${name}[ \\t]*[=:][ \\t]*(["']?)(\\S.*?)\\1(?:[ \\t]+#[ \\t].*)?[ \\t]*$`, 'gim'),
-      ),
-    ];
-    if (found.length > 1) throw lacks(`one ${name}, and has ${found.length}`);
-    return found[0]?.[2];
-  };
   const blocks = (kind: string) => text.match(new RegExp(`-----BEGIN [A-Z ]*${kind}-----[^]*?${kind}-----`, 'g'))?.join('\n') ?? '';
   if (place.kind === 's3') {
-    const [id, secret] = [value('access_key_id'), value('secret_access_key')];
-    if (id === undefined || secret === undefined) throw lacks('the lines AWS_ACCESS_KEY_ID=… and AWS_SECRET_ACCESS_KEY=…');
-    const provider = place.options.endpoint === undefined ? 'AWS' : 'Other';
+    const { profile, ...options } = place.options;
+    const given = { ...s3Credentials(text, profile, lacks), ...options };
+    const meant = probablePlace(url);
+    // The name of a bucket may have dots, but the keys of AWS begin alike.
+    if (meant !== undefined && given.endpoint === undefined && !given.access_key_id?.startsWith('AKIA'))
+      throw new Failure('USAGE', `${url} names a bucket at AWS, and ${file} has no key of AWS`, { remedy: `write ${meant}` });
+    const provider = providerOf(given.endpoint);
     // The server checks each upload against its signature or its length, and the reader against its MAC.
     const quick = { no_check_bucket: 'true', no_head: 'true', upload_concurrency: '1' };
-    const settings = { type: 's3', provider, ...place.options, ...quick, access_key_id: id, secret_access_key: secret };
+    const settings = { type: 's3', provider, ...options, ...quick, ...given };
     return { url, path, settings, trusted: blocks('CERTIFICATE') };
   }
   const { host, port, user } = place;
-  const [key, pass] = [blocks('PRIVATE KEY'), value('password')];
+  const passwords = [...text.matchAll(/^\s*(?:export +)?password[ \t]*[=:][ \t]*(["']?)(\S.*?)\1(?:[ \t]+#[ \t].*)?[ \t]*$/gim)];
+  if (passwords.length > 1) throw lacks(`one password, and has ${passwords.length}`);
+  const [key, pass] = [blocks('PRIVATE KEY'), passwords[0]?.[2]];
   if (key === '' && pass === undefined) throw lacks('a private key without a passphrase, or a line password=…');
   const trusted = text.match(/^[^#\s]\S* (ssh|ecdsa)-\S+ AAAA\S+/gm)?.join('\n');
   if (trusted === undefined) throw lacks(`the host keys of the server: ssh-keyscan -p ${port} ${host} >> ${quote([file])}`);
@@ -60,4 +59,12 @@ export async function storageAccess(url: string, file: string | undefined): Prom
     settings: { type: 'sftp', host, port, user, shell_type: 'none', disable_hashcheck: 'true', set_modtime: 'false', ...login },
     trusted,
   };
+}
+
+/** Alibaba and Tencent refuse a bucket's name in the path, where rclone puts it for other servers. */
+function providerOf(endpoint: string | undefined): string {
+  if (endpoint === undefined) return 'AWS';
+  const host = URL.parse(endpoint)?.hostname ?? '';
+  if (host.endsWith('.aliyuncs.com')) return 'Alibaba';
+  return host.endsWith('.myqcloud.com') ? 'TencentCOS' : 'Other';
 }
