@@ -30,14 +30,17 @@ export function hasAddon({ addons = [] }: { readonly addons?: readonly Addon[] }
   return addons.some((addon) => addon.name === name && kindOf(addon) === 'named');
 }
 
-/** Returns the entry with each path on the operator's computer converted. */
+/** Returns the entry with each path on the operator's computer converted. An oci:// address is none, but a repository and a name. */
 export function withPaths(addon: Addon, convert: (path: string) => string): Addon {
   const { manifests, chart, repository, valuesFiles } = addon;
+  const [, registry, name] = /^(oci:\/\/.+)\/([^/]+)\/?$/.exec(chart ?? '') ?? [];
   return {
     ...addon,
     ...(manifests && { manifests: manifests.map((path) => convert(path)) }),
     ...(valuesFiles && { valuesFiles: valuesFiles.map((path) => convert(path)) }),
-    ...(chart !== undefined && repository === undefined && { chart: convert(chart) }),
+    ...(chart !== undefined &&
+      repository === undefined &&
+      (registry === undefined ? { chart: convert(chart) } : { chart: name, repository: registry })),
   };
 }
 

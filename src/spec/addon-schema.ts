@@ -16,7 +16,7 @@ const entry = z.strictObject(
     manifests: paths().describe('Files of YAML or JSON, or directories with them, relative to this file.'),
     chart: text('a path or the name of a chart', /^[^-\p{Cc}]\P{Cc}*$/u)
       .optional()
-      .describe('A Helm chart: a directory or a .tgz file, relative to this file; or its name in the repository.'),
+      .describe('A Helm chart: a directory or a .tgz file, relative to this file; an oci:// address; or its name in the repository.'),
     repository: text('a URL without a password, with https://, http:// or oci://', /^(https?|oci):\/\/[^\s@]+$/)
       .optional()
       .describe('Repository of the chart, which this computer fetches once.'),

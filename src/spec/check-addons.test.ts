@@ -8,6 +8,8 @@ const withList = (list: string) => ({ spec: `controlPlaneEndpoint: {address: 192
 test.each([
   ['[metric-server]', 'did you mean metrics-server'],
   ['[local-path, {name: local-path}]', 'listed twice'],
+  ['[{name: metrics-server, timeoutSeconds: "600"}]', '600 without quotes'],
+  ['[{name: a, chart: "oci://example.org/charts/a"}]', 'needs version'],
   ['[metallb]', 'metallb needs addresses'],
   ['[{name: metallb, addresses: [192.0.2.20-192.0.2.100]}]', 'overlaps w1 (192.0.2.21), the endpoint'],
   ['[{name: metallb, addresses: [192.0.2.240/29, 192.0.2.247]}]', 'overlaps 192.0.2.240/29'],
@@ -78,3 +80,9 @@ test.each(['{webhok: "http://a/s3cret"}', '"http://a/s3cret"', '{slack: a/s3cret
     expect([result.kind === 'ok', JSON.stringify(result).includes('s3cret')]).toEqual([false, false]);
   },
 );
+
+test('a chart with an oci:// address is a name in that repository', () => {
+  expect(sampleResult(withList('[{name: a, chart: "oci://example.org:5000/charts/shop", version: 1.2.3}]'))).toMatchObject({
+    spec: { addons: [{ chart: 'shop', repository: 'oci://example.org:5000/charts' }] },
+  });
+});

@@ -56,8 +56,9 @@ function keyFindings(name: string, entry: Entry, path: Path): readonly Finding[]
   const allowed =
     kind === 'named' ? [...Object.keys(definition?.options ?? {}), ...(definition?.secret ? ['valuesFiles'] : [])] : ownKeys[kind];
   const isRemote = kind === 'chart' && ('repository' in entry || 'version' in entry);
+  const isOci = String(entry.chart).startsWith('oci://') && !String(entry.chart).includes('@') && !('repository' in entry);
   const what = kind === 'named' ? name : `an add-on with ${kind}`;
-  const urls = ['chart', 'manifests'].filter((key) => [entry[key]].flat().some((value) => /^\w+:\/\//.test(String(value))));
+  const urls = ['chart', 'manifests'].filter((key) => !isOci && [entry[key]].flat().some((value) => /^\w+:\/\//.test(String(value))));
   return [
     ...Object.keys(entry)
       .filter((key) => specialKeys.has(key) && !allowed.includes(key))
@@ -67,7 +68,7 @@ function keyFindings(name: string, entry: Entry, path: Path): readonly Finding[]
           at: 'key',
         }),
       ),
-    ...(definition?.required ?? (isRemote ? ['repository', 'version'] : []))
+    ...(definition?.required ?? (isOci ? ['version'] : isRemote ? ['repository', 'version'] : []))
       .filter((key) => !(key in entry))
       .map((key) => finding(path, `${name} needs ${key}; see trivet explain spec.addons.${key}`)),
     ...urls.map((key) =>

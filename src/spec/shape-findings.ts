@@ -1,6 +1,7 @@
 /** Errors of zod → findings in the terms of the cluster file, with hints for common mistakes. */
 
 import type { z } from 'zod';
+import { placeText, probablePlace } from '../model/storage.ts';
 import { versionsOfMinor } from '../versions/versions.ts';
 import { didYouMean } from './did-you-mean.ts';
 import { describeValue, type Finding, type Path } from './finding.ts';
@@ -94,6 +95,8 @@ function probableValue(expected: string, value: unknown): string | undefined {
   }
   if (expected.startsWith('a port') || expected.startsWith('a VRRP'))
     return /^[1-9]\d{0,4}$/.test(value) ? `${value} without quotes` : undefined;
+  if (/^a number\b/.test(expected)) return /^\d{1,9}$/.test(value) ? `${value} without quotes` : undefined;
+  if (expected === placeText) return probablePlace(value);
   if (expected.startsWith('an absolute path')) return undefined;
   // Examples are no candidates.
   return didYouMean(
@@ -101,6 +104,6 @@ function probableValue(expected: string, value: unknown): string | undefined {
     expected
       .replace(/,? such as .*/, '')
       .match(/[\w./-]+/g)
-      ?.filter((word) => word.length > 3) ?? [],
+      ?.filter((word) => word.length > 3 && !/^\d+$/.test(word)) ?? [],
   );
 }

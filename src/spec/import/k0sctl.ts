@@ -246,6 +246,7 @@ const hints: Hints = {
   'k0s: network.nodeLocalLoadBalancing': "not needed: trivet's scheme local-care does this on every node",
   'k0s: network.controlPlaneLoadBalancing.keepalived': 'to balance over the control-plane nodes, set scheme: vip-on-masters/haproxy',
   'k0s: network.controlPlaneLoadBalancing': notNeeded,
+  'k0s: network.kubeProxy.disabled': 'trivet always installs kube-proxy: run your pod network without its replacement',
   'k0s: network.kubeProxy.healthzBindAddress': notNeeded,
   'k0s: network.kubeProxy.metricsBindAddress': notNeeded,
   'k0s: network.kubeProxy': 'add it to spec.kubernetes.kubeadm.kubeProxyConfiguration',

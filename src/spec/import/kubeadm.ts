@@ -266,7 +266,9 @@ const hints: Hints = {
   'ClusterConfiguration.apiServer.extraVolumes': mounts,
   'ClusterConfiguration.controllerManager.extraVolumes': mounts,
   'ClusterConfiguration.scheduler.extraVolumes': mounts,
-  'ClusterConfiguration.featureGates': notNeeded,
+  'ClusterConfiguration.featureGates.PublicKeysECDSA':
+    'left out: its successor is encryptionAlgorithm in spec.kubernetes.kubeadm.clusterConfiguration',
+  'ClusterConfiguration.featureGates': `left out: check that this version of kubeadm has the gate; then ${raw}`,
   ClusterConfiguration: raw,
   'InitConfiguration.nodeRegistration.criSocket': notNeeded,
   'InitConfiguration.nodeRegistration.imagePullPolicy': notNeeded,

@@ -168,7 +168,7 @@ function networkNotes(variables: Variables): readonly Note[] {
 
 /** trivet's own pod network replaces the plugin, unless the user provides its manifests. */
 export function podNetworkNote(setting: string, plugin: string): Note {
-  const text = `trivet brings its own pod network, for hosts on one network. To use ${plugin}, name a file with its manifests in spec.network.cni.manifest`;
+  const text = `trivet brings its own pod network. To use ${plugin}, add its chart or manifests to spec.addons, and set spec.network to cni: {addon: NAME}`;
   return { settings: [`${setting} ${plugin}`], text };
 }
 
