@@ -2,7 +2,7 @@
 
 import { isMap, LineCounter, parseAllDocuments } from 'yaml';
 import * as z from 'zod';
-import { fullImageName } from '../model/addon.ts';
+import { fullImageName, imagePattern } from '../model/addon.ts';
 import { Failure, messageOf } from '../model/failure.ts';
 import { fieldsOf, listOf, recordsOf } from '../model/json.ts';
 import { asKubectlReads } from '../model/yaml-style.ts';
@@ -106,7 +106,7 @@ export interface UsedImage {
 
 /** Of all containers at any depth, so also in pod templates of custom resources. */
 export function imagesIn(value: unknown): readonly UsedImage[] {
-  if (fieldsOf(fieldsOf(value).nodeSelector)['kubernetes.io/os'] === 'windows') return [];
+  if (isForWindows(value)) return [];
   return Object.entries(fieldsOf(value)).flatMap(([key, inner]) => {
     if (key !== 'containers' && key !== 'initContainers') return imagesIn(inner);
     return recordsOf(inner).flatMap(({ image, imagePullPolicy: policy }) => {
@@ -116,6 +116,26 @@ export function imagesIn(value: unknown): readonly UsedImage[] {
       return [{ image: full, always: policy ? policy === 'Always' : full.endsWith(':latest') }];
     });
   });
+}
+
+/** What looks like an image outside containers: operators get theirs from arguments, variables, ConfigMaps and custom resources. */
+export function mentionedImages(value: unknown, key = ''): readonly string[] {
+  if (typeof value === 'string') {
+    const words = value.split(/[\s"'=,]+/).filter((word) => word.length < 400 && imagePattern.test(word) && /[^/]:[^/]+$/.test(word));
+    // Without a registry, only its place tells an image from a host and its port.
+    const isNamed = /image(name)?$/i.test(key) || /^-[\w-]*image=/i.test(value);
+    return words.filter((word) => isNamed || /^[\w-]+\.[\w.:-]+\//.test(word)).map(fullImageName);
+  }
+  if (Array.isArray(value)) return value.flatMap((item, index) => mentionedImages(item, String(value[index - 1])));
+  const fields = fieldsOf(value);
+  if (fields.kind === 'Secret' || fields.kind === 'CustomResourceDefinition' || isForWindows(value)) return [];
+  return Object.entries(fields).flatMap(([field, inner]) =>
+    field === 'metadata' ? [] : mentionedImages(inner, field === 'value' ? String(fields.name) : field),
+  );
+}
+
+function isForWindows(pod: unknown): boolean {
+  return fieldsOf(fieldsOf(pod).nodeSelector)['kubernetes.io/os'] === 'windows';
 }
 
 export function readObjects(text: string, source: string, namespace: string): readonly KubeObject[] {

@@ -11,7 +11,16 @@ import { readFiles, readValues, textOf } from './addon-files.ts';
 import { type FindHelm, localChart, packedChart, runHelm } from './helm.ts';
 import type { NamedAddon } from './named-addon.ts';
 import { definitionOf } from './named-addons.ts';
-import { definedApis, imagesIn, type KubeObject, objectsIn, readDocuments, readObjects, type UsedImage } from './objects.ts';
+import {
+  definedApis,
+  imagesIn,
+  type KubeObject,
+  mentionedImages,
+  objectsIn,
+  readDocuments,
+  readObjects,
+  type UsedImage,
+} from './objects.ts';
 
 export interface OpenAddon {
   readonly namespace: string;
@@ -44,6 +53,15 @@ export async function openAddon(addon: Addon, helm: FindHelm): Promise<OpenAddon
     digest: hash('sha256', JSON.stringify([namespace, inputs, further])).slice(0, 16),
     render: (version, apis) => render(version, apis).then((rendered) => ({ ...rendered, images: [...rendered.images, ...further] })),
   };
+}
+
+/** A warning about the images that the objects mention, and that neither a container nor `images` names. */
+export function unlistedImages(addon: Addon, { objects, images }: Pick<Rendered, 'objects' | 'images'>): readonly string[] {
+  const unlisted = [...new Set(mentionedImages(objects))].filter((name) => !images.some(({ image }) => image === name));
+  if (unlisted.length === 0 || definitionOf(addon) !== undefined) return [];
+  return [
+    `it may start further images. If the nodes cannot pull them, add to its entry: images: ${JSON.stringify([...(addon.images ?? []), ...unlisted])}`,
+  ];
 }
 
 async function named(addon: Addon, { name, namespace, images, options = {}, secret = [], parameters }: NamedAddon): Promise<Source> {

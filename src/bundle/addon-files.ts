@@ -3,7 +3,7 @@
 import { existsSync } from 'node:fs';
 import { runnable } from '../addons/helm.ts';
 import { definitionOf } from '../addons/named-addons.ts';
-import { openAddon } from '../addons/open-addon.ts';
+import { openAddon, unlistedImages } from '../addons/open-addon.ts';
 import { type Addon, fullImageName, imagePattern } from '../model/addon.ts';
 import { type BundleFile, isHelm } from '../model/bundle.ts';
 import { Failure } from '../model/failure.ts';
@@ -59,6 +59,7 @@ export async function withAddonFiles(
   for (const addon of contents.addons) {
     const { render } = await openAddon(addon, () => runnable(helm?.source ?? ''));
     const rendered = await render(kubernetesVersion, apis);
+    for (const text of unlistedImages(addon, rendered)) context.emit({ kind: 'warning', message: `${addon.name}: ${text}` });
     apis.push(...rendered.apis);
     wanted.push(...rendered.images.map(({ image }) => image));
   }

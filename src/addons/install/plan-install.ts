@@ -13,7 +13,7 @@ import { findHelm } from '../helm.ts';
 import { type AddonInput, addonProblem } from '../named-addon.ts';
 import { definitionOf } from '../named-addons.ts';
 import { isSame, type KubeObject, ownerKey, referenceTo, titleOf } from '../objects.ts';
-import { openAddon } from '../open-addon.ts';
+import { openAddon, unlistedImages } from '../open-addon.ts';
 import type { AddonRecord } from '../records.ts';
 import { heldData, isKeptByHelm, listed } from './held-data.ts';
 import { bundledImages, imageProblems } from './image-problems.ts';
@@ -100,6 +100,7 @@ async function addTo(plan: InstallPlan, input: PlanningInput, { addon, former, i
   const found = await Promise.all([
     ownerProblems(input, record, [...live, ...dropped.filter((object) => !isKeptByHelm(object))]),
     imageProblems(input, addon, images),
+    unlistedImages(addon, { objects, images }).map((message) => addonProblem('warning', name, message, '')),
     kind === 'chart'
       ? []
       : refusals(
