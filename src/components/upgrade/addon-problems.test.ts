@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { bind, clusterFile, specOf } from '../../../test/fake-host/rehearsal.ts';
 import type { JsonObject } from '../../model/cluster.ts';
 import type { ReadFact } from '../../model/fact.ts';
-import { addonProblems } from './addon-problems.ts';
+import { kubeadmAddonProblems } from './addon-problems.ts';
 
 const cluster = bind(specOf(clusterFile({ masters: 1, workers: 0 })), undefined);
 const digest = `@sha256:${'0'.repeat(64)}`;
@@ -16,10 +16,10 @@ test.each<[string, string, JsonObject, RegExp]>([
   ['coredns', 'registry.k8s.io/coredns/coredns:v1.12.1', {}, /^$/],
   ['coredns', 'coredns/coredns:1.11.1', {}, /^warning deployment\/coredns .*set image/],
   ['coredns', 'registry.k8s.io/coredns/coredns:v1.12.1', { paused: true }, /^error .*rollout resume/],
-])('addonProblems: %s with %s, %j', async (name, image, more, expected) => {
+])('kubeadmAddonProblems: %s with %s, %j', async (name, image, more, expected) => {
   const items = [{ metadata: { name }, spec: { ...more, template: { spec: { containers: [{ name, image }] } } } }];
   const stdout = JSON.stringify({ kind: name === 'coredns' ? 'DeploymentList' : 'DaemonSetList', items });
   const read: ReadFact = async (_, { parse }) => parse({ code: 0, stdout, stderr: '' });
-  const problems = await addonProblems(cluster, 'v1.35.2', cluster.hosts[0] ?? expect.unreachable(), read);
+  const problems = await kubeadmAddonProblems(cluster, 'v1.35.2', read);
   expect(problems.map(({ severity, message, remedy }) => `${severity} ${message} ${remedy}`).join()).toMatch(expected);
 });

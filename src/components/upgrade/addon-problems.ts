@@ -1,15 +1,16 @@
 /** What an upgrade cannot do for kube-proxy and CoreDNS, found before it changes anything. */
 
 import type { Problem } from '../../model/check.ts';
-import type { Cluster } from '../../model/cluster.ts';
+import { type Cluster, masters, reachableHosts } from '../../model/cluster.ts';
 import type { ReadFact } from '../../model/fact.ts';
-import type { Host } from '../../model/host.ts';
 import { minorOf, versionsOfMinor } from '../../versions/versions.ts';
 import { addonWorkloads } from '../kubeadm-addons/addon-workloads.ts';
 import { addonImage } from './upgrade-addons.ts';
 
 /** `goal`: the last version of the upgrade. An image of the user stays: a warning, or an error if kube-proxy would be too old. */
-export async function addonProblems(cluster: Cluster, goal: string, master: Host, read: ReadFact): Promise<readonly Problem[]> {
+export async function kubeadmAddonProblems(cluster: Cluster, goal: string, read: ReadFact): Promise<readonly Problem[]> {
+  const [master] = reachableHosts(cluster, masters(cluster));
+  if (master === undefined) return [];
   const { kubeProxy, dnsDeployment, dnsDaemonSet } = await read(master, addonWorkloads);
   const coredns = versionsOfMinor(goal)?.coredns;
   const addons = [

@@ -57,7 +57,7 @@ export function addonImage({ kubernetes: { kubeadm } }: Cluster, target: string,
   return { name, image, repository, version, isOwn: isOwn && dns.imageTag === undefined };
 }
 
-/** None if users have replaced the addon, its image, or have a newer one. addonProblems reports that. */
+/** None if users have replaced the addon, its image, or have a newer one. kubeadmAddonProblems reports that. */
 function rollSteps(
   { cluster, host }: PlanInput,
   id: string,

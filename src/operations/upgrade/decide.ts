@@ -1,5 +1,6 @@
 /** Decides the next run of `trivet upgrade`: to the next version on the way, or back to the former one. */
 
+import { kubeadmAddonProblems } from '../../components/upgrade/addon-problems.ts';
 import { runOperation } from '../../engine/run-operation.ts';
 import type { Bundle } from '../../model/bundle.ts';
 import type { Cluster, ClusterSpec } from '../../model/cluster.ts';
@@ -67,6 +68,7 @@ export const decideUpgrade = guarded(async (site, request: UpgradeRequest, read)
   if (!continues) {
     const problems = [
       ...(await upgradeProblems({ cluster, bundles, allowRemovedApis }, read)),
+      ...(await kubeadmAddonProblems(cluster, path.at(-1) ?? next, read)),
       ...(await addonProblems(cluster, bundles.at(-1), read)),
     ];
     warn(site.emit, problems);
