@@ -1,6 +1,6 @@
 #!/bin/sh
 # maintenance.sh VERB [ARGUMENT...]: takes this host out of service, and back. Each verb is a function below, and may be repeated.
-# uses: apiserver-ready.sh static-pod.sh upgrade/restarts.sh users-environment.sh
+# uses: apiserver-ready.sh nft-key.sh static-pod.sh upgrade/restarts.sh users-environment.sh
 set -u
 : "${record:?}" "${address:?of this host}" "${services?units that it runs for the cluster}" "${holds:?paths of drop-ins}"
 : "${apiserver?shared, only, or empty}" "${member?address of its etcd member, or empty}" "${run?identifies a reboot}"
@@ -20,7 +20,7 @@ has_stopped() { [ -z "$(processes "$@")" ]; }
 # Debian and Ubuntu say so in a file, the families of Red Hat and SUSE by a program. Any host may have got a kernel since it booted.
 required() {
   [ ! -e /run/reboot-required ] && [ ! -e /run/reboot-needed ] || return 0
-  if command -v needs-restarting > /dev/null; then needs-restarting -r 2>&1 | grep -q 'Reboot is required' && return; fi
+  { needs-restarting -r || dnf --cacheonly --disablerepo='*' needs-restarting -r; } 2>&1 | grep -q 'Reboot is required' && return
   find /boot -maxdepth 1 -name 'vmlinu[xz]-*' -newerct "@$(sed -n 's/^btime //p' "$proc/stat")" 2> /dev/null | grep -q .
 }
 
@@ -44,7 +44,7 @@ pass_vip() {
   if [ -n "$(ip -o address show to "$vip")" ]; then
     nft -f - << END && sleep 0.7
 table ip trivet-hand-over {
-  set held { type ipv4_addr; flags timeout; elements = { $vip timeout 4s }; }
+  set held { $(nft_key 'ip daddr' ipv4_addr); flags timeout; elements = { $vip timeout 4s }; }
   chain input { type filter hook input priority -10; ip daddr @held tcp flags & (syn | ack) == syn drop; }
 }
 END
