@@ -70,10 +70,11 @@ export async function init(addresses: readonly string[], { output: named, full =
   printIfRedirected(output);
 }
 
-/** `> other.yaml` names the file itself. Beside a cluster.yaml, `-f FILE` and a pipe only want the text. */
+/** `-f FILE > other.yaml` makes a copy. Beside a cluster.yaml, `-f FILE`, `> FILE` and a pipe only want the text. */
 function onlyPrints(file: string | undefined): boolean {
   const redirected = ownRedirection();
-  if (redirected?.to === 'file' && /\.ya?ml$/.test(redirected.path ?? '.yaml') && !isStandardOutput(usual)) return true;
+  if (file !== undefined && redirected?.to === 'file' && /\.ya?ml$/.test(redirected.path ?? '.yaml') && !isStandardOutput(usual))
+    return true;
   const wantsText = file !== undefined || redirected?.to === 'file' || redirected?.byShell === true;
   return wantsText && (statSync(usual, { throwIfNoEntry: false })?.size ?? 0) > 0;
 }

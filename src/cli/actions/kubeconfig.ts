@@ -1,7 +1,7 @@
 /** Implements trivet kubeconfig: gives kubectl on this computer access to the cluster. */
 
 import { stringify } from 'yaml';
-import { Failure } from '../../model/failure.ts';
+import { Failure, messageOf } from '../../model/failure.ts';
 import { yamlStyle } from '../../model/yaml-style.ts';
 import type { ClusterOptions } from '../cluster-options.ts';
 import { findControlPlaneNode } from '../find-control-plane-node.ts';
@@ -37,28 +37,41 @@ export async function kubeconfig(options: KubeconfigOptions): Promise<void> {
     const wanted = options.context ?? cluster.name;
     const redirected = options.output === undefined ? ownRedirection() : undefined;
     if (options.output === '-' || redirected !== undefined) process.stdout.write(stringify(make(wanted), yamlStyle));
-    // A program that collects the output may still expect kubectl to work.
-    if (options.output === '-' || redirected?.to === 'file' || redirected?.byShell) return;
-    const path = options.output ?? kubeconfigPath(process.env);
-    const read = options.output === undefined ? kubeconfigPaths(process.env) : [];
-    const others = await Promise.all(read.filter((other) => other !== path).map(readKubeconfigFile));
-    let done = '';
-    await changeKubeconfig(path, (text) => {
-      const name = freeContextName(text, wanted, make, others);
-      if (options.context !== undefined && name !== wanted) {
-        throw new Failure('KUBECONFIG', `${path} uses the name ${wanted} for another cluster`, {
-          remedy: `choose another one: trivet kubeconfig --context ${name}`,
-        });
-      }
-      const own = make(name);
-      const current = own['current-context'];
-      const verb = kubeconfigContents([text]).contexts.some((context) => context.name === current) ? 'updated' : 'added';
-      const why = name === wanted ? '' : `; the name ${wanted} belongs to another cluster`;
-      done = `${verb} the context ${current} and made it the current one${why}`;
-      return mergeKubeconfig(text, own);
+    if (options.output === '-') return;
+    if (redirected !== undefined) process.stderr.write("warning: the output has the administrator's key\n");
+    // A script that keeps the output may still expect kubectl to work, but need not be able to change its file.
+    await merge(options, wanted, make, nextSteps(access, cluster.lab)).catch((error: unknown) => {
+      if (redirected?.to !== 'file' && !redirected?.byShell) throw error;
+      process.stderr.write(`warning: ${messageOf(error)}\n`);
     });
-    process.stderr.write(fitTerminal(`${path}: ${done}\n${nextSteps(access, cluster.lab)}`, process.stderr));
   });
+}
+
+async function merge(
+  options: KubeconfigOptions,
+  wanted: string,
+  make: (context: string) => ReturnType<typeof adminKubeconfig>,
+  next: string,
+): Promise<void> {
+  const path = options.output ?? kubeconfigPath(process.env);
+  const read = options.output === undefined ? kubeconfigPaths(process.env) : [];
+  const others = await Promise.all(read.filter((other) => other !== path).map(readKubeconfigFile));
+  let done = '';
+  await changeKubeconfig(path, (text) => {
+    const name = freeContextName(text, wanted, make, others);
+    if (options.context !== undefined && name !== wanted) {
+      throw new Failure('KUBECONFIG', `${path} uses the name ${wanted} for another cluster`, {
+        remedy: `choose another one: trivet kubeconfig --context ${name}`,
+      });
+    }
+    const own = make(name);
+    const current = own['current-context'];
+    const verb = kubeconfigContents([text]).contexts.some((context) => context.name === current) ? 'updated' : 'added';
+    const why = name === wanted ? '' : `; the name ${wanted} belongs to another cluster`;
+    done = `${verb} the context ${current} and made it the current one${why}`;
+    return mergeKubeconfig(text, own);
+  });
+  process.stderr.write(fitTerminal(`${path}: ${done}\n${next}`, process.stderr));
 }
 
 /** Where each context uses one control-plane node, kubectl cannot move to another by itself. */

@@ -33,9 +33,9 @@ export async function expectOldScriptsToWork(lab: string): Promise<void> {
   const script = (text: string) => runLocal(enterLab(lab, ['sh', '-ec', text]), { cwd, env });
   try {
     const printed = await script('"$T" kubeconfig -f "$FILE" > admin.conf; "$T" kubeconfig -f "$FILE" | cmp - admin.conf');
-    expect([printed.code, existsSync(env.KUBECONFIG)], printed.stderr).toEqual([0, false]);
+    expect([printed.code, existsSync(env.KUBECONFIG)], printed.stderr).toEqual([0, true]);
     expect(await readFile(join(cwd, 'admin.conf'), 'utf8')).toContain('server: https://192.0.2.100:6443');
-    expect(await script('"$T" kubeconfig -f "$FILE"; test -s own')).toMatchObject({ code: 0, stdout: '' });
+    expect(await script('rm own; "$T" kubeconfig -f "$FILE"; test -s own')).toMatchObject({ code: 0, stdout: '' });
 
     // By their order, the first address would be m1.
     const flags = `--master 192.0.2.13,192.0.2.12,192.0.2.11 --vip 192.0.2.100 --name ${lab} --pk "$KEY"`;
