@@ -73,7 +73,8 @@ function drain(cluster: FakeCluster, script: string, verb: string, [version]: re
   const name = parameter(script, 'node');
   const leaves = parameter(script, 'mark') === 'leaving';
   const { spec, status } = nodeOf(cluster, name);
-  const isBack = status?.nodeInfo?.kubeletVersion === version && readyNodes(cluster).includes(name);
+  const isMaintenance = parameter(script, 'mark') === 'maintenance';
+  const isBack = (isMaintenance || status?.nodeInfo?.kubeletVersion === version) && readyNodes(cluster).includes(name);
   if (verb === 'cordon' && spec?.unschedulable !== true) {
     cluster.drained.delete(name);
     if (leaves) cluster.nodes.get(name)?.taints.push(unschedulable);
@@ -89,6 +90,7 @@ function drain(cluster: FakeCluster, script: string, verb: string, [version]: re
     cluster.cordoned.delete(name);
     cluster.drained.delete(name);
   }
+  if (verb === 'returned') return { code: isBack ? 0 : 1 };
   if (verb.startsWith('cordon')) return { code: nodeOf(cluster, name).spec?.unschedulable ? 0 : 1 };
   if (verb.startsWith('evict')) return { code: cluster.drained.has(name) ? 0 : 1 };
   return { code: isBack && cluster.cordoned.get(name) !== true ? 0 : 1 };
