@@ -20,6 +20,7 @@ import { compiledFiles } from './compiled-files.ts';
 import { type DebFile, debFile, debianPackages, neededAmong } from './debian-packages.ts';
 import { hostTools } from './host-tools.ts';
 import { officialFiles } from './official/official-files.ts';
+import { sideBySide } from './official/side-by-side.ts';
 import type { Sources } from './official/sources.ts';
 import { openContents, type VerifiedDirectory } from './open-bundle.ts';
 import { rcloneFile } from './rclone.ts';
@@ -51,6 +52,8 @@ export interface CreateOptions extends OriginChoice {
   /** Absent: nothing for add-ons. */
   readonly contents?: AddonContents;
   readonly base?: Base;
+  /** The programs and images of the only version, from neither its release nor its source. */
+  readonly supply?: (context: BuildContext) => Promise<readonly SourceFile[]>;
   readonly emit: Emit;
   readonly signal?: AbortSignal;
 }
@@ -99,18 +102,26 @@ async function clusterFiles(
   const { releases = [defaultRelease], refresh = '' } = options;
   const architecture = hostArchitecture();
   const contents = { architecture, containerd: options.containerd, refresh };
-  const supplies = [];
-  for (const one of versions) {
-    const supply = await (sources === undefined ? compiledFiles(context, one, contents) : officialFiles(context, sources, one, contents));
-    supplies.push({ versions: one, supply });
-  }
-  const packages = new Map<string, Part>();
-  for (const release of releases) packages.set(release, await debianPackages(context, release, architecture, refresh));
-  const packaged: SourceFile[] = [...(await hostTools(context, architecture, refresh)), await rcloneFile(context, architecture, refresh)];
-  for (const [release, part] of packages) packaged.push(...(await packageFiles(context, release, part)));
+  const programs = async (own: BuildContext): Promise<readonly (readonly SourceFile[])[]> => {
+    if (options.supply !== undefined) return [await options.supply(own)];
+    // First, to name a missing tool before anything is compiled.
+    const supplies = [];
+    for (const one of versions)
+      supplies.push(await (sources === undefined ? compiledFiles(own, one, contents) : officialFiles(own, sources, one, contents)));
+    const found = [];
+    for (const supply of supplies) found.push(await supply());
+    return found;
+  };
+  const debian = async (own: BuildContext): Promise<readonly SourceFile[]> => {
+    const found: SourceFile[] = [];
+    for (const release of releases)
+      found.push(...(await packageFiles(own, release, await debianPackages(own, release, architecture, refresh))));
+    return [...(await hostTools(own, architecture, refresh)), await rcloneFile(own, architecture, refresh), ...found];
+  };
+  const [supplied, packaged] = await sideBySide(context, 2, (run) => Promise.all([run(programs), run(debian)]));
   const parts: VersionFiles[] = [];
-  for (const { versions: one, supply } of supplies) {
-    const files = [...(await supply()), ...packaged];
+  for (const [index, one] of versions.entries()) {
+    const files = [...(supplied[index] ?? []), ...packaged];
     const manifest: BundleManifest = {
       formatVersion: 1,
       kubernetesVersion: one.kubernetes,
