@@ -2,16 +2,13 @@
 import { availableParallelism } from 'node:os';
 import { defineConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
-import { matrixFiles } from './test/matrix/matrix-files.ts';
+import { storedSeconds } from './launcher/test-times.ts';
 
-/** Short files with long tests. Started last, one of them would keep a single core busy while the others have ended. */
-const slow = /\/(old-receipts|reset|planned-examples|renew-certificates|api-gate|vip-watch|kernel-state|local-care|idle-up)\.test\.ts$/;
-
-/** vitest starts with the slowest files of the last run. Without one, as in a new checkout, it knows only their sizes. */
+/** Started last, a slow file would keep a single core busy while the others have ended. In a new checkout, vitest knows only their sizes. */
 class SlowestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     const sorted = await super.sort(files);
-    return sorted.toSorted((one, other) => Number(slow.test(other.moduleId)) - Number(slow.test(one.moduleId)));
+    return sorted.toSorted((one, other) => storedSeconds(other.moduleId) - storedSeconds(one.moduleId));
   }
 }
 
@@ -57,8 +54,7 @@ export default defineConfig({
       {
         test: {
           name: 'matrix',
-          include: matrixFiles,
-          env: { TRIVET_FULL: '1' },
+          include: ['test/matrix/**/*.test.ts'],
           setupFiles: ['test/matrix/store-result.ts'],
           environment: 'node',
           fileParallelism: false,

@@ -1,7 +1,48 @@
-/** `npm run check`: all checks and tests that need no lab. */
+/** `npm run check`: the checks and tests that need no lab. If a few files have changed since it passed, only those nearest to them. */
 
+import { mkdirSync, readFileSync, statSync, utimesSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { parseArgs } from 'node:util';
+import { packageRoot } from '../src/local/package-root.ts';
+import { runLocal } from '../src/local/run-local.ts';
 import { runChecks } from './checks.ts';
+import { nearestTests } from './nearest-tests.ts';
+import { countText } from './test-count.ts';
+import { storedSeconds } from './test-times.ts';
 
-const count = await runChecks({ thorough: false });
-console.log(`${count.passed} passed, ${count.failed} failed`);
+const mostChanged = 20;
+
+const { values } = parseArgs({ options: { all: { type: 'boolean' }, 'store-times': { type: 'boolean', default: false } } });
+const root = packageRoot();
+const stamp = join(root, 'node_modules/.cache/checked');
+const started = new Date();
+const stateOf = (path: string) => statSync(path, { throwIfNoEntry: false });
+
+const listed = await runLocal(['git', 'ls-files', '-z', '--cached', '--others', '--exclude-standard'], { cwd: root }).catch(
+  () => undefined,
+);
+const files = (listed?.stdout ?? '').split('\0').filter((path) => stateOf(join(root, path))?.isFile());
+const passedMs = stateOf(stamp)?.mtimeMs ?? 0;
+const changed = files.filter((path) => (stateOf(join(root, path))?.ctimeMs ?? 0) >= passedMs);
+// The files at the top configure the checks.
+const isWhole =
+  values.all ||
+  values['store-times'] ||
+  changed.length === 0 ||
+  changed.length > mostChanged ||
+  changed.some((path) => /^[^/]*\.(json|ts|mjs)$/.test(path));
+const texts = new Map(files.filter((path) => /\.(ts|sh)$/.test(path)).map((path) => [path, readFileSync(join(root, path), 'utf8')]));
+const nearest = isWhole ? undefined : nearestTests(changed, texts, storedSeconds);
+
+const count = await runChecks({ thorough: false, storesTimes: values['store-times'], only: nearest && { changed, tests: nearest.chosen } });
+if (count.failed === 0) {
+  mkdirSync(dirname(stamp), { recursive: true });
+  writeFileSync(stamp, '');
+  utimesSync(stamp, started, started);
+}
+if (nearest !== undefined)
+  console.log(
+    `Only for ${changed.join(', ')}. Left out: dead code, and ${nearest.left} test files that depend on it. All: npm run check -- --all`,
+  );
+console.log(countText(count));
 process.exitCode = count.failed === 0 ? 0 : 1;

@@ -9,31 +9,59 @@ import { packageRoot } from '../src/local/package-root.ts';
 import { runLocal } from '../src/local/run-local.ts';
 import { uncheckedPrograms } from './shell-programs.ts';
 import { countTests, type TestCount } from './test-count.ts';
+import { storeSeconds } from './test-times.ts';
 
-/** Runs all checks, even after a failure. Counts tests, and failed checks. `thorough`: all cases of every test, not a sample. */
-export async function runChecks({ thorough }: { readonly thorough: boolean }): Promise<TestCount> {
+export interface CheckOptions {
+  /** All cases of every test, not a sample. */
+  readonly thorough: boolean;
+  readonly storesTimes?: boolean;
+  /** For a quick check: the files to lint, and the tests to run. */
+  readonly only?: { readonly changed: readonly string[]; readonly tests: readonly string[] } | undefined;
+}
+
+/** Runs all checks, even after a failure. Counts tests, and failed checks. */
+export async function runChecks({ thorough, storesTimes, only }: CheckOptions): Promise<TestCount> {
   const root = packageRoot();
   const logs = join(stateDirectory(), 'logs');
   mkdirSync(logs, { recursive: true });
   const report = join(logs, `unit-tests-${process.pid}.json`);
   const bin = (name: string) => join(root, 'node_modules', '.bin', name);
+  const knip = [bin('knip'), '--no-progress', '--cache'];
+  const deadCode = [
+    { name: 'dead code', usualSeconds: 22, argv: knip },
+    { name: 'code that only tests use', usualSeconds: 22, argv: [...knip, '--production', '--include', 'files,exports'] },
+  ];
   const quick = [
     { name: 'types', usualSeconds: 20, argv: [bin('tsc')] },
     { name: 'types of the web page', usualSeconds: 6, argv: [bin('tsc'), '-p', 'src/web/page'] },
-    { name: 'lint, format, import rules', usualSeconds: 60, argv: [bin('biome'), 'check', '--error-on-warnings', '.'] },
+    {
+      name: 'lint, format, import rules',
+      usualSeconds: 60,
+      argv: [bin('biome'), 'check', '--error-on-warnings', '--no-errors-on-unmatched', ...(only?.changed ?? ['.'])],
+    },
     ...shellChecks(root),
-    { name: 'dead code', usualSeconds: 22, argv: [bin('knip'), '--no-progress', '--cache'] },
+    ...(only === undefined ? deadCode : []),
   ];
   const tests = {
     name: 'unit tests',
     usualSeconds: 60,
-    argv: [bin('vitest'), 'run', '--project', 'unit', '--reporter=dot', '--reporter=json', `--outputFile.json=${report}`],
+    argv: [
+      bin('vitest'),
+      'run',
+      '--project',
+      'unit',
+      '--reporter=dot',
+      '--reporter=json',
+      `--outputFile.json=${report}`,
+      ...(only?.tests ?? []),
+    ],
     report,
+    whenOk: () => storesTimes && storeSeconds(report),
     env: thorough ? { TRIVET_THOROUGH: '1' } : {},
   };
   // The others get the time that the tests leave, because some tests measure time.
   const others = quick.map(({ argv, ...check }) => runCheck({ ...check, argv: ['nice', '-n', '19', ...argv] }, root));
-  const counts = await Promise.all([runCheck(tests, root), ...others]);
+  const counts = await Promise.all([...(only?.tests.length === 0 ? [] : [runCheck(tests, root)]), ...others]);
   const sum = (what: keyof TestCount) => counts.reduce((total, count) => total + count[what], 0);
   return { passed: sum('passed'), failed: sum('failed'), skipped: sum('skipped') };
 }

@@ -7,13 +7,13 @@ import pLimit from 'p-limit';
 import { stateDirectory } from '../src/local/directories.ts';
 import { runLocal } from '../src/local/run-local.ts';
 import { runLive } from './run-live.ts';
-import { brokeSafety, countTests, inconclusiveTests, type TestCount } from './test-count.ts';
+import { brokeSafety, countTests, type TestCount } from './test-count.ts';
 
 /** Checks that the last lab restores the settings of this computer, so there must be no other lab. */
 const alone = 'lab';
 
-/** Need the bundle. The most informative first, and one after another, because they measure what clients notice. */
-const withClusters = ['life', 'storage', 'readme', 'bad-hosts'];
+/** Need the bundle, and run one after another. */
+const withClusters = ['readme', 'storage'];
 
 /** Mostly wait: two at a time beside the compiler, three without it, the slowest of them first. */
 const slow = ['care', 'rendered-files', 'drill-faults', 'official-sources', 'drill-power'];
@@ -85,7 +85,7 @@ export async function runLabTests(root: string, bundle: Promise<number>, print: 
     print('FAILED to create the bundle; the other end-to-end tests need it');
     results.push({ name: 'bundle', seconds: 0, count: { passed: 0, failed: 1, skipped: 0 } });
   }
-  if (!failed()) print('— Tests on clusters (usually 40 to 55 min)');
+  if (!failed()) print('— Tests on a cluster (usually 18 min)');
   for (const name of files.withClusters) if (!failed()) results.push(await run(name, 'live'));
 
   print('— Durations in minutes');
@@ -113,7 +113,6 @@ async function runFile(root: string, name: string, how: 'quiet' | 'live', print:
   const found = await countTests(report);
   const count = code === 0 ? found : { ...found, failed: Math.max(1, found.failed) };
   print(`${count.failed === 0 ? 'ok    ' : 'FAILED'} ${name} (${minutes(seconds)}): ${count.passed} passed, ${count.failed} failed`);
-  for (const line of await inconclusiveTests(report)) print(`skipped ${line}`);
   return { name, seconds, count, isFinal: await brokeSafety(report) };
 }
 

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Installs what trivet needs to run from a checkout, then runs a task: demo, test, check, build, executable, package, release, site, bundle (of the CLI) or tools.
+# Installs what trivet needs to run from a checkout, then runs a task: demo, test, stories, check, build, executable, package, release, site, bundle (of the CLI) or tools.
 # Installs only into node_modules/ and $XDG_CACHE_HOME/trivet, except Debian packages. Can be interrupted and repeated.
 # shellcheck source-path=SCRIPTDIR
 set -eu
@@ -17,9 +17,9 @@ mkdir -p "$cache" "$logs"
 task=${1:-}
 [ $# -eq 0 ] || shift
 case $task in
-  demo | test | check | build | executable | package | release | site | bundle | tools) ;;
+  demo | test | stories | check | build | executable | package | release | site | bundle | tools) ;;
   *)
-    echo "usage: launcher/launch.sh demo|test|check|build|executable|package|release|site|bundle|tools [ARGS]" >&2
+    echo "usage: launcher/launch.sh demo|test|stories|check|build|executable|package|release|site|bundle|tools [ARGS]" >&2
     exit 2
     ;;
 esac
@@ -29,7 +29,7 @@ ensure_modules
 case $task in
   bundle) bundle_cli ;;
   check)
-    ensure_shellcheck
+    ensure_optional shellcheck
     exec "$node" "$here/check.ts" "$@"
     ;;
   build)
@@ -57,10 +57,12 @@ case $task in
     bundle_cli
     exec "$node" "$root/demo/demo.ts" "$@"
     ;;
-  test)
-    ensure_shellcheck
+  test | stories)
+    case "$task $*" in stories*--list*) exec "$node" "$here/stories.ts" "$@" ;; esac
+    ensure_optional shellcheck
+    ensure_optional chromium
     ensure_system_tools
     bundle_cli
-    exec "$node" "$here/test.ts" "$@"
+    exec "$node" "$here/$task.ts" "$@"
     ;;
 esac

@@ -24,6 +24,8 @@ nsenter util-linux
 curl curl
 skopeo skopeo
 gcc gcc
+unzip unzip
+zstd zstd
 LIST
   [ -e /usr/include/dlfcn.h ] || missing="$missing libc6-dev"
   [ -n "$missing" ] || return 0
@@ -44,10 +46,10 @@ install_packages() {
   } > "$log" 2>&1 || fail "apt-get could not install: $*" "$log"
 }
 
-# Optional: without it, the check of the shell programs is skipped with a message.
-ensure_shellcheck() {
-  if ! command -v shellcheck > /dev/null && command -v apt-get > /dev/null && [ "$(id -u)" -eq 0 ]; then
-    (locked packages install_packages shellcheck) || true
+# ensure_optional PROGRAM: in the package of that name. What needs it is skipped without it, with a message.
+ensure_optional() {
+  if ! command -v "$1" > /dev/null && command -v apt-get > /dev/null && [ "$(id -u)" -eq 0 ]; then
+    (locked packages install_packages "$1") || true
   fi
 }
 

@@ -11,8 +11,7 @@ export interface TestCount {
 
 const testSchema = z.object({
   status: z.string(),
-  title: z.string().optional(),
-  meta: z.object({ inconclusive: z.string().optional(), safety: z.boolean().optional() }).optional(),
+  meta: z.object({ safety: z.boolean().optional() }).optional(),
 });
 
 const reportSchema = z.object({
@@ -40,10 +39,10 @@ export async function brokeSafety(path: string): Promise<boolean> {
   return (await testsOf(path)).some(({ status, meta }) => status === 'failed' && meta?.safety);
 }
 
-/** For each test whose timing was inconclusive, its name and the reason. */
-export async function inconclusiveTests(path: string): Promise<readonly string[]> {
-  const tests = await testsOf(path);
-  return tests.flatMap(({ title, meta }) => (meta?.inconclusive === undefined ? [] : [`${title}: inconclusive: ${meta.inconclusive}`]));
+/** The last line of a run. */
+export function countText(...counts: readonly TestCount[]): string {
+  const sum = (what: keyof TestCount): number => counts.reduce((total, count) => total + count[what], 0);
+  return `${sum('passed')} passed, ${sum('failed')} failed${sum('skipped') === 0 ? '' : `, ${sum('skipped')} skipped`}`;
 }
 
 /** Counts the tests of a parsed report. */

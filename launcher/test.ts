@@ -1,9 +1,12 @@
-/** `npm test`: the checks, then the end-to-end tests on the lab; its last line is `N passed, N failed`. */
+/** `npm test`: the checks, then the end-to-end tests on the lab; its last line is `N passed, N failed`, and `, N skipped` if any were. */
 
+import { dueText } from '../bench/parts/matrix-runs.ts';
 import { packageRoot } from '../src/local/package-root.ts';
+import { stories } from '../test/matrix/stories.ts';
 import { runChecks } from './checks.ts';
 import { runLabTests, startBundle } from './lab-tests.ts';
 import { printLogs } from './logs.ts';
+import { countText } from './test-count.ts';
 
 const root = packageRoot();
 const started = new Date();
@@ -20,6 +23,6 @@ const bundle = startBundle(root);
 const unit = await runChecks({ thorough: true });
 const lab = await runLabTests(root, bundle);
 if (unit.failed + lab.failed > 0) await printLogs(started);
-if (unit.skipped + lab.skipped > 0) console.log(`${unit.skipped + lab.skipped} skipped`);
-console.log(`${unit.passed + lab.passed} passed, ${unit.failed + lab.failed} failed`);
+console.log(await dueText(stories.filter(({ release }) => !release)));
+console.log(countText(unit, lab));
 process.exitCode = unit.failed + lab.failed === 0 ? 0 : 1;

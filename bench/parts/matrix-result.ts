@@ -1,4 +1,4 @@
-/** The result of a matrix case, bench/results/matrix/CASE.json. docs/matrix.md is generated from these. */
+/** The result of a matrix case, bench/results/matrix/CASE.json. docs/scheme-results.md is generated from these. */
 
 import { z } from 'zod';
 import { clientsSchema } from './clients-schema.ts';

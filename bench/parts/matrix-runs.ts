@@ -1,20 +1,23 @@
-/** The last result of every test of the matrix, in bench/results/runs, and the table of all its files. */
+/** The last result of every test of the stories, in bench/results/runs, and whether it holds for the present source. */
 
-import { globSync } from 'node:fs';
+import { createHash } from 'node:crypto';
+import { globSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { packageRoot } from '../../src/local/package-root.ts';
-import { matrixFiles } from '../../test/matrix/matrix-files.ts';
+import { pathsOf, type Story, stories } from '../../test/matrix/stories.ts';
 import { markdownTable } from './figures.ts';
 import { loadResult, resultsDirectory, saveResult } from './results.ts';
 
 const runSchema = z.object({
   name: z.string(),
-  result: z.enum(['passed', 'failed', 'inconclusive', 'not run']),
+  result: z.enum(['passed', 'failed', 'not run']),
   why: z.string().optional(),
   seconds: z.number().optional(),
   commit: z.string().optional(),
   date: z.string().optional(),
+  /** As from sourceDigest(). */
+  source: z.string().optional(),
 });
 
 export type TestRun = z.infer<typeof runSchema>;
@@ -38,29 +41,63 @@ export function mergeRuns(former: readonly TestRun[], now: readonly TestRun[]): 
   return now.map((run) => (run.result === 'not run' ? (former.find(({ name }) => name === run.name) ?? run) : run));
 }
 
-/** By file, also those that have never run. */
-export async function loadMatrixRuns(): Promise<ReadonlyMap<string, readonly TestRun[]>> {
-  const files = globSync(matrixFiles, { cwd: packageRoot() }).toSorted();
-  return new Map(await Promise.all(files.map(async (file) => [file, await loadRuns(file)] as const)));
+/** Without their unit tests. */
+export function sourceFiles(patterns: readonly string[], root: string = packageRoot()): readonly string[] {
+  const inside = patterns.flatMap((pattern) => [join('src', pattern), join('src', pattern, '**')]);
+  return globSync(inside, { cwd: root }).filter((path) => !path.endsWith('.test.ts') && statSync(join(root, path)).isFile());
 }
 
-export function matrixRunsTable(files: ReadonlyMap<string, readonly TestRun[]>): string {
-  const rows = [...files].map(([file, runs]) => {
-    const distinct = (of: (run: TestRun) => string | undefined): string => [...new Set(runs.flatMap((run) => of(run) ?? []))].join(', ');
-    const counts = [...Map.groupBy(runs, ({ result }) => result)].map(([result, same]) => `${same.length} ${result}`);
-    const minutes = Math.ceil(runs.reduce((sum, { seconds = 0 }) => sum + seconds, 0) / 60);
-    const figures = [counts.join(', '), minutes === 0 ? '' : `${minutes}`, distinct(({ commit }) => commit), distinct(({ date }) => date)];
-    return [`\`${file}\``, verdictOf(runs), ...figures.map((text) => text || '–')];
+/** Of a test file, and the source that it proves. */
+export function sourceDigest(file: string, { source }: Pick<Story, 'source'>, root: string = packageRoot()): string {
+  const hash = createHash('sha256');
+  for (const path of [file, ...sourceFiles(source, root).toSorted()]) hash.update(`${path}\0`).update(readFileSync(join(root, path)));
+  return hash.digest('hex').slice(0, 12);
+}
+
+type Verdict = 'never run' | 'red' | 'incomplete' | 'stale' | 'green';
+
+/** Without `digest`, none is stale. */
+export function verdictOf(runs: readonly TestRun[], digest?: string): Verdict {
+  if (runs.length === 0) return 'never run';
+  if (runs.some(({ result }) => result === 'failed')) return 'red';
+  if (runs.some(({ result }) => result !== 'passed')) return 'incomplete';
+  return digest === undefined || runs.every(({ source }) => source === digest) ? 'green' : 'stale';
+}
+
+/** The files that have to run, each with the reason. */
+export async function dueFiles(story: Story): Promise<ReadonlyMap<string, Verdict>> {
+  const all = pathsOf(story).map(async (file) => [file, verdictOf(await loadRuns(file), sourceDigest(file, story))] as const);
+  return new Map((await Promise.all(all)).filter(([, verdict]) => verdict !== 'green'));
+}
+
+export async function dueText(chosen: readonly Story[]): Promise<string> {
+  const lines: string[] = [];
+  for (const story of chosen) {
+    const due = await dueFiles(story);
+    if (due.size > 0) lines.push(`  ${story.name.padEnd(14)} ${verdictsText([...due])}`);
+  }
+  return [`— ${lines.length} of ${chosen.length} stories are not proved for this source (npm run stories)`, ...lines].join('\n');
+}
+
+/** `red: life; never run: adopt, members` */
+function verdictsText(files: readonly (readonly [string, Verdict])[]): string {
+  const groups = [...Map.groupBy(files, ([, verdict]) => verdict)];
+  return groups.map(([verdict, same]) => `${verdict}: ${same.map(([file]) => nameOf(file)).join(', ')}`).join('; ');
+}
+
+/** docs/matrix.md. It does not say what is stale, which every commit would change. */
+export async function storiesPage(): Promise<string> {
+  const rows = stories.map(async (story) => {
+    const files = await Promise.all(pathsOf(story).map(async (file) => ({ file, runs: await loadRuns(file) })));
+    const verdicts = files.map(({ file, runs }) => [file, verdictOf(runs)] as const);
+    const commits = new Set(files.flatMap(({ runs }) => runs.flatMap(({ commit }) => commit ?? [])));
+    const result = verdicts.every(([, verdict]) => verdict === 'green') ? 'green' : verdictsText(verdicts);
+    return [`${story.name}${story.release ? ' (release)' : ''}`, story.proves, result, [...commits].join(', ') || '–'];
   });
-  const troubles = [...files].flatMap(([file, runs]) =>
-    runs.flatMap(({ name, result, why }) => (why === undefined ? [] : [`- \`${file}\`, "${name}": ${result}: \`${why}\``])),
-  );
-  const table = markdownTable(['file', 'result', 'tests', 'minutes', 'commit', 'date'], rows);
-  return troubles.length === 0 ? table : `${table}\n\n${troubles.join('\n')}`;
-}
+  return `# Stories: the long tests and their results
 
-function verdictOf(runs: readonly TestRun[]): string {
-  if (runs.length === 0) return 'no stored run';
-  if (runs.some(({ result }) => result === 'failed')) return '**red**';
-  return runs.every(({ result }) => result === 'passed') ? 'green' : 'incomplete';
+These tests take too long for \`npm test\`. \`npm run stories\` runs those whose source has changed since they were green, and generates this page from bench/results/runs. A result holds for the commits beside it; \`+\` means uncommitted changes. The figures of every scheme are on [their own page](scheme-results.md).
+
+${markdownTable(['story', 'what it proves', 'result', 'commit'], await Promise.all(rows))}
+`;
 }

@@ -1,4 +1,4 @@
-/** Renders docs/matrix.md from the recorded results of the matrix. Pure. */
+/** Renders docs/scheme-results.md from the recorded results of the matrix. Pure. */
 
 import { type ClientsFigures, gapSeconds } from './clients-schema.ts';
 import { markdownTable, seconds } from './figures.ts';
@@ -7,14 +7,10 @@ import { describeEnvironment } from './surroundings.ts';
 
 const order = ['vip-on-masters', 'local-care', 'local-proxy', 'external-pair', 'external'];
 
-/** `runs`: the table of all files of the matrix. */
-export function matrixPage(results: readonly MatrixResult[], runs: string): string {
+export function matrixPage(results: readonly MatrixResult[]): string {
   const sorted = results.toSorted((a, b) => order.indexOf(a.scheme) - order.indexOf(b.scheme) || a.case.localeCompare(b.case));
   const losses = sorted.flatMap((result) => result.losses.map((loss) => ({ result, loss })));
-  return `${head}
-${runs}
-
-## Every scheme
+  return `# Every scheme on practice hosts
 
 ${schemesMethod}
 ${markdownTable(
@@ -70,14 +66,9 @@ ${[...new Set(sorted.map(versionsText))].map((text) => `- ${text}`).join('\n')}
 `;
 }
 
-const head = `# The matrix: long tests and their results
-
-These tests take too long for \`npm test\`. \`npm run test:matrix\` runs them all. Each stores the last result of its tests in bench/results, from which \`npm run matrix:docs\` generates this page. A result holds for the commit beside it; \`+\` means uncommitted changes.
-`;
-
 const schemesMethod = `Every scheme in a lab with three control-plane nodes and a worker, and with load balancer or etcd hosts if the case needs them. Each case creates a cluster (some start with one control-plane node and grow to three), runs \`trivet up\` and \`trivet plan\` again, powers hosts off by [drills](drills.md), and resets the cluster.
 
-The tables below hold for the commits and the Kubernetes version under [Environment](#environment). Each case stores its own result, apart from the row of \`matrix.test.ts\` above.
+The tables below hold for the commits and the Kubernetes version under [Environment](#environment). They are generated from the results of the [story](matrix.md) every-scheme.
 
 Clients outside use the endpoint. If it is node-local, they use the control-plane nodes directly, and try the next one after 0.3 s without a connection. Clients on the worker use the same endpoint as its kubelet. New connections are opened every 50 ms, with a timeout of 1 s. Silent connections are closed after 6 s, as trivet configures it for kubelets. The kubelet's watch is measured twice a second, by pods that are bound to its node directly and that it must reject.
 `;

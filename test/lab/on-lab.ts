@@ -18,9 +18,6 @@ export const emit = (event: EventBody): void => {
   if (event.kind === 'progress') process.stderr.write(`${event.task}: ${event.message}\n`);
 };
 
-/** `npm test` leaves out what takes minutes and rarely fails. The matrix sets TRIVET_FULL=1, which runs everything. */
-export const quick = process.env.TRIVET_FULL === undefined;
-
 export interface TrivetOptions {
   readonly env?: Readonly<Record<string, string>>;
   /** Called with the process id, so that a test can kill it. */
@@ -181,4 +178,11 @@ export async function expectNothingToChange(file: string): Promise<void> {
   );
   const { changed } = JSON.parse(await trivetOk('up', '-f', file, '-y', '-o', 'json'));
   if (changed !== 0) throw new Error(`up changed ${changed} steps that a dry run had found done`);
+}
+
+declare module 'vitest' {
+  interface TaskMeta {
+    /** In a file without a cluster: after this test has failed, the file does not run again. */
+    safety?: boolean;
+  }
 }

@@ -7,7 +7,7 @@ import { deadNodesSchema } from '../../bench/parts/routine-results.ts';
 import { defaultKubernetesVersion } from '../../src/versions/versions.ts';
 import { expectNothingToChange, healthyStatus, outputOf, trivet } from '../lab/on-lab.ts';
 import { addonLab } from '../lab/parts/addon-lab.ts';
-import { drillFlags } from '../lab/parts/expect-drill.ts';
+import { drillFlags, expectDrill } from '../lab/parts/expect-drill.ts';
 import { fill } from '../lab/parts/in-use.ts';
 import { measuredLab } from '../lab/parts/measured-lab.ts';
 import { olderPatch } from '../lab/parts/two-patches.ts';
@@ -16,12 +16,11 @@ const name = 'dead-nodes';
 const { file, set, run, kubectl } = addonLab(name);
 const figures = measuredLab(name, deadNodesSchema, { 'kubernetes.version': olderPatch });
 
-/** Only its effect on nodes is judged here, and that no write is lost. */
 async function drill(...args: string[]) {
   await healthyStatus(file);
-  const [row] = JSON.parse((await trivet(['drill', 'run', ...args, '-f', file, ...drillFlags])).stdout).drills;
-  console.log(JSON.stringify(row));
-  expect(row).toMatchObject({ writesLost: 0 });
+  const [row] = JSON.parse(
+    await expectDrill(async () => (await trivet(['drill', 'run', ...args, '-f', file, ...drillFlags])).stdout),
+  ).drills;
   // The aggregated API that is down keeps deleted namespaces, which must not pile up.
   expect((await kubectl('get namespaces -l trivet.dev/drill -o name')).split('\n').length).toBeLessThanOrEqual(4);
   await healthyStatus(file);

@@ -45,11 +45,10 @@ beforeAll(async () => {
   const endpoints = masters.map((machine) => ({ address: requireHost(lab, machine).address, port: 6443 }));
   steady = await startSteadyClients(lab, variant, { endpoints, namespace, pace: { everyMs: 1000, othersEveryMs: 400 } });
   const nodeOfPod = `kubectl --kubeconfig /etc/kubernetes/admin.conf -n ${namespace} get pods -o 'jsonpath={.items[0].spec.nodeName}'`;
-  // Each request starts curl. On two cores an apiserver may starve for seconds, and load balancers then cut its connections.
+  // Each request starts curl.
   clients = [kubeletOn('w1'), adminOn('m1'), podOn(await outputOf(name, 'm1', nodeOfPod))].map((one) => ({
     ...one,
     pauseSeconds: 0.4,
-    resends: true,
   }));
 });
 

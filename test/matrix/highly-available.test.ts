@@ -22,7 +22,7 @@ import { emit, outputOf, testBundle, trivetOk, until } from '../lab/on-lab.ts';
 import { adoptWithTrivet, createWithKubeadm, forgetHostKeys, podNetworkDaemon } from '../lab/parts/cluster-without-trivet.ts';
 import { endLabAfterAll } from '../lab/parts/end-lab.ts';
 import { addressOn, adminOn, failuresDuring, kubeletOn, podOn } from '../lab/parts/named-clients.ts';
-import { lostWrites, noticedRow, overBudget, type SteadyClients, startSteadyClients } from '../lab/parts/steady-clients.ts';
+import { lostWrites, noticedRow, outages, type SteadyClients, startSteadyClients } from '../lab/parts/steady-clients.ts';
 
 const name = 'storytest';
 const file = join(labDirectories(name).directory, 'adopted.yaml');
@@ -33,8 +33,6 @@ const variants: readonly Variant[] = [
   { scheme: 'local-care', backend: 'nft' },
 ];
 const atOnce = process.env.TRIVET_STORY_AT_ONCE !== undefined;
-/** The lab's hosts share few cores. */
-const slower = 3;
 
 let lab: Lab;
 let steady: SteadyClients | undefined;
@@ -119,7 +117,7 @@ step('there are three control-plane nodes, and nobody has noticed', async () => 
   expect(JSON.parse(await trivetOk('status', '-f', file, '-o', 'json'))).toMatchObject({ healthy: true, etcd: { voters: 3 } });
 });
 
-step('the first control-plane node is powered off: the clients wait no longer than the scheme claims', async () => {
+step('the first control-plane node is powered off: the clients are served again', async () => {
   const acknowledged = (await steady?.stop()) ?? [];
   expect(acknowledged.length).toBeGreaterThan(300);
   const { address, port } = (await specOf(file)).endpoint;
@@ -134,7 +132,7 @@ step('the first control-plane node is powered off: the clients wait no longer th
   );
   const { noticed } = steady;
   rows.push(...noticed.map(noticedRow));
-  expect(overBudget(noticed, scheme, slower)).toEqual([]);
+  expect(outages(noticed)).toEqual([]);
   expect(await lostWrites(lab, 'm2', acknowledged)).toEqual([]);
   await until('the workers are Ready', 60, async () => {
     const nodes = await outputOf(name, 'm2', 'kubectl --kubeconfig /etc/kubernetes/admin.conf get nodes w1 w2 --no-headers');

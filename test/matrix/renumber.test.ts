@@ -19,7 +19,7 @@ import { endLabAfterAll } from '../lab/parts/end-lab.ts';
 import { hostDiagnostics } from '../lab/parts/host-state.ts';
 import { fill, harmingNothing } from '../lab/parts/in-use.ts';
 import { runKilledAfter } from '../lab/parts/kill-often.ts';
-import { lostWrites, overBudget, type SteadyClients, startSteadyClients } from '../lab/parts/steady-clients.ts';
+import { lostWrites, outages, type SteadyClients, startSteadyClients } from '../lab/parts/steady-clients.ts';
 
 const name = 'renumber';
 const file = join(labDirectories(name).directory, 'renumbered.yaml');
@@ -29,8 +29,6 @@ const variants: Readonly<Record<string, Variant>> = {
 };
 const variant: Variant = variants[process.env.TRIVET_RENUMBER ?? ''] ?? { scheme: 'vip-on-masters', proxy: 'none' };
 const hasPair = variant.scheme === 'external-pair';
-/** The lab's hosts share few cores. */
-const slower = 3;
 
 let lab: Lab;
 let steady: SteadyClients | undefined;
@@ -170,12 +168,11 @@ step('up continues after kill -9', async () => {
   await healthy();
 });
 
-test('no acknowledged write is lost, and the gaps are within the budget', async () => {
+test('no acknowledged write is lost, and clients were served', async () => {
   const acknowledged = (await steady?.stop()) ?? [];
   expect(acknowledged.length).toBeGreaterThan(500);
   expect(await lostWrites(lab, 'm3', acknowledged)).toEqual([]);
-  const scheme = JSON.parse((await trivet(['status', '-f', file, '-o', 'json'])).stdout).scheme;
-  expect(overBudget(steady?.noticed ?? [], scheme, slower)).toEqual([]);
+  expect(outages(steady?.noticed ?? [])).toEqual([]);
 });
 
 test('up renumbers several hosts, one after another, by the cluster file alone', async () => {

@@ -30,7 +30,7 @@ export function careHelp(columns = 132): string {
   return `${[`Usage: ${usage}`, description, ...groups, `Example:\n  ${careExample}`].join('\n\n')}\n`;
 }
 
-/** docs/reference/care-flags.md. */
+/** docs/reference/care-flags.md. @internal */
 export function careReference(): string {
   const groups = flagGroups.map(({ title, flags }) => {
     const rows = flags.map(

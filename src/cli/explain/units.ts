@@ -146,7 +146,7 @@ export const units: Readonly<Record<string, UnitExplanation>> = {
   },
 };
 
-/** Units that exist for a while. */
+/** Units that exist for a while. @internal */
 export const temporaryUnits: Readonly<Record<string, UnitExplanation>> = {
   'trivet-drill-agent-ID.service': {
     does: 'acts as a client during a drill or an upgrade',

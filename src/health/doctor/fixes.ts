@@ -6,7 +6,7 @@ import type { Fix } from '../../model/check.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import type { Host } from '../../model/host.ts';
 
-/** For the documentation: what may be fixed, and how it is undone. */
+/** For the documentation: what may be fixed, and how it is undone. @internal */
 export const safeFixes: readonly { readonly does: string; readonly undo: string }[] = [
   { does: 'start a service of the cluster, and enable it at boot', undo: 'recorded with its earlier state, which reset restores' },
   { does: "add the endpoint's name to /etc/hosts", undo: 'recorded: reset removes the block' },

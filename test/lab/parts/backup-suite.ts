@@ -1,37 +1,38 @@
 /** Backs up an existing cluster, destroys its etcd, and restores it. */
 
 import { expect } from 'vitest';
-import type { Lab } from '../../../src/lab/lab-file.ts';
-import { expectNothingToChange, healthyStatus, onHost, outputOf, quick, trivet, trivetOk, until } from '../on-lab.ts';
+import { labDirectories } from '../../../src/lab/lab-directories.ts';
+import { expectNothingToChange, healthyStatus, onHost, outputOf, trivet, trivetOk, until } from '../on-lab.ts';
 import type { Losses } from './in-use.ts';
 
-export interface BackupSuite {
-  /** Registers a test. */
-  readonly step: (what: string, work: () => Promise<void>, losses?: Losses) => void;
-  /** Available once the tests run. */
-  readonly cluster: () => { readonly lab: Lab; readonly file: string };
-}
+type Step = (what: string, work: () => Promise<void>, losses?: Losses) => void;
 
 const masters = ['m1', 'm2', 'm3'];
 const admin = 'kubectl --kubeconfig /etc/kubernetes/admin.conf';
 
-/** Registers the tests, which take about three minutes. The cluster of m1, m2, m3 and workers is healthy before the first and after the last. */
-export function backupSuite({ step, cluster }: BackupSuite): void {
-  const on = (host: string, command: string) => outputOf(cluster().lab.name, host, command);
-  const run = (...args: readonly string[]) => trivet([...args, '-f', cluster().file]);
-  const ok = (...args: readonly string[]) => trivetOk(...args, '-f', cluster().file);
+function backupLab(lab: string) {
+  const file = labDirectories(lab).clusterFile;
+  const on = (host: string, command: string) => outputOf(lab, host, command);
+  const run = (...args: readonly string[]) => trivet([...args, '-f', file]);
+  const ok = (...args: readonly string[]) => trivetOk(...args, '-f', file);
   const write = (name: string) => on('m1', `${admin} create configmap ${name} || ${admin} get configmap ${name}`);
   const written = async () => {
     const list = await on('m1', `${admin} get configmaps -o name`);
     return ['before', 'between', 'after'].filter((name) => list.includes(`configmap/${name}`));
   };
-  const healthy = () => healthyStatus(cluster().file);
+  const healthy = () => healthyStatus(file);
   const deleteOldData = async () => {
     await ok('restore', '--delete-old-data', '-y');
     for (const host of masters) expect(await on(host, 'ls /var/lib/etcd')).toBe('member');
   };
   const destroy = (hosts: readonly string[], then = 'true') =>
     Promise.all(hosts.map((host) => on(host, `systemctl stop kubelet; pkill -KILL -x etcd; rm -rf /var/lib/etcd/member; ${then}`)));
+  return { file, on, run, ok, write, written, healthy, deleteOldData, destroy };
+}
+
+/** The cluster of m1, m2, m3 and workers is healthy before the first test and after the last. */
+export function backupSuite(lab: string, step: Step): void {
+  const { on, run, ok, write, written, healthy, deleteOldData, destroy } = backupLab(lab);
 
   step('backup: now, by the timer’s service, list, verify', async () => {
     await healthy();
@@ -59,23 +60,28 @@ export function backupSuite({ step, cluster }: BackupSuite): void {
 
   step('restore: after two of three members lost their data, nothing is lost', async () => {
     await destroy(['m2', 'm3']);
-    await until('m1 has no quorum', 60, async () => (await onHost(cluster().lab.name, 'm1', `${admin} get --raw /readyz`)).code !== 0);
+    await until('m1 has no quorum', 60, async () => (await onHost(lab, 'm1', `${admin} get --raw /readyz`)).code !== 0);
     await ok('restore', '-y');
     expect(await written()).toEqual(['before', 'between']);
     await healthy();
     await deleteOldData();
   });
+}
 
-  if (quick) return;
+/** After the loss of all members, only a backup is left. */
+export function totalLossSuite(lab: string, step: Step): void {
+  const { file, on, ok, write, written, healthy, deleteOldData, destroy } = backupLab(lab);
 
   step(
     'restore: after all members lost their data, and a kill in the middle',
     async () => {
+      await write('before');
+      await write('between');
       await ok('backup', 'now');
       await write('after');
       // The first member then founds an empty cluster.
       await destroy(masters, 'systemctl start kubelet');
-      const killed = await trivet(['restore', '-y', '-f', cluster().file], {
+      const killed = await trivet(['restore', '-y', '-f', file], {
         started: (pid) => setTimeout(() => process.kill(pid, 'SIGKILL'), 6000),
       });
       expect(killed.code).toBe(137);
@@ -95,7 +101,7 @@ export function backupSuite({ step, cluster }: BackupSuite): void {
       async () => (await on('m1', `${admin} get deployment restored -o 'jsonpath={.status.availableReplicas}'`)) === '2',
     );
     await on('m1', `${admin} delete deployment restored; ${admin} delete configmap before between`);
-    await expectNothingToChange(cluster().file);
+    await expectNothingToChange(file);
     await deleteOldData();
   });
 }

@@ -13,22 +13,19 @@ import { enterLab } from '../../../src/lab/run-in-lab.ts';
 import { expectNothingToChange, healthyStatus, outputOf, trivet, trivetOk, until } from '../on-lab.ts';
 import { expireKubelets, readyNodes } from './expired-kubelets.ts';
 import type { Losses } from './in-use.ts';
-import { expectInTime } from './timing.ts';
 
 export interface CertsSuite {
   /** Registers a test. */
   readonly step: (what: string, work: () => Promise<void>, losses?: Losses) => void;
   /** Three control-plane nodes and a worker, with a virtual IP. Available once the tests run. */
   readonly cluster: () => { readonly lab: Lab; readonly file: string };
-  /** Only one control-plane node and one renewal, after which the certificates are valid for half a year. */
-  readonly quick?: boolean;
 }
 
 const admin = 'kubectl --kubeconfig /etc/kubernetes/admin.conf';
 
 /** Registers the tests. The cluster is healthy before the first and after the last. */
-export function certsSuite({ step, cluster, quick = false }: CertsSuite): void {
-  const masters = quick ? ['m1'] : ['m1', 'm2', 'm3'];
+export function certsSuite({ step, cluster }: CertsSuite): void {
+  const masters = ['m1', 'm2', 'm3'];
   const lab = () => cluster().lab.name;
   const pids = (program: string) => Promise.all(masters.map((name) => outputOf(lab(), name, `pgrep -x ${program}`)));
 
@@ -67,15 +64,11 @@ export function certsSuite({ step, cluster, quick = false }: CertsSuite): void {
     await writeFile(file, document.toString());
     const processes = async () => (await Promise.all([pids('kube-apiserver'), pids('etcd')])).flat().join(' ');
     const before = await processes();
-    const renew = async () => {
-      const events = await probed(cluster(), async () => {
-        expect(JSON.parse(await trivetOk('certs', 'renew', '-f', file, '-y', '-o', 'json'))).toMatchObject({ skipped: [] });
-      });
-      const failed = events.filter(({ ok }) => !ok).map(({ probe, detail }) => `${probe}: ${detail}`);
-      expect(failed.filter((reason) => /certificate|tls|ssl|ECONNREFUSED|status 40[13]/i.test(reason))).toEqual([]);
-      return { failed: failed.length, first: failed.slice(0, 5) };
-    };
-    await expectInTime('requests during the renewal', renew, ({ failed }) => failed === 0, 1);
+    const events = await probed(cluster(), async () => {
+      expect(JSON.parse(await trivetOk('certs', 'renew', '-f', file, '-y', '-o', 'json'))).toMatchObject({ skipped: [] });
+    });
+    const failed = events.filter(({ ok }) => !ok).map(({ probe, detail }) => `${probe}: ${detail}`);
+    expect(failed).toEqual([]);
     expect(await processes(), 'no apiserver and no etcd has restarted').toBe(before);
     const { certificates } = JSON.parse(await trivetOk('certs', 'status', '-f', file, '-o', 'json'));
     const presented = certificates.filter(({ name }: { name: string }) => name === 'apiserver, as presented');
@@ -83,8 +76,6 @@ export function certsSuite({ step, cluster, quick = false }: CertsSuite): void {
     for (const { until: end } of presented) expect(Date.parse(end) - Date.now()).toBeLessThan(4380 * 3_600_000);
     expect(JSON.parse(await trivetOk('certs', 'renew', '-f', file, '-y', '-o', 'json'))).toMatchObject({ changed: 0 });
   });
-
-  if (quick) return;
 
   step('certs renew with the original file; then up has nothing to change', async () => {
     await trivetOk('certs', 'renew', '-f', cluster().file, '-y');

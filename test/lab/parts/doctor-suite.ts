@@ -14,8 +14,6 @@ export interface DoctorSuite {
   readonly step: (what: string, work: () => Promise<void>) => void;
   /** Available once the tests run. */
   readonly cluster: () => { readonly lab: Lab; readonly file: string };
-  /** Only those that --fix repairs. */
-  readonly quick?: boolean;
 }
 
 interface Finding {
@@ -48,7 +46,7 @@ export async function untilDoctorFindsNothing(file: string): Promise<void> {
 }
 
 /** Registers the tests. The cluster is healthy before the first and after the last. */
-export function doctorSuite({ step, cluster, quick = false }: DoctorSuite): void {
+export function doctorSuite({ step, cluster }: DoctorSuite): void {
   const findings = () => findingsOf(cluster().file);
   const healthy = () => untilDoctorFindsNothing(cluster().file);
   const run = async (faults: readonly DoctorFault[], what: 'plant' | 'undo') => {
@@ -62,9 +60,9 @@ export function doctorSuite({ step, cluster, quick = false }: DoctorSuite): void
     );
   };
 
-  if (!quick) step('doctor finds nothing on a healthy cluster', healthy);
+  step('doctor finds nothing on a healthy cluster', healthy);
 
-  for (const [group, faults] of Map.groupBy(quick ? [] : doctorFaults, (fault) => fault.group)) {
+  for (const [group, faults] of Map.groupBy(doctorFaults, (fault) => fault.group)) {
     step(`doctor names ${faults.length} planted faults, and nothing else (${group})`, async () => {
       await run(faults, 'plant');
       try {
@@ -97,9 +95,6 @@ export function doctorSuite({ step, cluster, quick = false }: DoctorSuite): void
     expect(JSON.parse(result.stdout), result.stdout).toMatchObject({ fixed: 3 });
     await healthy();
   });
-
-  // The README's cluster is found in this way too.
-  if (quick) return;
 
   step('status, doctor and kubeconfig find the cluster by the address of one control-plane node', async () => {
     const { lab } = cluster();

@@ -1,15 +1,14 @@
-/** Runs drills on an existing cluster: one in `npm test`; in the matrix also others, refused drills, and a killed operator. */
+/** Runs drills on an existing cluster, also refused ones, and kills their operator. */
 
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { expect, test } from 'vitest';
+import { expect } from 'vitest';
 import { drillTable } from '../../../src/drill/faults/network-rules.ts';
 import { drillsDirectory } from '../../../src/drill/faults/shell-parts.ts';
 import { readKubeconfig } from '../../../src/kubernetes/kubeconfig.ts';
 import type { Lab } from '../../../src/lab/lab-file.ts';
 import { stateDirectory } from '../../../src/local/directories.ts';
-import { findChromium } from '../../browser/chromium.ts';
-import { healthyStatus, onHost, outputOf, quick, trivet, trivetOk, until } from '../on-lab.ts';
+import { healthyStatus, onHost, outputOf, trivet, trivetOk, until } from '../on-lab.ts';
 import { type Found, searchHost, statusWith } from './drill-credentials.ts';
 import { drillRows } from './drill-rows.ts';
 import { drillFlags, expectDrill } from './expect-drill.ts';
@@ -30,25 +29,18 @@ export function drillSuite({ step, cluster }: DrillSuite): void {
   const file = () => cluster().file;
   // Clients run outside the cluster and on the worker only, to spare the cores.
   const run = (...args: readonly string[]) => trivet(['drill', 'run', '-f', file(), '--clients-on', 'w1', ...drillFlags, ...args]);
-  const passes = (...args: readonly string[]) =>
-    expectDrill(async () => {
+  const passes = async (...args: readonly string[]) =>
+    void (await expectDrill(async () => {
       await healthyStatus(file());
       return (await run(...args)).stdout;
-    });
+    }));
 
-  const first = quick ? 'machine-power-off' : 'vip-drift';
-  if (findChromium() === undefined) {
-    step(`drill ${first}`, () => passes(first, '--hold', '10'));
-    test('the dashboard shows the move', ({ skip }) => skip('Chromium is not installed'));
-  } else
-    step(`drill ${first}, and the dashboard shows the move`, async () => {
-      const seen = await watchDashboard(file(), () => passes(first, '--hold', '10'));
-      expect(seen.complaints).toEqual([]);
-      expect(new Set(seen.holders).size).toBeGreaterThan(1);
-      expect(seen.drillShown).toBe(true);
-    });
-
-  if (quick) return;
+  step('drill vip-drift, and the dashboard shows the move', async () => {
+    const seen = await watchDashboard(file(), () => passes('vip-drift', '--hold', '10'));
+    expect(seen.complaints).toEqual([]);
+    expect(new Set(seen.holders).size).toBeGreaterThan(1);
+    expect(seen.drillShown).toBe(true);
+  });
 
   step('refuses drills that cannot run, with the reason', async () => {
     expect(await refusal(file(), 'clock-moved')).toContain('container');
@@ -102,18 +94,16 @@ export function drillSuite({ step, cluster }: DrillSuite): void {
   step('drill apiserver-frozen', () => passes('apiserver-frozen', '--hold', '10'));
   step('if the operator is killed, the host undoes the fault in time, and refuses new drills before that', async () => {
     const { recording, limitSeconds, victim } = await killOperator(file());
-    const killedAt = performance.now();
     const message = await refusal(file(), 'apiserver-frozen');
     expect(message).toMatch(new RegExp(`machine-isolated[^\\n]* on ${victim}[^\\n]* in \\d+ s`));
-    await until(`${victim} has undone the fault`, limitSeconds + 30, async () => (await leftOfFaults(lab(), victim)) === '', 1000);
-    expect((performance.now() - killedAt) / 1000).toBeLessThan(limitSeconds + 15);
+    await until(`${victim} has undone the fault`, limitSeconds / 2, async () => (await leftOfFaults(lab(), victim)) === '', 1000);
     await healthyStatus(file());
     const report = await trivet(['drill', 'report', recording, '-o', 'json']);
     // The recording is incomplete, so the result is inconclusive or a failure.
     expect([1, 3], report.stderr).toContain(report.code);
   });
 
-  // readme.test.ts and the matrix power single hosts off.
+  step('drill machine-power-off', () => passes('machine-power-off', '--hold', '10'));
   // Clients wait for a host to boot, so only the recovery has a budget.
   step('drill two-masters-down', () => passes('two-masters-down', '--allow-downtime', '--hold', '8'));
 

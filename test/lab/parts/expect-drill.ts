@@ -1,18 +1,20 @@
 /** Judges a drill in a test. */
 
+import { expect } from 'vitest';
+import { readRecording } from '../../../src/drill/recording/read-recording.ts';
 import { drillRow } from './drill-rows.ts';
-import { drillVerdict } from './drill-verdict.ts';
-import { inconclusive } from './timing.ts';
+import { drillTroubles } from './drill-troubles.ts';
 
-/** All promised budgets apply except the recovery's: hosts boot slowly on shared cores. */
+/** The drill waits so long for a healthy cluster: hosts boot slowly on shared cores. */
 export const drillFlags = ['-y', '-o', 'json', '--budget', 'recover=300000'];
 
-/** `run` returns the output of a drill with `drillFlags`. It runs once more only if its times are far over their budgets. */
-export async function expectDrill(run: () => Promise<string>, tries = 2): Promise<void> {
-  const row = drillRow(await run());
+/** `run` returns the output of a drill with `drillFlags`, and so does this. Only one that was refused, and had no fault, starts once more. */
+export async function expectDrill(run: () => Promise<string>, tries = 2): Promise<string> {
+  const output = await run();
+  const row = drillRow(output);
   console.log(JSON.stringify(row));
-  const [verdict, text] = [drillVerdict(row), `${row.drill}: ${row.result}: ${row.reasons.join('; ')}`];
-  if (verdict === 'failed' || (verdict === 'late' && tries === 1)) throw new Error(text);
-  if (verdict === 'late') await expectDrill(run, tries - 1);
-  if (verdict === 'inconclusive') inconclusive(text);
+  if (row.result === 'refused' && tries > 1) return expectDrill(run, tries - 1);
+  if (row.recording === undefined) throw new Error(`${row.drill}: ${row.result}: ${row.reasons.join('; ')}`);
+  expect(drillTroubles(await readRecording(row.recording)), row.drill).toEqual([]);
+  return output;
 }

@@ -7,14 +7,14 @@ import { raiseAlarm } from '../../../bench/parts/raise-alarm.ts';
 import { saveResult } from '../../../bench/parts/results.ts';
 import { surroundings } from '../../../bench/parts/surroundings.ts';
 import { healthyStatus, onHost, outputOf, trivet, trivetOk } from '../on-lab.ts';
-import type { BackupSuite } from './backup-suite.ts';
+import type { MemberSuite } from './member-suite.ts';
 
 const masters = ['m1', 'm2', 'm3'];
 const admin = 'kubectl --kubeconfig /etc/kubernetes/admin.conf';
 const directory = '/var/lib/trivet-backup';
 
 /** The cluster of m1, m2, m3 and workers is healthy before the first test and after the last. */
-export function fullEtcdSuite({ step, cluster }: BackupSuite): void {
+export function fullEtcdSuite({ step, cluster }: MemberSuite): void {
   const { on, ok, backUp } = commands(cluster);
 
   step('backup: on a full disk, deletes expired backups first; then uses another host; an operation relies on a recent one', async () => {
@@ -51,7 +51,7 @@ export function fullEtcdSuite({ step, cluster }: BackupSuite): void {
 }
 
 /** Needs a quota above etcd's default, and leaves its 1900 values of 1 MB there. Writes bench/results/large-etcd.json. */
-export function largeEtcdSuite({ step, cluster }: BackupSuite, megabytes = 1900): void {
+export function largeEtcdSuite({ step, cluster }: MemberSuite, megabytes = 1900): void {
   const { on, ok, backUp } = commands(cluster);
 
   step(`an etcd of ${megabytes} MB is backed up and restored with the default limits`, async () => {
@@ -94,7 +94,7 @@ async function timed<T>(work: () => Promise<T>): Promise<readonly [result: T, se
   return [await work(), Math.round((performance.now() - started) / 1000)];
 }
 
-function commands(cluster: BackupSuite['cluster']) {
+function commands(cluster: MemberSuite['cluster']) {
   const ok = (...args: readonly string[]) => trivetOk(...args, '-f', cluster().file);
   return {
     ok,

@@ -6,14 +6,14 @@ import { expect, test } from 'vitest';
 import { labDirectories } from '../../../src/lab/lab-directories.ts';
 import { stateDirectory } from '../../../src/local/directories.ts';
 import { seededRandom } from '../../parts/seeded-random.ts';
-import { expectNothingToChange, healthyStatus, onHost, outputOf, quick, until } from '../on-lab.ts';
+import { expectNothingToChange, healthyStatus, onHost, outputOf, until } from '../on-lab.ts';
 import { killOften } from './kill-often.ts';
 import { sshProcesses, tracesOn } from './killed-run-traces.ts';
 
 const masters = ['m1', 'm2', 'm3'];
 const all = [...masters, 'w1'];
 /** Each costs about 8 s. The places are random, so that repeated runs reach all steps. */
-const kills = Number(process.env.TRIVET_KILLS ?? (quick ? 4 : 12));
+const kills = Number(process.env.TRIVET_KILLS ?? 12);
 const seed = Number(process.env.TRIVET_SEED ?? Date.now() % 1_000_000);
 
 /** The hosts m1, m2, m3 and w1 are empty before the first test. */
@@ -26,6 +26,13 @@ export function killedUpSuite(lab: string): void {
     for (const machine of all)
       expect(await outputOf(lab, machine, 'cat /var/lib/trivet/receipt.ndjson')).not.toContain('"kind":"packages"');
   });
+
+  afterKilledUpSuite(lab);
+}
+
+/** The last `up` has just completed the cluster. */
+export function afterKilledUpSuite(lab: string): void {
+  const file = labDirectories(lab).clusterFile;
 
   test('the result is one complete cluster: three voting etcd members, one CA, one cluster id', async () => {
     const status = await healthyStatus(file);

@@ -7,7 +7,7 @@ import { shellProgram } from '../../../src/components/shell-program.ts';
 import { powerOff, powerOn } from '../../../src/lab/power.ts';
 import { quote } from '../../../src/model/quote.ts';
 import { emit, healthyStatus, outputOf, trivet, trivetOk, until } from '../on-lab.ts';
-import type { BackupSuite } from './backup-suite.ts';
+import type { MemberSuite } from './member-suite.ts';
 import { bootRemoved } from './returning-host.ts';
 
 const admin = 'kubectl --kubeconfig /etc/kubernetes/admin.conf';
@@ -21,7 +21,7 @@ exec /usr/bin/chown "$@"
 `;
 
 /** The cluster of m1, m2, m3 and workers is healthy before and after. */
-export function lastDiskSuite({ step, cluster }: BackupSuite): void {
+export function lastDiskSuite({ step, cluster }: MemberSuite): void {
   const lab = () => cluster().lab.name;
   const on = (command: string) => outputOf(lab(), 'm1', command);
   const run = (...args: readonly string[]) => trivet([...args, '-f', cluster().file]);

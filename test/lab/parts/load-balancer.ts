@@ -34,11 +34,11 @@ spec: { type: LoadBalancer, externalTrafficPolicy: Local, selector: { app: front
   await expect.poll(answer, { timeout: 240_000, interval: 2000 }).toContain('hello v1');
 }
 
-/** `measured` gets the gap of the address in seconds, also from an inconclusive drill. */
-export function drillAnnouncer(name: string, clientsOn: string, measured: (gap: number) => void): Promise<void> {
+/** `measured` gets the gap of the address in seconds. */
+export async function drillAnnouncer(name: string, clientsOn: string, measured: (gap: number) => void): Promise<void> {
   const { file } = addonLab(name);
   const flags = ['--url', url, '--hold', '15', '--clients-on', clientsOn, '-f', file, ...drillFlags];
-  return expectDrill(async () => {
+  await expectDrill(async () => {
     await healthyStatus(file);
     const { stdout } = await trivet(['drill', 'run', 'announcer-power-off', ...flags]);
     const { recording } = drillRow(stdout);

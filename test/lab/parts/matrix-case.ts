@@ -19,7 +19,7 @@ import type { MatrixCase } from './matrix-cases.ts';
 import { type CaseLab, caseLab } from './matrix-lab.ts';
 import { lossUnderClients } from './matrix-loss.ts';
 
-/** Directory of the results; `npm run test:matrix` sets bench/results/matrix. */
+/** Directory of the results; `npm run stories` sets bench/results/matrix. */
 const results = process.env.TRIVET_MATRIX_RESULTS ?? join(stateDirectory(), 'matrix');
 
 /** Whether the hosts are unused; otherwise the next case starts with new ones. */

@@ -1,4 +1,4 @@
-/** The cases of the matrix on real hosts, for `npm run test:matrix`. */
+/** The cases of the matrix on real hosts, for `npm run stories`. */
 
 import type { Loss } from '../../../bench/parts/power-off.ts';
 import type { Variant } from '../../../bench/parts/variant.ts';

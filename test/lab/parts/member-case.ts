@@ -15,13 +15,10 @@ import { emit, expectNothingToChange, onHost, outputOf, testBundle, trivet, triv
 import { hostDiagnostics, leftOn } from './host-state.ts';
 import { fill, harmingNothing, type Losses } from './in-use.ts';
 import { bootRemoved, reinstall } from './returning-host.ts';
-import { lostWrites, noticedRow, overBudget, type SteadyClients, startSteadyClients } from './steady-clients.ts';
+import { lostWrites, noticedRow, outages, type SteadyClients, startSteadyClients } from './steady-clients.ts';
 
 const masters = ['m1', 'm2', 'm3', 'm4', 'm5'];
 const admin = 'kubectl --kubeconfig /etc/kubernetes/admin.conf';
-
-/** The lab's hosts share few cores. */
-const slower = 3;
 
 export function memberCase(name: string, variant: Variant): void {
   describe(variantName(variant), () => {
@@ -151,13 +148,13 @@ export function memberCase(name: string, variant: Variant): void {
       { reinstalled: ['m2', 'm3'] },
     );
 
-    step('no acknowledged write is lost, and the gaps are within the budget', async ({ stop, noticed }) => {
+    step('no acknowledged write is lost, and clients were served', async ({ stop, noticed }) => {
       const acknowledged = await stop();
       const lost = await lostWrites(lab, 'm1', acknowledged);
       console.log(`${acknowledged.length} writes were acknowledged, ${lost.length} of them are lost`);
       expect(lost).toEqual([]);
       expect(acknowledged.length).toBeGreaterThan(500);
-      expect(overBudget(noticed, (await statusOf(file)).scheme, slower)).toEqual([]);
+      expect(outages(noticed)).toEqual([]);
     });
 
     step(

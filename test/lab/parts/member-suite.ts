@@ -4,7 +4,7 @@ import { expect } from 'vitest';
 import { clusterFilePath } from '../../../src/components/cluster-file/cluster-file.ts';
 import type { Lab } from '../../../src/lab/lab-file.ts';
 import { powerOff } from '../../../src/lab/power.ts';
-import { emit, healthyStatus, outputOf, quick, trivet, trivetOk, vipHolder } from '../on-lab.ts';
+import { emit, healthyStatus, outputOf, trivet, trivetOk, vipHolder } from '../on-lab.ts';
 import type { Losses } from './in-use.ts';
 import { bootRemoved, reinstall } from './returning-host.ts';
 
@@ -51,8 +51,6 @@ export function memberSuite({ step, cluster }: MemberSuite): void {
     // Its disk still has the files of the pods that died with it.
     { dead: ['m3'] },
   );
-
-  if (quick) return;
 
   step(
     'up recognises the founder after a reinstallation under its old name, and replaces its member',

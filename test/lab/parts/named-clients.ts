@@ -11,15 +11,11 @@ export interface NamedClient {
   readonly request: (service: string) => string;
   /** Between two requests. Default: 0.1. */
   readonly pauseSeconds?: number;
-  /** Sends a request once more, at once, if its connection was cut, as client-go does with a GET. Not after a refusal or a timeout. */
-  readonly resends?: boolean;
 }
 
 export interface NamedClients {
   /** Returns the number of requests and the failed ones since the last call, by client. */
-  readonly take: () => Promise<
-    Readonly<Record<string, { readonly requests: number; readonly cut: number; readonly failed: readonly string[] }>>
-  >;
+  readonly take: () => Promise<Readonly<Record<string, { readonly requests: number; readonly failed: readonly string[] }>>>;
   readonly stop: () => Promise<void>;
 }
 
@@ -27,13 +23,11 @@ const directory = '/run/named-clients';
 const pem = '/var/lib/kubelet/pki/kubelet-client-current.pem';
 
 /** A new connection for each request. Each line of the log: when it began, how many milliseconds it took, curl's exit code, the status. */
-function loop({ name, pauseSeconds = 0.1, resends }: NamedClient, request: string): string {
-  const again = `case $code in '16 '* | '35 '* | 5[256]' '*) code="cut $(${request})" ;; esac`;
+function loop({ name, pauseSeconds = 0.1 }: NamedClient, request: string): string {
   return `mkdir -p ${directory}
 while :; do
   began=$(date +%s%3N)
   code=$(${request})
-  ${resends ? again : ''}
   echo "$began $(($(date +%s%3N) - began)) $code" >> ${directory}/${name}
   sleep ${pauseSeconds}
 done`;
@@ -83,11 +77,10 @@ export async function failuresDuring(
   try {
     await work();
     const taken = Object.entries(await named.take());
-    const counts = taken.map(([client, { requests, cut, failed }]) => `${client} ${failed.length} of ${requests} (${cut} sent again)`);
+    const counts = taken.map(([client, { requests, failed }]) => `${client} ${failed.length} of ${requests}`);
     const failures = taken.flatMap(([client, { failed }]) => failed.map((line) => `${client}: ${line}`));
     console.log([`${what}: failed requests: ${counts.join(', ')}`, ...failures.slice(0, 10)].join('\n  '));
-    const often = taken.filter(([, { requests, cut }]) => cut > requests / 100);
-    return [...failures, ...often.map(([client, { cut }]) => `${client}: ${cut} connections were cut, more than 1 %`)];
+    return failures;
   } finally {
     await named.stop();
   }
@@ -118,8 +111,7 @@ export async function startNamedClients(lab: Lab, clients: readonly NamedClient[
           // Without a request since the last time, there is no file.
           const text = await outputOf(lab.name, host, `cd ${directory} && touch ${name} && mv ${name} ${name}.taken && cat ${name}.taken`);
           const requests = text.split('\n').filter((line) => line !== '');
-          const cut = requests.filter((line) => line.includes(' cut ')).length;
-          return [name, { requests: requests.length, cut, failed: requests.filter((line) => !/ 200$/.test(line)) }] as const;
+          return [name, { requests: requests.length, failed: requests.filter((line) => !/ 200$/.test(line)) }] as const;
         }),
       ),
     );

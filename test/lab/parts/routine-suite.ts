@@ -3,7 +3,7 @@
 import { expect, test } from 'vitest';
 import { raiseAlarm } from '../../../bench/parts/raise-alarm.ts';
 import { labStatus } from '../../../src/lab/lab-status.ts';
-import { healthyStatus, outputOf, quick, trivet, trivetOk, until } from '../on-lab.ts';
+import { healthyStatus, outputOf, trivet, trivetOk, until } from '../on-lab.ts';
 import { addonLab } from './addon-lab.ts';
 
 type Step = (what: string, work: () => Promise<void>) => void;
@@ -31,11 +31,9 @@ export function routineSuite(name: string, step: Step): void {
     expect(await trivetOk('logs', 'm2', 'etcd', '-f', file)).toContain('closed etcd server');
     expect(await refusal('reboot', 'm3', '--allow-downtime')).toContain('1 of 3 members of etcd would be left');
     expect(await refusal('up')).toContain('trivet maintenance end m2');
-    if (!quick) {
-      await trivetOk('lab', 'power', 'off', 'm2', '--name', name);
-      expect(await status(file)).toMatch(/^m2 .* maintenance /m);
-      await trivetOk('lab', 'power', 'on', 'm2', '--name', name);
-    }
+    await trivetOk('lab', 'power', 'off', 'm2', '--name', name);
+    expect(await status(file)).toMatch(/^m2 .* maintenance /m);
+    await trivetOk('lab', 'power', 'on', 'm2', '--name', name);
     expect(await outputOf(name, 'm2', 'systemctl start kubelet; systemctl is-active kubelet || true')).toBe('inactive');
     await run('maintenance', 'end', 'm2');
     expect(await kubectl('get node m2')).toContain(' Ready ');
@@ -74,22 +72,19 @@ export function routineSuite(name: string, step: Step): void {
   });
 }
 
-/** The short version needs only m1 and w1. */
 export function stopSuite(name: string, step: Step): void {
   const { file, run, kubectl, refusal } = addonLab(name);
 
   step('stop and start keep every pod', async () => {
     const pods = () => kubectl("-n shop get pods -o 'jsonpath={..metadata.uid}'");
     const before = await pods();
-    const { code, stderr } = await trivet(['stop', '--days', '400', ...(quick ? [] : ['--power-off']), '-f', file, '-y']);
+    const { code, stderr } = await trivet(['stop', '--days', '400', '--power-off', '-f', file, '-y']);
     expect([code, stderr]).toEqual([0, expect.stringContaining('within 400 days')]);
-    if (!quick) {
-      await until('all hosts are off', 60, async () => (await labStatus()).some((lab) => lab.name === name && lab.state === 'off'));
-      for (const host of ['m1', 'm2', 'm3']) await trivetOk('lab', 'power', 'on', host, '--name', name);
-      expect(await refusal('start')).toContain('--without w1');
-      await trivetOk('lab', 'power', 'on', 'w1', '--name', name);
-      expect(await refusal('up')).toContain('trivet start');
-    }
+    await until('all hosts are off', 60, async () => (await labStatus()).some((lab) => lab.name === name && lab.state === 'off'));
+    for (const host of ['m1', 'm2', 'm3']) await trivetOk('lab', 'power', 'on', host, '--name', name);
+    expect(await refusal('start')).toContain('--without w1');
+    await trivetOk('lab', 'power', 'on', 'w1', '--name', name);
+    expect(await refusal('up')).toContain('trivet start');
     for (const host of ['m1', 'w1'])
       expect(await outputOf(name, host, "grep -hsxE 'hello|kubelet|kube-apiserver' /proc/[0-9]*/comm || true")).toBe('');
     expect(await status(file)).toMatch(/stopped by trivet stop\n +trivet start\n$/);

@@ -7,7 +7,6 @@ import { expect } from 'vitest';
 import type { Lab } from '../../../src/lab/lab-file.ts';
 import { expectNothingToChange, outputOf, trivet, trivetOk, until } from '../on-lab.ts';
 import { whileProbed } from './measure-endpoint.ts';
-import { expectInTime } from './timing.ts';
 
 export interface SettingsSuite {
   /** Registers a test. */
@@ -17,9 +16,6 @@ export interface SettingsSuite {
 }
 
 const masters = ['m1', 'm2', 'm3'];
-
-/** A restart of an apiserver moves the VIP; the limit is for a small, busy computer. */
-const gapLimitMs = 10_000;
 
 /** Registers the tests. The cluster has the settings of its file before the first; after the last, its Secrets are encrypted. */
 export function settingsSuite({ step, cluster }: SettingsSuite): void {
@@ -46,8 +42,9 @@ export function settingsSuite({ step, cluster }: SettingsSuite): void {
     expect(steps.map(({ host, title }: { host: string; title: string }) => `${host} ${title}`)).toEqual(
       expect.arrayContaining([expect.stringMatching(/^m3 change kube-apiserver: .*--profiling=false/), 'w1 change kubelet: maxPods: 200']),
     );
-    const apply = () => whileProbed(lab(), file, () => trivetOk('up', '-f', file, '-y'));
-    await expectInTime('settings under clients', apply, ({ gapMs }) => gapMs < gapLimitMs, 1);
+    const { gapMs } = await whileProbed(lab(), file, () => trivetOk('up', '-f', file, '-y'));
+    // The budget of planned work. If the VIP stayed, clients would wait for the whole restart of an apiserver.
+    expect(gapMs).toBeLessThan(10_000);
     for (const host of masters) {
       expect(await apiserver(host)).toContain('--profiling=false');
       await outputOf(

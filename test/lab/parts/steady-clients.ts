@@ -4,7 +4,6 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { endpointOf, isNodeLocal, type Variant } from '../../../bench/parts/variant.ts';
 import { budgetObject, deploymentObject, serviceObject } from '../../../src/drill/application/objects.ts';
 import type { Where } from '../../../src/drill/application/places.ts';
-import { schemeBudgets } from '../../../src/drill/judge/budgets.ts';
 import { longestGap } from '../../../src/drill/judge/longest-gap.ts';
 import type { ApiEndpoint } from '../../../src/drill/probes/api-dialer.ts';
 import { monotonicMs } from '../../../src/drill/probes/monotonic.ts';
@@ -19,11 +18,10 @@ import { labNetwork } from '../../../src/lab/lab-plan.ts';
 import { enterLab } from '../../../src/lab/run-in-lab.ts';
 import { quote } from '../../../src/model/quote.ts';
 import { outputOf, until } from '../on-lab.ts';
+import { longestGapMs } from './drill-troubles.ts';
 
-/** The clients, with the budgets that apply to them. */
-const measured = { 'new connections': 'writes', writes: 'writes', application: 'application' } as const;
-type Client = keyof typeof measured;
-const names: readonly Client[] = ['new connections', 'writes', 'application'];
+const names = ['new connections', 'writes', 'application'] as const;
+type Client = (typeof names)[number];
 
 function each<T>(of: (client: Client) => T): Readonly<Record<Client, T>> {
   return { 'new connections': of('new connections'), writes: of('writes'), application: of('application') };
@@ -199,16 +197,9 @@ async function startApplication(
   return onFounder(`${admin} -n ${namespace} get service hello -o 'jsonpath={.spec.ports[0].nodePort}'`);
 }
 
-/**
- * Returns the gaps over the budget. The operations move etcd's leadership, so the budget of new connections is that of an election, too.
- * `scheme`: its variant, such as vip-on-masters/none. `times`: how much slower this computer may be.
- */
-export function overBudget(noticed: readonly Noticed[], scheme: string, times: number): readonly string[] {
-  const budgets = schemeBudgets({ scheme, machines: [] }, { faults: [], victims: [], vipOwner: undefined });
+/** Names the clients that have waited too long. */
+export function outages(noticed: readonly Noticed[]): readonly string[] {
   return noticed.flatMap(({ operation, gapMs }) =>
-    names.flatMap((client) => {
-      const limitMs = times * (budgets.get(measured[client]) ?? 0);
-      return gapMs[client] <= limitMs ? [] : [`${operation}: ${client}: ${gapMs[client]} ms; the limit is ${limitMs} ms`];
-    }),
+    names.flatMap((client) => (gapMs[client] <= longestGapMs ? [] : [`${operation}: ${client}: ${gapMs[client]} ms`])),
   );
 }

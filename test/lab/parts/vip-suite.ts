@@ -4,9 +4,8 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { labDirectories } from '../../../src/lab/lab-directories.ts';
 import { runInLab } from '../../../src/lab/run-in-lab.ts';
-import { healthyStatus, outputOf, quick, until, vipHolder, vipHolders } from '../on-lab.ts';
+import { healthyStatus, outputOf, until, vipHolder, vipHolders } from '../on-lab.ts';
 import { whileProbed } from './measure-endpoint.ts';
-import { expectInTime, inconclusive } from './timing.ts';
 
 const masters = ['m1', 'm2', 'm3'];
 
@@ -43,23 +42,49 @@ export function vipSuite(lab: string): void {
     await healthy();
   });
 
-  test.each(quick ? [3.5] : [3.5, 10])('a host always holds the VIP while all apiservers are frozen for %f s', async (seconds) => {
-    const freeze = async () => {
-      const samples = sampleVip(lab, Math.ceil(seconds + 9));
-      await delay(2000);
-      await Promise.all(
-        masters.map((machine) => outputOf(lab, machine, `pkill -STOP -x kube-apiserver; sleep ${seconds}; pkill -CONT -x kube-apiserver`)),
-      );
-      const gaps = longestGaps(await samples);
-      console.log(`every apiserver frozen for ${seconds} s: VIP absent for ${gaps.absentMs} ms, samples up to ${gaps.apartMs} ms apart`);
-      await healthy();
-      return gaps;
-    };
+  test.each([3.5, 10])('a host always holds the VIP while all apiservers are frozen for %f s', async (seconds) => {
+    const samples = sampleVip(lab, Math.ceil(seconds + 9));
+    await delay(2000);
+    await Promise.all(
+      masters.map((machine) => outputOf(lab, machine, `pkill -STOP -x kube-apiserver; sleep ${seconds}; pkill -CONT -x kube-apiserver`)),
+    );
+    const gaps = longestGaps(await samples);
+    console.log(`every apiserver frozen for ${seconds} s: VIP absent for ${gaps.absentMs} ms, samples up to ${gaps.apartMs} ms apart`);
+    await healthy();
     // On a busy computer samples are missing. Without a holder the VIP would be absent for longer than the freeze.
-    await expectInTime('the VIP while apiservers are frozen', freeze, ({ absentMs, apartMs }) => absentMs - apartMs < 2000, 1);
+    expect(gaps.absentMs - gaps.apartMs).toBeLessThan(2000);
   });
 
-  if (quick) return;
+  test('no other host claims the VIP while two of every four adverts are lost', async () => {
+    const holder = await vipHolder(lab, masters);
+    const script = `set -e; PATH=/opt/trivet/tools/bin:$PATH
+claims() { journalctl -u keepalived -o cat | grep -c 'Entering MASTER' || true; }
+before=$(claims)
+trap 'nft delete table inet loss' EXIT
+nft 'table inet loss { chain in { type filter hook input priority -300; ip protocol 112 numgen inc mod 4 < 2 counter drop; }; }'
+sleep 60
+echo $(($(claims) - before)) $(nft list table inet loss | grep -o 'packets [0-9]*' | tr -cd 0-9)`;
+    const others = masters.filter((machine) => machine !== holder);
+    for (const counts of await Promise.all(others.map((machine) => outputOf(lab, machine, script))))
+      expect(counts, 'claims, and adverts that were dropped').toMatch(/^0 \d{3}$/);
+  });
+
+  test('a holder that is cut off from the others releases the virtual IP, although its apiserver is frozen', async () => {
+    await healthyStatus(file);
+    const script = `set -e; PATH=/opt/trivet/tools/bin:$PATH
+trap 'nft delete table inet cut; pkill -CONT -x kube-apiserver' EXIT
+nft 'table inet cut {
+  chain in { type filter hook input priority -300; iif eth0 ip saddr 192.0.2.11-192.0.2.13 drop; }
+  chain out { type filter hook output priority -300; oif eth0 ip daddr 192.0.2.11-192.0.2.13 drop; }
+}'
+pkill -STOP -x kube-apiserver
+for second in $(seq 20); do sleep 1; hostname -I | grep -c 192.0.2.100 | tr -cd 0-9; done`;
+    const held = await outputOf(lab, await vipHolder(lab, masters), script);
+    console.log(`held, second by second: ${held}`);
+    expect(held).toMatch(/^1{1,10}0+$/);
+    await healthyStatus(file);
+    await vipHolder(lab, masters);
+  });
 
   test('the VIP leaves a host with a dead kubelet, but stays during a kubelet restart, or if all kubelets are dead', async () => {
     const restart = async () => {
@@ -72,19 +97,14 @@ until curl -sf -m 1 -o /dev/null http://127.0.0.1:10248/healthz; do sleep 0.05; 
     };
     // A host whose kubelet is silent for 2 s must release it; that is the time since the last check, half a second earlier.
     const { holder, now, silentSeconds } = await restart();
-    if (now !== holder && silentSeconds > 1.2) inconclusive(`the kubelet took ${silentSeconds} s to restart`);
-    else expect(now).toBe(holder);
+    expect(now === holder || silentSeconds > 1.2, `the VIP left a kubelet that restarted in ${silentSeconds} s`).toBe(true);
     const first = await vipHolder(lab, masters);
     await outputOf(lab, first, 'systemctl stop kubelet');
     const seconds = await until('the VIP leaves', 30, async () => !(await vipHolders(lab, [first])).includes(first), 100);
     console.log(`kubelet dead on ${first}: VIP gone after ${seconds.toFixed(1)} s`);
     for (const machine of masters) await outputOf(lab, machine, 'systemctl stop kubelet');
     // The VIP may move once more, but must not disappear.
-    await expectInTime(
-      'new connections without kubelets',
-      () => whileProbed(lab, file, () => delay(15_000)),
-      ({ gapMs }) => gapMs < 8000,
-    );
+    expect((await whileProbed(lab, file, () => delay(15_000))).gapMs).toBeLessThan(8000);
     await vipHolder(lab, masters);
     for (const machine of masters) await outputOf(lab, machine, 'systemctl start kubelet');
     await healthy();

@@ -84,27 +84,24 @@ it('matrixPage: has a row for each case and each loss, and marks failures', () =
     healedSeconds: 20,
   };
   const common = { etcd: 'stacked', certificates: 'upload', release: 'trixie', kubernetes: 'v1.34.4', packages: { haproxy: '3.0' }, on };
-  const page = matrixPage(
-    [
-      matrixResultSchema.parse({
-        ...common,
-        case: 'local-proxy/haproxy',
-        scheme: 'local-proxy',
-        seconds: { 'up with one master': 40, 'up with three masters': 50, 'reset leaves nothing': 12 },
-        changedAgain: 0,
-        losses: [loss],
-      }),
-      matrixResultSchema.parse({
-        ...common,
-        case: 'external',
-        scheme: 'external',
-        seconds: {},
-        losses: [],
-        failed: { step: 'up', why: 'x' },
-      }),
-    ],
-    '',
-  );
+  const page = matrixPage([
+    matrixResultSchema.parse({
+      ...common,
+      case: 'local-proxy/haproxy',
+      scheme: 'local-proxy',
+      seconds: { 'up with one master': 40, 'up with three masters': 50, 'reset leaves nothing': 12 },
+      changedAgain: 0,
+      losses: [loss],
+    }),
+    matrixResultSchema.parse({
+      ...common,
+      case: 'external',
+      scheme: 'external',
+      seconds: {},
+      losses: [],
+      failed: { step: 'up', why: 'x' },
+    }),
+  ]);
   expect(page).toContain('hold for the commits and the Kubernetes version under [Environment](#environment)');
   expect(page).toContain('| local-proxy/haproxy | stacked | upload | Debian 13 | 40 s + 50 s | 0 | 12 s | passed |');
   expect(page).toContain('| external | stacked | upload | Debian 13 | – | – | – | **failed** at «up»: x |');

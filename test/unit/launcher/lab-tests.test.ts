@@ -66,7 +66,7 @@ describe('runLabTests', () => {
     expect(runs[0]).toBe('lab');
     expect(runs.slice(0, before.length).sort()).toEqual(before.toSorted());
     expect(runs.slice(before.length).sort()).toEqual(after.toSorted());
-    expect(runs[before.length]).toBe('life');
+    expect(runs[before.length]).toBe('readme');
     expect(printed).toMatch(/— Durations in minutes\n +0:0\d {2}lab\n/);
   });
 
@@ -75,20 +75,20 @@ describe('runLabTests', () => {
     const { count, runs } = await run();
     expect(count.failed).toBe(0);
     expect(runs[before.length]).toBe('care');
-    expect(runs).toContain('life');
+    expect(runs).toContain('readme');
   });
 
   test.each(['fail-care', 'no-bundle'])('%s: creates no clusters', async (fault) => {
     writeFileSync(join(root, fault), 'always');
     const { count, runs } = await run();
     expect(count.failed).toBe(1);
-    expect(runs).not.toContain('life');
+    expect(runs).not.toContain('readme');
   });
 
   test('never repeats a file that failed on a cluster, and stops there', async () => {
-    writeFileSync(join(root, 'fail-life'), '');
+    writeFileSync(join(root, 'fail-readme'), '');
     const { count, runs } = await run();
     expect(count.failed).toBe(1);
-    expect(runs.slice(before.length)).toEqual(['life']);
+    expect(runs.slice(before.length)).toEqual(['readme']);
   });
 });

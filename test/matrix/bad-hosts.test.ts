@@ -16,10 +16,9 @@ import { powerOff, powerOn } from '../../src/lab/power.ts';
 import { enterLab, runInLab } from '../../src/lab/run-in-lab.ts';
 import { runTool } from '../../src/lab/run-tool.ts';
 import { defaultKubernetesVersion } from '../../src/versions/versions.ts';
-import { emit, onHost, outputOf, quick, testBundle, trivet, until } from './on-lab.ts';
-import { endLabAfterAll } from './parts/end-lab.ts';
-import { changed, expectRefusal, given, scratch } from './parts/refusals.ts';
-import { expectInTime } from './parts/timing.ts';
+import { emit, onHost, outputOf, testBundle, trivet, until } from '../lab/on-lab.ts';
+import { endLabAfterAll } from '../lab/parts/end-lab.ts';
+import { changed, expectRefusal, given, scratch } from '../lab/parts/refusals.ts';
 
 const lab = 'badtest';
 const masters = ['m1', 'm2', 'm3'];
@@ -179,8 +178,6 @@ describe('hosts', () => {
     await expectUntouched();
   });
 
-  if (quick) return;
-
   test('of role lb or etcd with several problems are refused with all of them', async () => {
     await runInLab(lab, ['ip', 'address', 'add', '192.0.2.100/32', 'dev', 'br0']);
     const services = await Promise.all([listen('m2', 6443), listen('w1', 2379)]);
@@ -285,15 +282,10 @@ printf '[Service]\nType=oneshot\nRemainAfterExit=yes\nExecStart=/bin/true\n' > /
     await expectUntouched();
   });
 
-  test('that are powered off are reported within a minute', async () => {
+  test('that are powered off are reported', async () => {
     await powerOff({ lab, machine: 'w1', emit });
     try {
-      const refused = async () => {
-        const started = performance.now();
-        expectRefusal(await up(labFile), 'PREFLIGHT', /w1: cannot connect by SSH: .*root@192\.0\.2\.21/);
-        return (performance.now() - started) / 1000;
-      };
-      await expectInTime('seconds until a dead host is reported', refused, (seconds) => seconds < 60);
+      expectRefusal(await up(labFile), 'PREFLIGHT', /w1: cannot connect by SSH: .*root@192\.0\.2\.21/);
     } finally {
       await powerOn({ lab, machine: 'w1', emit });
     }

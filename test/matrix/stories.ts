@@ -1,0 +1,141 @@
+/** The long tests, as stories. Each file of this folder belongs to one. */
+
+export interface Story {
+  readonly name: string;
+  readonly proves: string;
+  /** In this folder, without `.test.ts`. */
+  readonly files: readonly string[];
+  /** Patterns of files and folders below src/, whose change makes the story stale. `npm test` proves what all of them share. */
+  readonly source: readonly string[];
+  /** Only a release needs it. */
+  readonly release?: true;
+}
+
+const schemes = ['schemes', 'care', 'components/{balancer,keepalived,lvs,trivet-care,etcd}'];
+const members = [
+  'operations/{members,remove.ts,plan-removal.ts,returning-hosts.ts,safe-membership.ts,skipped-hosts.ts,renumber*}',
+  'components/{etcd,fencing,drain,kept-labels,nodes}',
+];
+const restore = ['operations/{backup.ts,restore*,lost-quorum.ts}', 'components/backup'];
+const upgrade = ['operations/upgrade*', 'components/{upgrade,drain}', 'versions'];
+const move = ['operations/endpoint-move*', 'components/endpoint-move', '**/adopt*'];
+const hosts = ['health/preflight', 'components/{host,packages,tools,containerd,data-directories,pod-network}'];
+const settings = ['{operations,components}/certificates', 'components/{settings,control-plane-files}'];
+
+export const stories: readonly Story[] = [
+  {
+    name: 'schemes',
+    proves: 'every scheme survives the loss of an apiserver; the virtual IP has one holder; drills undo themselves',
+    files: ['stripped-schemes', 'cluster'],
+    source: [...schemes, 'drill', 'components/kernel-state'],
+  },
+  {
+    name: 'life',
+    proves: 'on mixed hosts in use: members go and return, doctor, certificates, settings, a restore from a backup, old scripts',
+    files: ['life'],
+    source: [...members, ...restore, ...settings, 'health/doctor', 'operations/fix*'],
+  },
+  {
+    name: 'upgrade',
+    proves: 'a real minor under clients: killed, rolled back, refused',
+    files: ['upgrade/troubles', 'upgrade/refusals', 'upgrade/one-node'],
+    source: upgrade,
+  },
+  {
+    name: 'adopt',
+    proves: 'a cluster of plain kubeadm is adopted and becomes highly available, also if its move is killed',
+    files: ['adopt', 'highly-available', 'interrupted-move'],
+    source: move,
+  },
+  {
+    name: 'routine',
+    proves: 'reboots, maintenance, a planned power cut and defragmentation fail no request',
+    files: ['routine', 'reboot-roles'],
+    source: ['operations/{maintenance*,defrag}', 'components/{maintenance,drain}', 'cli/routine'],
+  },
+  {
+    name: 'addons',
+    proves: 'named add-ons and charts without a registry; their removal keeps the data of users',
+    files: ['addons', 'addon-network', 'addon-balancer'],
+    source: ['addons'],
+  },
+  {
+    name: 'past',
+    proves: 'the archive has every change, and brings back objects, a moment and a destroyed cluster',
+    files: ['time-machine'],
+    source: ['archive', ...restore],
+  },
+  {
+    name: 'hosts',
+    proves: 'hosts and networks as they really are, official releases from a mirror, the examples of the help',
+    files: ['bad-hosts', 'hosts', 'real-hosts', 'pod-network', 'official-bundle', 'help-examples'],
+    source: [...hosts, 'bundle', 'cli/commands'],
+  },
+  {
+    name: 'load',
+    proves: 'five minutes without CPU time, memory or disk bandwidth, or of a flooded API, fail no write',
+    files: ['load', 'load-cgroup-v2'],
+    source: ['components/{priority,kubelet,keepalived}', 'care', 'drill/faults/load*', 'health/starved*'],
+    release: true,
+  },
+  {
+    name: 'every-scheme',
+    proves: 'the figures of every scheme and topology of etcd, of VRRP and of dead nodes',
+    files: ['matrix', 'vip-timers', 'dead-nodes'],
+    source: [...schemes, 'components/node-failover'],
+    release: true,
+  },
+  {
+    name: 'every-member',
+    proves: 'five control-plane nodes under each kind of scheme, absent hosts, new addresses, lost data, new hosts',
+    files: ['members', 'absent-host', 'renumber', 'lost-data', 'restore-new-hosts'],
+    source: [...members, ...restore],
+    release: true,
+  },
+  {
+    name: 'every-trouble',
+    proves: 'operations are killed, lose power, and meet webhooks, budgets and full disks',
+    files: ['kill-operations', 'power-cut-operations', 'in-use', 'in-use-troubles'],
+    source: [...members, ...restore, ...settings, 'engine', 'operations/guard*', 'components/admission'],
+    release: true,
+  },
+  {
+    name: 'every-minor',
+    proves: 'upgrades through all minors, with an external etcd, and from official releases',
+    files: ['upgrade/every-minor', 'upgrade/external-etcd', 'upgrade/official'],
+    source: upgrade,
+    release: true,
+  },
+  {
+    name: 'every-move',
+    proves: 'moves between all schemes, and from clusters that were made highly available by hand',
+    files: ['endpoint-move', 'adopt-guides'],
+    source: [...move, 'schemes'],
+    release: true,
+  },
+  {
+    name: 'kernels',
+    proves: 'kernels of their own: IPVS, clocks, cgroup v2, a lost page cache',
+    files: ['virtual-machine', 'uml', 'care-ipvs'],
+    source: [...hosts, 'lab', 'care/dataplane'],
+    release: true,
+  },
+  {
+    name: 'size',
+    proves: 'an etcd of 2 GB, and 1,000 fake hosts',
+    files: ['large-etcd', 'thousand-hosts'],
+    source: [...restore, 'engine'],
+    release: true,
+  },
+  {
+    name: 'installation',
+    proves: 'the signed release and the npm package work without a checkout',
+    files: ['release', 'npm-install'],
+    source: ['../build', '../launcher/*.sh', 'local'],
+    release: true,
+  },
+];
+
+export function pathsOf({ files }: Story): readonly string[] {
+  return files.map((file) => `test/matrix/${file}.test.ts`);
+}
