@@ -23,7 +23,7 @@ export interface ApiTarget {
    * handshake follows within the same attempt.
    */
   readonly resume?: boolean;
-  /** Timeout of each of several endpoints, so that a dead one does not use up the whole time. Default 300. */
+  /** After this time the next endpoint is tried too, so that a dead one does not use up the whole time. Default 300. */
   readonly dialMs?: number;
 }
 
@@ -52,37 +52,49 @@ export function apiDialer(target: ApiTarget): ApiDialer {
   async function dial(protocol: 'http/1.1' | 'h2', timeoutMs: number): Promise<TLSSocket> {
     const endMs = monotonicMs() + timeoutMs;
     const first = preferred;
-    let last: unknown;
+    const sockets: TLSSocket[] = [];
+    const attempts: Promise<TLSSocket>[] = [];
     for (let tried = 0; tried < endpoints.length; tried++) {
       const index = (first + tried) % endpoints.length;
       const endpoint = endpoints[index];
       const leftMs = endMs - monotonicMs();
       if (endpoint === undefined || leftMs <= 0) break;
-      try {
-        const socket = await handshake(endpoint, protocol, endpoints.length === 1 ? leftMs : Math.min(leftMs, dialMs));
-        // Another dial may have changed it meanwhile.
-        if (preferred === first) preferred = index;
+      const attempt = handshake(endpoint, protocol, leftMs, (socket) => {
+        sockets.push(socket);
         dialled.set(socket, index);
-        return socket;
-      } catch (error) {
-        last = error;
-      }
+      });
+      attempts.push(attempt);
+      // Earlier attempts go on: if all servers are slow, starting again would reach none.
+      const patience = Promise.withResolvers<undefined>();
+      const timer = setTimeout(patience.resolve, dialMs, undefined);
+      const connected = await Promise.race([Promise.any(attempts), attempt, patience.promise]).catch(() => undefined);
+      clearTimeout(timer);
+      if (connected !== undefined) break;
     }
-    throw last ?? new Error(`no connection within ${timeoutMs} ms`);
+    const socket = await Promise.any(attempts).catch(({ errors }: AggregateError) => {
+      throw errors.at(-1) ?? new Error(`no connection within ${timeoutMs} ms`);
+    });
+    for (const other of sockets) if (other !== socket) other.destroy();
+    // Another dial may have changed it meanwhile.
+    if (preferred === first) preferred = dialled.get(socket) ?? first;
+    return socket;
   }
 
-  function handshake({ address, port }: ApiEndpoint, protocol: string, timeoutMs: number): Promise<TLSSocket> {
+  function handshake(
+    { address, port }: ApiEndpoint,
+    protocol: string,
+    timeoutMs: number,
+    opened: (socket: TLSSocket) => void,
+  ): Promise<TLSSocket> {
     return new Promise((resolve, reject) => {
       const of = `${address} ${port} ${protocol}`;
       const session = resume ? tickets.get(of) : undefined;
       const options = { host: address, port, secureContext, servername: serverName ?? '', ALPNProtocols: [protocol] };
       const socket = connect(session === undefined ? options : { ...options, session });
+      opened(socket);
       if (resume) socket.on('session', (ticket) => tickets.set(of, ticket));
       const timer = setTimeout(() => socket.destroy(new Error(`no connection within ${timeoutMs.toFixed(0)} ms`)), timeoutMs);
-      socket.once('error', (error) => {
-        clearTimeout(timer);
-        reject(error);
-      });
+      socket.once('close', () => clearTimeout(timer)).once('error', reject);
       socket.once('secureConnect', () => {
         clearTimeout(timer);
         socket.removeAllListeners('error');
