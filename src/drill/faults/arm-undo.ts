@@ -50,6 +50,9 @@ export async function armUndo(connection: Connection, input: ArmInput, signal: A
 
 const anotherDrill = 3;
 
+/** Instead of systemctl enable, whose reload of all units takes a busy host many seconds. systemd finds a new unit without one. */
+const wants = '/etc/systemd/system/timers.target.wants';
+
 /** Its arguments are pairs of path and content. Running it again restarts the timer. */
 function armScript(id: string, limitSeconds: number): string {
   return `set -e
@@ -67,8 +70,9 @@ while [ $# -gt 1 ]; do
 done
 read -r up _ < /proc/uptime
 echo "$(cat /proc/sys/kernel/random/boot_id) $((\${up%.*} + ${limitSeconds}))" > ${drillDirectory(id)}/due
-systemctl daemon-reload
-systemctl --quiet enable ${undoUnit(id)}.timer
+[ ! -L ${wants}/${undoUnit(id)}.timer ] || systemctl daemon-reload
+mkdir -p -m 755 ${wants}
+ln -sf /etc/systemd/system/${undoUnit(id)}.timer ${wants}/
 systemctl restart ${undoUnit(id)}.timer
 systemctl is-active --quiet ${undoUnit(id)}.timer
 `;
@@ -117,14 +121,12 @@ sh ${directory}/heal 9>&-
 healed=$(date +%s%N)
 sh ${directory}/gone 9>&- || exit 1
 echo "healed $healed" > ${recoveredFile(id)}
-systemctl --quiet disable ${unit}.timer
 systemctl stop ${unit}.timer
 # Not itself.
 [ "\${1:-}" = timer ] || systemctl stop ${unit}.service 2> /dev/null
-rm -f /etc/systemd/system/${unit}.timer /etc/systemd/system/${unit}.service
+rm -f ${wants}/${unit}.timer /etc/systemd/system/${unit}.timer /etc/systemd/system/${unit}.service
 rm -rf ${directory}
 rmdir ${drillsDirectory} 2> /dev/null
-systemctl daemon-reload
 exit 0
 `;
 }
