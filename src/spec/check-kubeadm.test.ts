@@ -191,3 +191,11 @@ test.each(['/etc/kubernetes/pki/a.yaml', '/etc/kubernetes/manifests/a.yaml', 'au
     expect(outcome({ kubeadm: `{}, files: [{path: ${path}, source: a.yaml}]` })).toEqual([expect.stringContaining('is not valid')]);
   },
 );
+
+test('reservations and thresholds of the kubelet must be quantities', () => {
+  const kubelet = '{systemReserved: {memory: 1GB, cpu: 500m}, kubeReserved: {memory: 10%}, evictionHard: {memory.available: 7.5%}}';
+  expect(outcome({ spec: vip, kubeadm: `{kubeletConfiguration: ${kubelet}}` })).toEqual([
+    expect.stringContaining('"1GB" is not valid'),
+    expect.stringContaining('"10%" is not valid'),
+  ]);
+});

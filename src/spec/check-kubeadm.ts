@@ -44,6 +44,7 @@ export function kubeadmFindings(draft: Draft): Meaning {
     ...(draft.etcd?.topology === 'external' ? externalEtcdFindings(kubeadm) : []),
     ...mountedTwice(draft),
     ...anonymousFindings(kubeadm),
+    ...quantityFindings(kubeadm),
     ...(draft.hasBundle && valueAt(['clusterConfiguration', 'imageRepository'], kubeadm) !== undefined
       ? [atKey(['clusterConfiguration', 'imageRepository'], 'the images come from spec.bundle, under their original names; leave this out')]
       : []),
@@ -58,6 +59,18 @@ export function reservedTwice(data: unknown, { kubeadm }: Draft): readonly Findi
   const path: Path = ['kubeletConfiguration', 'systemReserved', 'memory'];
   if ((valueAt(['spec', 'reservedMemory'], data) ?? 'none') === 'none' || valueAt(path, kubeadm) === undefined) return [];
   return [atKey(path, 'spec.reservedMemory sets this too; leave one of them out')];
+}
+
+/** kubeadm passes them on as text, and the kubelet then does not start. */
+function quantityFindings(kubeadm: Draft['kubeadm']): readonly Finding[] {
+  return ['kubeReserved', 'systemReserved', 'evictionHard', 'evictionSoft', 'evictionMinimumReclaim'].flatMap((key) =>
+    Object.entries(record(valueAt(['kubeletConfiguration', key], kubeadm))).flatMap(([name, value]): readonly Finding[] => {
+      if (typeof value !== 'string' || /^\+?(\d+\.?\d*|\.\d+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?\d+)?$/.test(value)) return [];
+      if (key.startsWith('eviction') && /^[\d.]+%$/.test(value)) return [];
+      const path = place(['kubeletConfiguration', key, name]);
+      return [{ path, at: 'value', message: `${JSON.stringify(value)} is not valid`, expected: 'a quantity such as 1Gi, 512Mi or 500m' }];
+    }),
+  );
 }
 
 /** The kubelet's probes, and nodes that join, have no credentials. */
