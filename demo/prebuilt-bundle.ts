@@ -11,11 +11,10 @@ import { etcdImage, helloImages, nftLayer, nodeImages, program } from '../src/bu
 import { cachedPart, type Part } from '../src/bundle/cached-part.ts';
 import { createBundle } from '../src/bundle/create-bundle.ts';
 import { goEnvironment, goVersion, kubernetesModule, ownProgram, runGo } from '../src/bundle/go-programs.ts';
-import type { Image, Layer } from '../src/bundle/image-archive.ts';
+import type { Image } from '../src/bundle/image-archive.ts';
 import { download } from '../src/bundle/official/download.ts';
 import { downloadsDirectory } from '../src/bundle/official/official-programs.ts';
 import { sideBySide } from '../src/bundle/official/side-by-side.ts';
-import { withProgramRoot, writeImageRoot } from '../src/bundle/program-root.ts';
 import { proxyRoot } from '../src/bundle/proxy-root.ts';
 import { imageFile, type SourceFile, sourceFile } from '../src/bundle/source-file.ts';
 import { cacheDirectory } from '../src/local/directories.ts';
@@ -51,30 +50,27 @@ export async function prebuiltBundle(emit: Emit): Promise<string> {
 }
 
 async function files(context: BuildContext): Promise<readonly SourceFile[]> {
-  const [{ kubernetes, libraries, proxy }, own] = await sideBySide(context, 2, (run) => Promise.all([run(downloaded), run(compiled)]));
-  const base: Layer = {
-    name: 'libraries',
-    entries: [
-      { kind: 'directory', path: 'tmp', mode: 0o1777 },
-      ...Object.keys(libraries.files).map((path) => program(libraries, path, path)),
-    ],
-  };
-  const image = (name: string, ...more: readonly Layer[]): Image => ({
+  const [{ kubernetes, proxy }, own] = await sideBySide(context, 2, (run) => Promise.all([run(downloaded), run(compiled)]));
+  // The programs need the dynamic loader, which the layer of nft has.
+  const image = (name: string): Image => ({
     references: [`registry.k8s.io/${name}:${versions.kubernetes}`],
-    layers: [base, ...more, { name, entries: [program(kubernetes, name, `usr/local/bin/${name}`)] }],
+    layers: [
+      nftLayer(proxy),
+      { name, entries: [{ kind: 'directory', path: 'tmp', mode: 0o1777 }, program(kubernetes, name, `usr/local/bin/${name}`)] },
+    ],
   });
   const binaries = (part: Part, ...names: readonly string[]): readonly SourceFile[] =>
     names.map((name) => sourceFile(part, name, { part: 'binary', path: `binaries/${name}`, names: [name] }));
   return [
     ...binaries(kubernetes, 'kubeadm', 'kubectl', 'kubelet'),
     ...binaries(own.etcd, 'etcdctl', 'etcdutl'),
-    await imageFile(context, architecture, 'control-plane', [...controlPlane.map((name) => image(name)), etcdImage(own.etcd, versions)]),
-    await imageFile(context, architecture, 'node', [image('kube-proxy', nftLayer(proxy)), ...nodeImages(own, versions)]),
+    await imageFile(context, architecture, 'control-plane', [...controlPlane.map(image), etcdImage(own.etcd, versions)]),
+    await imageFile(context, architecture, 'node', [image('kube-proxy'), ...nodeImages(own, versions)]),
     await imageFile(context, architecture, 'hello', helloImages(own.hello)),
   ];
 }
 
-async function downloaded(context: BuildContext): Promise<Readonly<Record<'kubernetes' | 'libraries' | 'proxy', Part>>> {
+async function downloaded(context: BuildContext): Promise<Readonly<Record<'kubernetes' | 'proxy', Part>>> {
   const kubernetes = await cachedPart(context.parts, 'demo-kubernetes', packages, async (directory) => {
     for (const [name, sha256] of Object.entries(packages)) {
       const [url, path] = [urlOf(name), join(downloadsDirectory(context), sha256)];
@@ -85,13 +81,7 @@ async function downloaded(context: BuildContext): Promise<Readonly<Record<'kuber
       await rm(path);
     }
   });
-  const programs = [...controlPlane, 'kube-proxy'].map((name) => join(kubernetes.directory, name));
-  const libraries = await cachedPart(context.parts, 'demo-libraries', packages, (directory) =>
-    withProgramRoot(context, { part: 'demo-libraries', architecture, packages: ['libc6'] }, (root) =>
-      writeImageRoot(root, directory, {}, programs),
-    ),
-  );
-  return { kubernetes, libraries, proxy: await proxyRoot(context, architecture, '') };
+  return { kubernetes, proxy: await proxyRoot(context, architecture, '') };
 }
 
 async function compiled(context: BuildContext): Promise<Readonly<Record<'etcd' | 'coredns' | 'pause' | 'hello', Part>>> {
