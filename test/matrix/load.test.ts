@@ -89,7 +89,8 @@ describe.for<Variant & { name: string }>([
       await kubectl('label namespaces -l trivet.dev/drill trivet.dev/drill-');
       return await work();
     } finally {
-      await onMasters('recover', '');
+      // As a drill does: with the key off, the API returns only some time after the load has ended.
+      await until('the load is removed', 30, async () => (await onMasters('recover', '')).length > 0);
     }
   }
 
