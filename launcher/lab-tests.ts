@@ -15,7 +15,7 @@ const alone = 'lab';
 /** Need the bundle, and run one after another. */
 const withClusters = ['readme', 'storage'];
 
-/** Mostly wait: two at a time beside the compiler, three without it, the slowest of them first. */
+/** Mostly wait: two at a time beside the compiler, four without it, the slowest of them first. */
 const slow = ['care', 'rendered-files', 'drill-faults', 'official-sources', 'drill-power'];
 
 export interface LabFiles {
@@ -67,7 +67,7 @@ export async function runLabTests(root: string, bundle: Promise<number>, print: 
   const limit = pLimit(2);
   const running = Promise.all(files.together.map((name) => limit(() => run(name, 'quiet'))));
   const created = (await bundle) === 0;
-  limit.concurrency = 3;
+  limit.concurrency = 4;
   results.push(...(await running));
   const ready = minutes(sinceStart());
 

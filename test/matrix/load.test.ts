@@ -68,7 +68,7 @@ describe.for<Variant & { name: string }>([
     return row;
   }
 
-  /** The pods of the drill pods-take-cpu, which other drills must not take for leftovers. */
+  /** The pods of the drill pods-take-cpu. */
   async function underCpuLoad<T>(work: () => Promise<T>): Promise<T> {
     const cluster = bind(specOf(readFileSync(file, 'utf8')), undefined);
     const id = `/run/load-${Date.now()}`;
@@ -86,7 +86,6 @@ describe.for<Variant & { name: string }>([
       );
     await onMasters('inject', `mkdir ${id}; echo - $(($(cut -d . -f 1 /proc/uptime) + 600)) > ${id}/due`);
     try {
-      await kubectl('label namespaces -l trivet.dev/drill trivet.dev/drill-');
       return await work();
     } finally {
       // As a drill does: with the key off, the API returns only some time after the load has ended.
@@ -170,7 +169,9 @@ describe.for<Variant & { name: string }>([
       expect(recoverMs, 'the time until the cluster was healthy again').toBeGreaterThan(0);
       return newConnectionsGapMs / 1000;
     };
-    await store({ powerOff: { quiet: await gap(), loaded: await underCpuLoad(gap) } });
+    // The drill must not take the pods of the load for leftovers.
+    const beside = () => kubectl('label namespaces -l trivet.dev/drill trivet.dev/drill-').then(gap);
+    await store({ powerOff: { quiet: await gap(), loaded: await underCpuLoad(beside) } });
     for (const host of masters)
       expect(await onHost(name, host, '/usr/local/lib/trivet/priority check')).toMatchObject({ code: 0, stdout: '' });
   });
