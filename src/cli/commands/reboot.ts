@@ -23,7 +23,7 @@ const returns = (command: Command, flags: Flags): Command =>
 export const reboot: Subcommand = {
   name: 'reboot',
   summary: 'patch and reboot hosts in turn, while applications stay up',
-  examples: ['trivet reboot w1 --dry-run', "trivet reboot --run 'apt-get update && apt-get -y --with-new-pkgs upgrade' --if-required"],
+  examples: ['trivet reboot w1 --dry-run', "trivet reboot --run 'apt update && apt -y upgrade' --if-required"],
   define: (command, flags) =>
     returns(leaves(command.argument('[host...]', 'names, addresses or roles (default: all hosts)'), flags), flags)
       .option('--run <command>', 'run this with bash as root on each drained host before its reboot; it has two hours')

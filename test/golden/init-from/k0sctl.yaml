@@ -4,8 +4,8 @@
 # What differs from that file, and what is left for you:
 # - Kubernetes v1.35.1+k0s.0: now v1.35.12, as trivet has the newest patch of 1.35
 # - the host 192.0.2.31: left out: trivet does not support Windows
-# - network.provider calico: trivet brings its own pod network, for hosts on one network. To use calico, name a
-#   file with its manifests in spec.network.cni.manifest
+# - network.provider calico: trivet brings its own pod network. To use calico, add its chart or manifests to
+#   spec.addons, and set spec.network to cni: {addon: NAME}
 # - hooks.apply.before: trivet runs no commands of yours and copies no files: do it before trivet up
 # - ssh.bastion.address: trivet connects with OpenSSH: write a ProxyJump for these hosts into ~/.ssh/config
 # - installFlags --profile: no counterpart in trivet

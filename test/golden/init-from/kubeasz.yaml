@@ -3,8 +3,8 @@
 #
 # What differs from that file, and what is left for you:
 # - the SSH password: not stored here. Before trivet plan: read -rs TRIVET_PASSWD && export TRIVET_PASSWD
-# - CLUSTER_NETWORK calico: trivet brings its own pod network, for hosts on one network. To use calico, name a
-#   file with its manifests in spec.network.cni.manifest
+# - CLUSTER_NETWORK calico: trivet brings its own pod network. To use calico, add its chart or manifests to
+#   spec.addons, and set spec.network to cni: {addon: NAME}
 # - metricsserver: add it to spec.addons, by name or as a chart: trivet explain spec.addons
 # - PROXY_MODE: for another mode than nftables, add spec.kubernetes.kubeadm.kubeProxyConfiguration: {mode: …}
 # - MAX_PODS: add spec.kubernetes.kubeadm.kubeletConfiguration: {maxPods: …}

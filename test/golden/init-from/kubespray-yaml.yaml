@@ -5,8 +5,8 @@
 # - the endpoint 192.0.2.200: your load balancer (scheme external), which must forward to port 6443 of every
 #   control-plane node. If nothing has that address yet, delete the line scheme: then trivet keeps it on the
 #   control-plane nodes
-# - kube_network_plugin calico: trivet brings its own pod network, for hosts on one network. To use calico, name a
-#   file with its manifests in spec.network.cni.manifest
+# - kube_network_plugin calico: trivet brings its own pod network. To use calico, add its chart or manifests to
+#   spec.addons, and set spec.network to cni: {addon: NAME}
 # - container_manager crio: trivet installs containerd, which runs the same images
 # - group calico_rr: hosts that are only route reflectors are left out
 #

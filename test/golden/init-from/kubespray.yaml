@@ -8,8 +8,8 @@
 # - the SSH user: not named for all hosts in src/spec/import/testdata/kubespray, so trivet logs in as root there.
 #   For another one: trivet init --user NAME …
 # - host_vars/node2.yml is encrypted with ansible-vault: its settings are missing here
-# - kube_network_plugin cilium: trivet brings its own pod network, for hosts on one network. To use cilium, name a
-#   file with its manifests in spec.network.cni.manifest
+# - kube_network_plugin cilium: trivet brings its own pod network. To use cilium, add its chart or manifests to
+#   spec.addons, and set spec.network to cni: {addon: NAME}
 # - group bastion: trivet connects with OpenSSH: write a ProxyJump through this host into ~/.ssh/config
 # - node_taints: not all taints of gpu_1.rack1.example are KEY=VALUE:EFFECT: the others are left out
 # - metallb: add it to spec.addons, by name or as a chart: trivet explain spec.addons

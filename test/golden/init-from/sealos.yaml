@@ -11,8 +11,8 @@
 # - spec.network.serviceSubnet: 10.96.0.0/12 became 10.96.0.0/16: 10.96.0.0/12 contains 10.103.97.2, the
 #   endpoint's default address with local-care
 # - the host 192.0.2.31:22: left out: its roles are registry, amd64, and trivet needs master or node
-# - image calico: trivet brings its own pod network, for hosts on one network. To use calico, name a file with its
-#   manifests in spec.network.cni.manifest
+# - image calico: trivet brings its own pod network. To use calico, add its chart or manifests to spec.addons, and
+#   set spec.network to cni: {addon: NAME}
 # - labring/helm:v3.8.2: add it to spec.addons, by name or as a chart: trivet explain spec.addons
 # - apiServer audit-policy-file: needs files on the hosts: name them in spec.kubernetes.files, and the arguments
 #   in spec.kubernetes.kubeadm.clusterConfiguration.apiServer.extraArgs, as in examples/audit-and-encryption.yaml

@@ -8,8 +8,8 @@
 #   use another one, set ssh.keyFile
 # - spec.network.serviceSubnet: 10.96.0.0/12 became 10.96.0.0/16: 10.96.0.0/12 contains 10.103.97.2, the
 #   endpoint's default address with local-care
-# - network calico: trivet brings its own pod network, for hosts on one network. To use calico, name a file with
-#   its manifests in spec.network.cni.manifest
+# - network calico: trivet brings its own pod network. To use calico, add its chart or manifests to spec.addons,
+#   and set spec.network to cni: {addon: NAME}
 # - pkgurl: images and programs come from an offline bundle: trivet bundle create
 # - repo: images come from an offline bundle: trivet bundle create has --mirror and --registry
 # - certpath, lvscarename, lvscaretag: not needed: trivet does this by itself
