@@ -127,6 +127,8 @@ systemctl stop ${unit}.timer
 rm -f ${wants}/${unit}.timer /etc/systemd/system/${unit}.timer /etc/systemd/system/${unit}.service
 rm -rf ${directory}
 rmdir ${drillsDirectory} 2> /dev/null
+# systemd forgets the units by itself, unless it has read the link meanwhile.
+if systemctl show -p Wants timers.target | grep -qF ${unit}.timer; then systemctl daemon-reload; fi
 exit 0
 `;
 }
