@@ -24,8 +24,6 @@ nsenter util-linux
 curl curl
 skopeo skopeo
 gcc gcc
-unzip unzip
-zstd zstd
 LIST
   [ -e /usr/include/dlfcn.h ] || missing="$missing libc6-dev"
   [ -n "$missing" ] || return 0

@@ -52,8 +52,6 @@ export interface CreateOptions extends OriginChoice {
   /** Absent: nothing for add-ons. */
   readonly contents?: AddonContents;
   readonly base?: Base;
-  /** The programs and images of the only version, from neither its release nor its source. */
-  readonly supply?: (context: BuildContext) => Promise<readonly SourceFile[]>;
   readonly emit: Emit;
   readonly signal?: AbortSignal;
 }
@@ -103,7 +101,6 @@ async function clusterFiles(
   const architecture = hostArchitecture();
   const contents = { architecture, containerd: options.containerd, refresh };
   const programs = async (own: BuildContext): Promise<readonly (readonly SourceFile[])[]> => {
-    if (options.supply !== undefined) return [await options.supply(own)];
     // First, to name a missing tool before anything is compiled.
     const supplies = [];
     for (const one of versions)
