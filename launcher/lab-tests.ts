@@ -62,7 +62,7 @@ export async function runLabTests(root: string, bundle: Promise<number>, print: 
   const results: FileResult[] = [];
   const started = performance.now();
   const sinceStart = () => (performance.now() - started) / 1000;
-  print('— Tests without clusters, beside the compiler (usually 9 min, or until the bundle is ready)');
+  print('— Tests without clusters, beside the compiler (usually 5 min, or until the bundle is ready)');
   for (const name of files.alone) results.push(await run(name, 'quiet'));
   const limit = pLimit(2);
   const running = Promise.all(files.together.map((name) => limit(() => run(name, 'quiet'))));
@@ -85,7 +85,7 @@ export async function runLabTests(root: string, bundle: Promise<number>, print: 
     print('FAILED to create the bundle; the other end-to-end tests need it');
     results.push({ name: 'bundle', seconds: 0, count: { passed: 0, failed: 1, skipped: 0 } });
   }
-  if (!failed()) print('— Tests on a cluster (usually 18 min)');
+  if (!failed()) print('— Tests on a cluster (usually 21 min)');
   for (const name of files.withClusters) if (!failed()) results.push(await run(name, 'live'));
 
   print('— Durations in minutes');
