@@ -30,7 +30,7 @@ export function hasAddon({ addons = [] }: { readonly addons?: readonly Addon[] }
   return addons.some((addon) => addon.name === name && kindOf(addon) === 'named');
 }
 
-/** Returns the entry with each path on the operator's computer converted. An oci:// address is none, but a repository and a name. */
+/** Returns the entry with each path on the operator's computer converted. Splits an oci:// address into repository and name. */
 export function withPaths(addon: Addon, convert: (path: string) => string): Addon {
   const { manifests, chart, repository, valuesFiles } = addon;
   const [, registry, name] = /^(oci:\/\/.+)\/([^/]+)\/?$/.exec(chart ?? '') ?? [];

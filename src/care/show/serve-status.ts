@@ -26,7 +26,7 @@ export interface ServeStatusInput {
 }
 
 export interface StatusServer {
-  /** Sends a line to those who follow /states, as drills do: asking for the status several times a second costs more than all probes. */
+  /** Sends a line to those who follow /states, as drills do. /status would start conntrack every two seconds. */
   readonly sendStates: () => void;
   /** Removes the socket file too. Also called when the signal is aborted. */
   readonly close: () => Promise<void>;
