@@ -8,6 +8,7 @@ import type { Phase } from '../../model/phase.ts';
 import type { Step } from '../../model/step.ts';
 import { refuseNewerFormat } from '../../model/stored-format.ts';
 import { cordonMark } from '../drain/drain-phases.ts';
+import { type HostCapacity, hostCapacity } from '../host/capacity.ts';
 import { maintenanceMark } from '../host/maintenance-record.ts';
 import { apiList, itemsOf } from '../kubeadm/api-list.ts';
 import { completedMaster } from '../kubeadm/joining.ts';
@@ -65,9 +66,21 @@ export const restoreLabels: Phase = {
     const records = itemsOf(await read(host, apiList<NodeRecord>(path)), 'the recorded nodes');
     for (const { metadata, data } of records) refuseNewerFormat(`the ConfigMap ${metadata.name}`, Number(data?.formatVersion));
     const recorded = joining.filter(({ name }) => records.some(({ metadata }) => metadata.name === `trivet-node-${name}`));
-    return recorded.map(({ name }) => step(host, 'restore', name, `register ${name} with its former labels and taints`));
+    const restore = async (one: Host) =>
+      step(host, 'restore', one.name, `register ${one.name} with its former labels and taints`, firstStatus(await read(one, hostCapacity)));
+    return Promise.all(recorded.map(restore));
   },
 };
+
+/**
+ * Until the kubelet reports its own. It admits pods by the node in the API, and if that has no room, it ends even its static pods: with them
+ * the apiserver to which it would report.
+ */
+function firstStatus({ processors, memoryBytes, disks }: HostCapacity): JsonObject {
+  const disk = Math.max(0, ...disks.map(({ totalBytes }) => totalBytes));
+  const room = { cpu: `${processors}`, memory: `${memoryBytes}`, 'ephemeral-storage': `${disk}`, pods: '110' };
+  return { status: { capacity: room, allocatable: room } };
+}
 
 /** One line for each node that leaves for good with labels or taints that the cluster file does not have. */
 export async function lostLabels(cluster: Cluster, leaving: readonly LeavingHost[], read: ReadFact): Promise<readonly string[]> {
@@ -140,8 +153,8 @@ function successor(node: ClusterNode, host: Host): JsonObject {
   };
 }
 
-function step(on: Host, verb: 'keep' | 'restore', node: string, title: string, record?: JsonObject): Step {
-  const stdin = JSON.stringify(record ?? {});
+function step(on: Host, verb: 'keep' | 'restore', node: string, title: string, input: JsonObject): Step {
+  const stdin = JSON.stringify(input);
   const digest = createHash('sha256').update(stdin).digest('hex');
   const program = shellProgram('components/kept-labels/kept-labels.sh', { node, digest, server: `https://${on.internalAddress}:6443` });
   const run = (word: string) => ['sh', '-c', program, 'kept-labels', word];
@@ -150,6 +163,6 @@ function step(on: Host, verb: 'keep' | 'restore', node: string, title: string, r
     id: `${verb}-labels/${node}`,
     host: on.name,
     title,
-    action: { kind: 'command', argv: run(verb), check: run(`is-${verb}`), ...(record && { stdin }), timeoutSeconds: 90, hint },
+    action: { kind: 'command', argv: run(verb), check: run(`is-${verb}`), stdin, timeoutSeconds: 90, hint },
   };
 }
