@@ -29,6 +29,7 @@ import { registeredNodes } from '../components/nodes/registered-nodes.ts';
 import { packages } from '../components/packages/packages.ts';
 import { podNetwork } from '../components/pod-network/pod-network.ts';
 import { firstPatches } from '../components/priority/first-patches.ts';
+import { listLimit } from '../components/priority/list-limit.ts';
 import { liveness } from '../components/priority/liveness.ts';
 import { priority } from '../components/priority/priority.ts';
 import { clearAlarm, etcdQuota } from '../components/settings/clear-alarm.ts';
@@ -73,7 +74,7 @@ export const up: Operation = {
     parallel(joinersFencing, joinMasters, joinWorkers, registeredNodes, addons),
     parallel(podNetwork, fencing, certificateRenewal, backups),
     parallel(restoredKernelState, fencedBalancers, movableVip, networkAddons),
-    parallel(finish, clusterFile, monitoringNodes),
+    parallel(finish, clusterFile, monitoringNodes, listLimit),
     parallel(metrics, offSite),
     parallel(installAddons),
   ],

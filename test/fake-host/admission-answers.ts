@@ -9,6 +9,11 @@ export function admissionAnswers(cluster: FakeCluster): Answer {
     if (name === 'trial-writes' || name === 'accepts-writes') return {};
     const [first = ''] = args;
     if (name === 'kept-labels') return keptLabels(cluster, first, /^node=(.*)$/m.exec(script)?.[1] ?? '', stdin);
+    if (name === 'list-limit') {
+      if (first === 'set') cluster.applied.add(name);
+      if (first === 'unset') cluster.applied.delete(name);
+      return { code: cluster.applied.has(name) === first.endsWith('unset') ? 1 : 0 };
+    }
     if (name !== 'api-list') return undefined;
     const [, only] = /metadata\.name%3D(.*)/.exec(first) ?? [];
     const names = [...cluster.nodes.keys()].filter((node) => only === undefined || node === only);
