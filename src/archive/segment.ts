@@ -33,7 +33,20 @@ export function changesOfSegment(segment: Uint8Array): readonly KeyChange[] {
   );
 }
 
-/** One for each event of a WatchResponse. */
-export function revisionsIn(response: Uint8Array): readonly number[] {
-  return repeatedField(response, 11).map((event) => Number(integerField(bytesField(event, 2), 3)));
+/** For how long the recorder keeps heartbeats back. */
+export const routineMs = 20_000;
+
+export interface WatchEvent {
+  readonly revision: number;
+  /** A heartbeat, of which an idle cluster has several each second. */
+  readonly isRoutine: boolean;
+  readonly encoded: Uint8Array;
+}
+
+export function eventsIn(response: Uint8Array): readonly WatchEvent[] {
+  return repeatedField(response, 11).map((encoded) => {
+    const pair = bytesField(encoded, 2);
+    const isRoutine = /^(\/[^/]+\/(master|peerserver)?leases\/|compact_rev_key$)/.test(Buffer.from(bytesField(pair, 1)).toString('latin1'));
+    return { revision: Number(integerField(pair, 3)), isRoutine, encoded };
+  });
 }

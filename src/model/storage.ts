@@ -19,6 +19,7 @@ const s3Options = new Map([
   ['endpoint', /^https?:\/\/[\w.:[\]-]+\/?$/],
   ['region', /^[\w-]+$/],
   ['provider', /^\w+$/],
+  ['version_at', /^\d{4}-\d\d-\d\dT[\d:]{8}Z$/],
   ['profile', /^[\w .@-]+$/],
 ]);
 

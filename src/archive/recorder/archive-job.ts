@@ -12,6 +12,8 @@ import type { RecorderContext } from './settings.ts';
 const lease = 0x747269766574n;
 const leaseSeconds = 5;
 const piecesInSegment = 120;
+/** For a revision of etcd to reach the storage. */
+const behindSeconds = 45;
 
 /** Returns one round, which lasts for as long as this host records. */
 export function archiveJob(context: RecorderContext): () => Promise<void> {
@@ -51,22 +53,35 @@ interface Term {
   failedAt: number;
 }
 
-/** Returns once this host has been without the lease for a while, and its queue is empty. */
+/** Returns once this host has been without the lease for a while, and its queue is empty. Throws if etcd's changes do not arrive. */
 async function record(context: RecorderContext, signal: AbortSignal, term: Term): Promise<void> {
   const { report, of } = context;
   const send = segmentSender(context);
   let follower: Follower | undefined;
+  let stored = 0;
   const sendAll = async (store: Store): Promise<void> => {
     const newest = async () => (await listSealed(store, ['recent'], of)).findLast(({ isWhole }) => isWhole)?.last;
     // When the storage returns, the queue of the former recorder comes first: it has the true times.
     if (follower === undefined && performance.now() - term.failedAt < 20_000) await newest().then(() => delay(6000));
     follower ??= followEtcd(context, await newest(), signal);
+    let due = { revision: 0, since: Number.NEGATIVE_INFINITY };
     for (let without = 0; without < 5; without = term.holds() ? 0 : without + 1) {
       const second = delay(1000);
       follower.cut();
-      for (; follower.queue.length > 0; term.isFailing = false) await send(store, follower.queue);
-      report('archive', undefined);
-      report('state', term.holds() ? 'recording' : 'waiting');
+      for (; follower.queue.length > 0; term.isFailing = false) {
+        const last = follower.queue[0]?.last ?? stored;
+        await send(store, follower.queue);
+        stored = last;
+      }
+      const waited = (performance.now() - due.since) / 1000;
+      if (stored >= due.revision && waited > 10) due = { revision: await context.etcd.revision().catch(() => 0), since: performance.now() };
+      else if (waited > behindSeconds) {
+        // With an empty queue, nothing is lost if another host or a new watch goes on.
+        follower = undefined;
+        throw new Error(`etcd had the revision ${due.revision} ${behindSeconds} s ago, and the storage still lacks it`);
+      }
+      if (stored > 0) report('archive', undefined);
+      report('state', term.holds() && stored > 0 ? 'recording' : 'waiting');
       await second;
     }
   };

@@ -18,7 +18,7 @@ const auditMs = 600_000;
 const manifestPath = '/etc/kubernetes/manifests/kube-apiserver.yaml';
 const filesPath = `${recorderDirectory}/files.age`;
 
-/** Returns one round. It reaches the storage only after a new backup, for an audit, and to try its rights. */
+/** Returns one round. It reaches the storage only after a new backup, and every ten minutes. */
 export function copyJob(context: RecorderContext): () => Promise<void> {
   let copied: string | undefined;
   let [nextBackup, inRow] = [0, 0];
@@ -34,6 +34,8 @@ export function copyJob(context: RecorderContext): () => Promise<void> {
     const name = `${context.of.cluster}-${context.settings.host}-running`;
     const problem = await context.withStore((store) => tryRights(store, name)).then(() => undefined, messageOf);
     context.report('rights', problem);
+    // A copy may have been deleted there.
+    if (problem === undefined) copied = undefined;
     nextTrial = performance.now() + (problem === undefined ? auditMs : 10_000);
   };
   return async () => {

@@ -4,7 +4,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { gzipSync } from 'node:zlib';
 import { everyKey } from '../etcd-client.ts';
 import { encode, integerField } from '../protobuf.ts';
-import { revisionsIn, segmentRecord } from '../segment.ts';
+import { eventsIn, routineMs, segmentRecord, type WatchEvent } from '../segment.ts';
 import type { Description } from '../storage/sealed-files.ts';
 import type { RecorderContext } from './settings.ts';
 
@@ -17,7 +17,7 @@ export interface Piece extends Pick<Description, 'first' | 'last' | 'at'> {
 export interface Follower {
   /** Oldest first. The caller removes what it has stored. */
   readonly queue: Piece[];
-  /** Moves what has arrived into the queue. */
+  /** Moves what has arrived into the queue. Heartbeats alone wait for a while, as providers charge for each request. */
   readonly cut: () => void;
 }
 
@@ -35,10 +35,12 @@ export function followEtcd(
   let records: Uint8Array[] = [];
   let [first, last, at, bytes] = [0, stored ?? 0, 0, 0];
   let skips = stored === undefined;
+  let cutAt = 0;
   const cut = (): void => {
+    if (records.length === 0) return;
     // A copy: zlib returns a view of 16 kB.
-    if (records.length > 0) queue.push({ first, last, at, bytes, parts: [new Uint8Array(gzipSync(Buffer.concat(records), { level: 1 }))] });
-    [records, bytes] = [[], 0];
+    queue.push({ first, last, at, bytes, parts: [new Uint8Array(gzipSync(Buffer.concat(records), { level: 1 }))] });
+    [records, bytes, cutAt] = [[], 0, performance.now() + routineMs];
   };
   const isFull = (): boolean => queue.flatMap(({ parts }) => parts).reduce((sum, part) => sum + part.length, 0) > queueBytes;
   const watch = async (): Promise<void> => {
@@ -51,15 +53,23 @@ export function followEtcd(
       cut();
       [last, skips] = [present, false];
     }
-    for await (const response of etcd.stream('Watch/Watch', [encode({ 1: encode({ ...everyKey, 3: last + 1 }) })], signal)) {
-      const revisions = revisionsIn(response);
-      // Every revision has an event, and without fragments a response has all events of its revisions.
+    let held: readonly WatchEvent[] = [];
+    // In fragments: a response may have a thousand revisions of any size.
+    for await (const response of etcd.stream('Watch/Watch', [encode({ 1: encode({ ...everyKey, 3: last + 1, 8: 1 }) })], signal)) {
+      const arrived = [...held, ...eventsIn(response)];
+      // The last revision of a fragment may go on in the next one.
+      held = integerField(response, 7) > 0n ? arrived.filter(({ revision }) => revision === arrived.at(-1)?.revision) : [];
+      const events = arrived.slice(0, arrived.length - held.length);
+      const revisions = events.map(({ revision }) => revision);
+      // Every revision has an event.
       skips = integerField(response, 5) > 0n || revisions.some((one, index) => one > (revisions[index - 1] ?? last) + 1);
       if (skips || integerField(response, 4) > 0n) return;
       if (revisions.length === 0) continue;
       if (records.length === 0) first = last + 1;
-      [last, at, bytes] = [revisions.at(-1) ?? last, Date.now(), bytes + response.length];
-      records.push(segmentRecord(at, response));
+      const whole = encode({ 11: events.map(({ encoded }) => encoded) });
+      [last, at, bytes] = [revisions.at(-1) ?? last, Date.now(), bytes + whole.length];
+      records.push(segmentRecord(at, whole));
+      if (!events.every(({ isRoutine }) => isRoutine)) cutAt = 0;
       if (bytes > segmentBytes / 8) cut();
       if (records.length <= 1 && isFull()) return;
     }
@@ -73,5 +83,5 @@ export function followEtcd(
     report('etcd', undefined);
   };
   void follow();
-  return { queue, cut };
+  return { queue, cut: () => (performance.now() < cutAt ? undefined : cut()) };
 }

@@ -36,7 +36,7 @@ export function withRclone<T>(program: string, access: StorageAccess, work: (sto
         remedy: 'check its address, credentials and free space, and that it is reachable',
       });
     if (url === path && !(await stat(path).catch(() => undefined))?.isDirectory()) throw failure('there is no such directory');
-    const limits = ['--contimeout=5s', '--timeout=30s', '--low-level-retries=1', '--buffer-size=0'];
+    const limits = ['--contimeout=5s', '--timeout=30s', '--low-level-retries=1', '--buffer-size=0', '--streaming-upload-cutoff=512k'];
     const flags = [...limits, ...(await configure(program, access, directory))];
     const env = Object.fromEntries(
       Object.entries(process.env).map(([name, value]) => [name, /^(RCLONE|AWS)_/.test(name) ? undefined : value]),
@@ -55,7 +55,9 @@ export function withRclone<T>(program: string, access: StorageAccess, work: (sto
     for (const one of [pipe, session]) one.on('error', () => undefined);
     const send = async (method: string, target: string, bytes = 0, content: Chunks = []): Promise<Readable> => {
       try {
-        const headers = { ':method': method, ':path': `/${target}`, accept: 'application/vnd.x.restic.rest.v2', 'content-length': bytes };
+        // Only for an unknown length does rclone send Content-MD5, which a bucket with Object Lock demands.
+        const length = access.settings.type === 's3' ? {} : { 'content-length': bytes };
+        const headers = { ':method': method, ':path': `/${target}`, accept: 'application/vnd.x.restic.rest.v2', ...length };
         const stream = session.request(headers, { endStream: bytes === 0 }).on('error', () => undefined);
         stream.setTimeout(silentSeconds * 1000, () => stream.destroy(failure(`no answer within ${silentSeconds} s`)));
         // At once: a stream that closes before anyone reads it loses its data.

@@ -44,7 +44,7 @@ export async function restore(name: string | undefined, options: RestoreOptions)
     spec,
     async (archive) => {
       if (name === undefined) refuseEmpty(archive, '; to restore from disks and backups: --without-storage');
-      await restoreFrom(name, options, { archive, at, fetched: new Map() });
+      await restoreFrom(name, options, { archive, at, listedAt: performance.now(), fetched: new Map() });
     },
     (error) => {
       if (at !== undefined) throw error;

@@ -133,7 +133,7 @@ async function choose(
     unfinished,
   });
   if (storage && storage.archive.store.url === site.cluster.backup.storage?.url && decision.onto === 'new' && !unfinished)
-    await refuseLivingCluster(storage, source.backup.manifest);
+    await refuseLivingCluster(site, storage, source.backup.manifest);
   const found = await lossSince(source.backup.manifest, unfinished, survey, disks, read);
   const { backup, stored } = site.agreed && source.save ? await source.save() : source;
   const loss = decision.keepsData ? { ...found, objects: noObjects } : found;

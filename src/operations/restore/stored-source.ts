@@ -1,5 +1,6 @@
 /** The storage as a source of a restore. */
 
+import { routineMs } from '../../archive/segment.ts';
 import { copyFile, mkdir, rename } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { fetchBackup, type OpenArchive } from '../../archive/open-archive.ts';
@@ -19,6 +20,8 @@ export interface StorageWish {
   readonly archive: OpenArchive;
   /** undefined: the newest state. */
   readonly at: number | undefined;
+  /** When the archive was listed, by performance.now(). */
+  readonly listedAt: number;
   /** By name. A restore decides twice, and must find the same. */
   readonly fetched: Map<string, LocalBackup>;
 }
@@ -51,9 +54,16 @@ export async function storedSource(
 
 /** A second cluster with the same keys would take over the archive, and prune the copies of the first. */
 export async function refuseLivingCluster(
-  { archive: { store, files } }: StorageWish,
+  { clock, signal, emit }: Site,
+  { archive: { store, files }, listedAt }: StorageWish,
   { cluster, caSha256 }: BackupManifest,
 ): Promise<void> {
+  // An idle cluster stores a file only now and then.
+  const left = files.some(({ folder }) => folder === 'recent') ? listedAt + routineMs + 5000 - performance.now() : 0;
+  if (left > 0) {
+    emit({ kind: 'progress', task: 'survey', message: 'watching whether the former cluster still records', usualSeconds: 25 });
+    await clock.sleep(left, signal);
+  }
   const newest = (await listSealed(store, ['recent'], { cluster, ca: caSha256.slice(0, 12) })).at(-1);
   if (newest === undefined || files.some(({ path }) => path === newest.path)) return;
   throw refused(
