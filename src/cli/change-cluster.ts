@@ -25,6 +25,7 @@ export interface RunOptions extends ClusterOptions {
   readonly from?: string;
   readonly only?: string;
   readonly verbose?: boolean;
+  readonly workloadTimeout?: number;
   readonly output?: OutputFormat;
   /** Called before the first change of a host: the operator has agreed, and the cluster is locked. */
   readonly starts?: () => void;
@@ -93,7 +94,8 @@ export async function changeCluster<Outcome>(
     if (operation === undefined) return { changed: 0, planned: [], seconds: 0, skipped: [] };
     const only = options.only === undefined ? undefined : [options.only];
     const { connect, emit, signal } = session;
-    return runOperation({ operation, cluster, connect, emit, signal, operator, from: options.from, only, ahead, ...how });
+    const { from, workloadTimeout: workloadSeconds } = options;
+    return runOperation({ operation, cluster, connect, emit, signal, operator, from, workloadSeconds, only, ahead, ...how });
   };
   const decide = async (session: Session): Promise<Prepared> => {
     // A refusal must not be due to a pause of etcd or of an apiserver.

@@ -11,6 +11,7 @@ export const flags = {
   connection: addConnectionOptions,
   run: addRunOptions,
   drains: addDrainTimeout,
+  workloads: addWorkloadTimeout,
   /** For a host that leaves the cluster, at least for a moment. */
   leave: (command: Command): Command =>
     addDrainTimeout(addRunOptions(addClusterOptions(command)), 'how long evicting the pods may take; 0 does not evict them').option(
@@ -42,9 +43,14 @@ function addRunOptions(command: Command): Command {
     .addOption(outputOption());
 }
 
+const seconds = numberFlag('a whole number of seconds, 0 to 86400.', 0, 86_400);
+
 function addDrainTimeout(command: Command, description: string): Command {
-  const seconds = numberFlag('a whole number of seconds, 0 to 86400.', 0, 86_400);
-  return command.option('--drain-timeout <seconds>', description, seconds, 300);
+  return addWorkloadTimeout(command.option('--drain-timeout <seconds>', description, seconds, 300));
+}
+
+function addWorkloadTimeout(command: Command): Command {
+  return command.option('--workload-timeout <seconds>', 'how long your workloads may take to be ready again; 0 does not wait', seconds, 600);
 }
 
 /** `more`: formats that only some commands have. */

@@ -51,10 +51,8 @@ export async function passGate(
   }
 }
 
-const watchSeconds = 300;
-
 /** Waits until the change of `host` has proved harmless. Throws STEP_FAILED for a lasting problem, and for any after the deadline. */
-export async function passWatch(run: Run, { check, steadySeconds }: Watch, host: Host): Promise<void> {
+export async function passWatch(run: Run, { check, steadySeconds, seconds = 300 }: Watch, host: Host): Promise<void> {
   const start = run.clock.now();
   let since = start;
   let reported = '';
@@ -64,14 +62,14 @@ export async function passWatch(run: Run, { check, steadySeconds }: Watch, host:
     if (first === undefined && run.clock.now() - since >= steadySeconds * 1000) return;
     if (first !== undefined) {
       since = run.clock.now();
-      if (first.lasting || since - start >= watchSeconds * 1000) {
+      if (first.lasting || since - start >= seconds * 1000) {
         throw new Failure('STEP_FAILED', `after the change of ${host.name}, ${first.message}; no further host was started`, {
           findings: problems.filter((problem) => problem !== first).map(line),
           remedy: first.remedy,
           host: host.name,
         });
       }
-      if (reported !== first.message) run.emit({ kind: 'progress', task: 'gate', message: `waiting for ${host.name}: ${first.message}` });
+      if (reported !== first.message) run.emit({ kind: 'progress', task: 'gate', message: `waiting for ${host.name}, at most ${seconds} s: ${first.message}` });
       reported = first.message;
     }
     await run.clock.sleep(2 * everyMs, run.signal);

@@ -35,6 +35,8 @@ export interface RunOperationInput {
   readonly verify?: (() => Promise<void>) | undefined;
   /** Maximum number of hosts to change in parallel. Default 16. */
   readonly limit?: number;
+  /** As in PlanInput. */
+  readonly workloadSeconds?: number | undefined;
   /** user@host, for the logs on the hosts. */
   readonly operator: string;
   readonly clock?: Clock;

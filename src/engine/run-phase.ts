@@ -120,8 +120,9 @@ async function runRolling(run: Run, stage: RollingStage): Promise<StageResult> {
 const notStarted = new Error('another host has failed');
 
 /** One phase for one host: on that host, or on its delegate. */
-async function visit(run: Run, phase: Phase, input: PlanInput, beforeChange: () => Promise<void>): Promise<HostResult> {
+async function visit(run: Run, phase: Phase, base: PlanInput, beforeChange: () => Promise<void>): Promise<HostResult> {
   run.signal.throwIfAborted();
+  const input = { ...base, workloadSeconds: run.workloadSeconds };
   const { host } = input;
   const again = () => ({ ...input, read: factReader(run) });
   const patient = <T>(work: (input: PlanInput) => Promise<T> | undefined) =>
@@ -138,6 +139,8 @@ async function visit(run: Run, phase: Phase, input: PlanInput, beforeChange: () 
     () => factReader(run),
     async () => {
       await beforeChange();
+      const awaited = watching === undefined ? await patient(() => phase.awaits?.(again())) : undefined;
+      if (awaited !== undefined) await passWatch(run, awaited, host);
       watching ??= patient(() => phase.watch?.(again()));
       await watching;
     },

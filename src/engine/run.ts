@@ -26,4 +26,6 @@ export interface Run {
   readonly shared: SharedFacts;
   /** As in PlanInput. */
   readonly restarted: Set<string>;
+  /** As in PlanInput. */
+  readonly workloadSeconds?: number | undefined;
 }

@@ -15,7 +15,6 @@ import { clusterMembers } from '../components/nodes/cluster-members.ts';
 import { proxyMode } from '../components/pod-network/proxy-mode.ts';
 import { tunnelReady } from '../components/pod-network/tunnel-ready.ts';
 import { encryptionKeys } from '../components/settings/encryption.ts';
-import { evictingTaints } from '../components/settings/evicting-taints.ts';
 import { fixedSettings } from '../components/settings/fixed-settings.ts';
 import { kubeletRoom } from '../components/settings/kubelet-room.ts';
 import { type Check, checksOf, type Judge } from '../model/check.ts';
@@ -25,7 +24,7 @@ import { clusterJudges } from './cluster-judges.ts';
 import { examine } from './doctor/examine.ts';
 import type { Examined } from './doctor/subject.ts';
 import { subjects } from './doctor/subjects.ts';
-import { podTraffic } from './pod-traffic.ts';
+import { podTrafficInFull } from './pod-traffic.ts';
 import { addressRanges } from './preflight/checks/address-ranges.ts';
 import { adoptedHosts } from './preflight/checks/adopted-hosts.ts';
 import { capacity } from './preflight/checks/capacity.ts';
@@ -81,7 +80,7 @@ export const doctorChecks: readonly Check[] = [
   webhooks,
   starved,
   addonCheck,
-  podTraffic,
+  podTrafficInFull,
   ...checksOf(
     (input) => examine(input, Object.assign({}, ...Object.values(subjects).map(({ reads }) => reads))),
     Object.fromEntries(
@@ -129,7 +128,7 @@ export const preflightChecks: readonly Check[] = checksOf(gatherSurvey, {
 });
 
 /** Before changed settings are applied. */
-export const settingsChecks: readonly Check[] = [fixedSettings, kubeletRoom, evictingTaints, encryptionKeys, mountedFiles];
+export const settingsChecks: readonly Check[] = [fixedSettings, kubeletRoom, encryptionKeys, mountedFiles];
 
 /** Preflight checks that belong to components. They read their own facts, and throw if they cannot. */
 export const componentChecks: readonly Check[] = [

@@ -15,6 +15,8 @@ export interface PlanInput {
   readonly restarted?: ReadonlySet<string>;
   /** The host of the steps, for a phase that names a delegate. */
   readonly delegate?: Host;
+  /** How long the user's workloads may take to be ready again; 0: the run does not wait for them. Absent: as any Watch. */
+  readonly workloadSeconds?: number | undefined;
 }
 
 export interface Phase {
@@ -35,6 +37,8 @@ export interface Phase {
   readonly gated?: true;
   /** Earlier phases make its steps necessary: a plan lists them although their checks hold now. */
   readonly dueLater?: true;
+  /** Must pass before the phase first changes a host. */
+  readonly awaits?: (input: PlanInput) => Promise<Watch | undefined>;
   /** Called before the phase first changes a host. The host's turn ends once the returned check has passed for some seconds. */
   readonly watch?: (input: PlanInput) => Promise<Watch | undefined>;
 }
@@ -44,6 +48,8 @@ export interface Watch {
   readonly check: Check;
   /** For how long the check must pass without a break. */
   readonly steadySeconds: number;
+  /** Its limit. Default: 300. */
+  readonly seconds?: number | undefined;
 }
 
 export function dueLater(phase: Phase): Phase {

@@ -27,3 +27,8 @@ export function encodingOf(bytes: Uint8Array): 'utf-8' | 'utf-16le' | 'utf-16be'
   const starts = (low = 0, high?: number): boolean => (low === 0xff && high === 0xfe) || (low > 0 && high === 0 && bytes.length % 2 === 0);
   return starts(bytes[0], bytes[1]) ? 'utf-16le' : starts(bytes[1], bytes[0]) ? 'utf-16be' : 'utf-8';
 }
+
+/** `a, b and 3 more` */
+export function listed(names: readonly string[], most: number): string {
+  return `${names.slice(0, most).join(', ')}${names.length > most ? ` and ${names.length - most} more` : ''}`;
+}

@@ -4,6 +4,7 @@ import { removalEffects } from '../components/drain/drain-effects.ts';
 import { etcdAlarms } from '../components/etcd/etcd-alarms.ts';
 import { lostLabels } from '../components/kept-labels/kept-labels.ts';
 import { joiningNodes } from '../components/nodes/accepts-writes.ts';
+import { withEvictions } from '../components/settings/evicting-taints.ts';
 import { batchingFactReader } from '../engine/fact-reader.ts';
 import type { Problem } from '../model/check.ts';
 import type { LeavingHost } from '../model/cluster.ts';
@@ -77,17 +78,18 @@ export function guarded<Request, Outcome>(
     // 3. Will the cluster let us finish? 4. What is destroyed?
     const joinedBefore = leavingNext.length === 0 ? [] : await joiningNodes(cluster, read);
     const needsWrites = !('writes' in exempt) && proposal.operation !== undefined;
-    const [alarms, writes, drain, labels, whole] = await Promise.all([
+    const [alarms, writes, drain, labels, taints, whole] = await Promise.all([
       // A dry run never reaches etcd.
       needsWrites && !('alarms' in exempt) ? etcdAlarms.run({ cluster, hosts: [], read }) : [],
       needsWrites ? writeProblems(cluster, leaving, read) : [],
       removalEffects(cluster, leaving, read, joinedBefore),
       lostLabels(cluster, leaving, read),
+      withEvictions(cluster, proposal.operation, read),
       withUnlistedAddons(cluster, read, site.emit, removedAddons),
       warnOfEndedCopies(cluster, proposal.operation, read, site.emit),
     ]);
     report(site, [...alarms, ...writes, ...drain.problems], 'the cluster would not let this operation finish');
-    return { ...proposal, cluster: whole, destroys: [...destroys, ...drain.destroys, ...labels] };
+    return { ...proposal, operation: taints.operation, cluster: whole, destroys: [...destroys, ...drain.destroys, ...labels, ...taints.destroys] };
   };
 }
 

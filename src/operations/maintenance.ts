@@ -3,8 +3,10 @@
 import type { BackupRequest } from '../components/backup/take-backup.ts';
 import { maintenancePath } from '../components/host/maintenance-record.ts';
 import {
+  awaitPhase,
   holdPhase,
   leavePhases,
+  notePhase,
   type Reboot,
   rebootPhases,
   releasePhase,
@@ -42,6 +44,10 @@ export function reboot(plan: Plan, request: Reboot, all: readonly Host[]): Opera
     const unfinished = async () => plan.unfinished.map(({ name }) => name);
     return { ...rolling(phases, []), unfinished, atOnce: (cluster) => plan.atOnce ?? tenthOfWorkers(cluster) };
   });
+  const done = all.filter((host) => !plan.hosts.includes(host));
+  // Their workloads may need the hosts that are still out of service.
+  const resumed = inOrder(plan).filter((hosts) => hosts.some((host) => plan.unfinished.includes(host))).length;
+  if (done.length > 0) stages.splice(resumed, 0, parallel(awaitPhase(done)));
   return { name: 'reboot', summary: 'reboot hosts in turn', needs: 'quorum', stages: [...stages, parallel(dueLater(forget))] };
 }
 
@@ -66,7 +72,7 @@ export function startMaintenance(plan: Plan, held: boolean): Operation {
 
 /** Without a gate: the cluster may need this host to become healthy. */
 export function endMaintenance(hosts: readonly Host[], returnSeconds: number): Operation {
-  const phases = [releasePhase('release', 'start Kubernetes', hosts), ...returnPhases({ hosts, returnSeconds })];
+  const phases = [releasePhase('release', 'start Kubernetes', hosts), ...returnPhases({ hosts, returnSeconds }), awaitPhase(hosts)];
   return { name: 'maintenance end', summary: 'put hosts back in service', needs: 'quorum', stages: phases.map((phase) => parallel(phase)) };
 }
 
@@ -80,7 +86,7 @@ export function stop(cluster: Cluster, backup: BackupRequest | undefined, powerO
     summary: 'stop the cluster for a planned power cut',
     needs: 'quorum',
     stages: [
-      ...(backup === undefined ? [] : [backupFirst(backup)]),
+      ...(backup === undefined ? [] : [backupFirst(backup), parallel(notePhase(cluster.hosts))]),
       stage('stop-controllers', 'stop the controllers', masters(cluster), ['freeze'], ['frozen']),
       stage('stop-kubelets', 'keep Kubernetes from starting pods', others, ['freeze'], ['frozen']),
       stage('stop-applications', 'stop the applications', nodes(cluster), ['stop_containers', 'applications'], ['none', 'applications']),
@@ -109,6 +115,7 @@ export function start(stopped: readonly Host[], awaited: readonly Host[], second
       kubelets,
       releasePhase('start-control-plane', 'start the control plane', master),
       ...returnPhases({ hosts: awaited, returnSeconds: seconds }),
+      awaitPhase(awaited),
     ].map((phase) => parallel(phase)),
   };
 }

@@ -3,6 +3,7 @@
 import { gzipSync } from 'node:zlib';
 import type { KubeNode } from '../../src/components/drain/objects.ts';
 import type { PodObject } from '../../src/components/drain/pods.ts';
+import { noteKey } from '../../src/components/drain/workloads.ts';
 import type { RunResult } from '../../src/model/connection.ts';
 import { type FakeCluster, readyNodes, serves } from './fake-cluster.ts';
 import type { Answer } from './fake-machine.ts';
@@ -22,8 +23,10 @@ export function drainAnswers(cluster: FakeCluster): Answer {
 /** What the fact cluster-objects prints. `all`: the objects of the path's resource. */
 export function listAnswer(path: string, all: readonly object[]): string {
   const [, field, value] = /fieldSelector=(.*)%3D(.*)/.exec(path) ?? [];
-  const fieldOf = ({ metadata, spec }: Partial<PodObject>) => (field === 'metadata.name' ? metadata?.name : (spec?.nodeName ?? ''));
-  const items = field === undefined ? all : all.filter((item) => fieldOf(item) === value);
+  const fieldOf = ({ metadata, spec }: Partial<PodObject & KubeNode>) =>
+    field === 'metadata.name' ? metadata?.name : field === 'spec.unschedulable' ? `${spec?.unschedulable}` : (spec?.nodeName ?? '');
+  const [, namespace] = /namespaces\/([^/]+)\/pods/.exec(path) ?? [];
+  const items = all.filter((item: Partial<PodObject>) => (field === undefined || fieldOf(item) === value) && (namespace === undefined || item.metadata?.namespace === namespace));
   return [JSON.stringify({ items }), '==list listed'].map((line) => `${gzipSync(`${line}\n`).toString('base64')}\n`).join('');
 }
 
@@ -38,7 +41,7 @@ export function fakePod(
   { metadata, spec, status }: { [Key in keyof PodObject]?: Partial<PodObject[Key]> } = {},
 ): PodObject {
   const app = name.replace(/-.*/, '');
-  const ownerReferences = [{ apiVersion: 'apps/v1', kind: 'ReplicaSet', uid: app, controller: true }];
+  const ownerReferences = [{ apiVersion: 'apps/v1', kind: 'ReplicaSet', name: app, uid: app, controller: true }];
   return {
     metadata: { name, namespace: 'shop', uid: `uid-${name}`, labels: { app }, ownerReferences, ...metadata },
     spec: { nodeName, containers: [{}], ...spec },
@@ -48,7 +51,7 @@ export function fakePod(
 
 function objectsOf(cluster: FakeCluster, path: string): readonly object[] {
   const resource = resourceOf(path);
-  const [, only] = /%3D(.*)/.exec(path) ?? [];
+  const [, only] = /ame%3D(.*)/.exec(path) ?? [];
   const names = only === undefined ? [...cluster.nodes.keys()] : cluster.nodes.has(only) ? [only] : [];
   if (resource === 'nodes') return names.map((name) => nodeOf(cluster, name));
   const added = cluster.objects.get(resource) ?? [];
@@ -57,10 +60,10 @@ function objectsOf(cluster: FakeCluster, path: string): readonly object[] {
 }
 
 function nodeOf(cluster: FakeCluster, name: string): KubeNode {
-  const { labels = {}, taints = [] } = cluster.nodes.get(name) ?? {};
+  const { labels = {}, annotations, taints = [] } = cluster.nodes.get(name) ?? {};
   const capacity = { cpu: '2', memory: '4Gi', pods: '110' };
   return {
-    metadata: { name, labels, annotations: cluster.cordoned.get(name) === true ? { 'trivet.dev/upgrade': 'cordoned' } : {} },
+    metadata: { name, labels, annotations: { ...annotations, ...(cluster.cordoned.get(name) === true && { 'trivet.dev/upgrade': 'cordoned' }) } },
     spec: { unschedulable: cluster.cordoned.has(name) || taints.includes(unschedulable) },
     status: {
       ...{ capacity, allocatable: capacity, nodeInfo: { kubeletVersion: cluster.kubelets.get(name) ?? 'v1.34.4' } },
@@ -75,6 +78,12 @@ function drain(cluster: FakeCluster, script: string, verb: string, [version]: re
   const { spec, status } = nodeOf(cluster, name);
   const isMaintenance = parameter(script, 'mark') === 'maintenance';
   const isBack = (isMaintenance || status?.nodeInfo?.kubeletVersion === version) && readyNodes(cluster).includes(name);
+  if (verb.startsWith('note')) {
+    const { annotations = {} } = cluster.nodes.get(name) ?? {};
+    if (verb === 'note' && version) annotations[noteKey] = version;
+    else if (verb === 'note') delete annotations[noteKey];
+    return { code: (annotations[noteKey] ?? '') === version ? 0 : 1 };
+  }
   if (verb === 'cordon' && spec?.unschedulable !== true) {
     cluster.drained.delete(name);
     if (leaves) cluster.nodes.get(name)?.taints.push(unschedulable);

@@ -58,7 +58,7 @@ const restore: Subcommand = {
   examples: ['trivet past restore -n shop --at 14:03', 'trivet past restore -n shop secret/db --at 10m'],
   define: (command, flags) =>
     flags
-      .storage(flags.cluster(command.argument('[object]', 'KIND/NAME (default: all that the namespace lacks)')))
+      .workloads(flags.storage(flags.cluster(command.argument('[object]', 'KIND/NAME (default: all that the namespace lacks)'))))
       .requiredOption('-n, --namespace <name>', 'the namespace; it is created if necessary')
       .requiredOption(...at)
       .option('--dry-run', 'show the plan; change nothing')

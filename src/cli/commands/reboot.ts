@@ -63,7 +63,7 @@ export const maintenance: Subcommand = {
       summary: 'put hosts back in service, also after a reboot that failed',
       examples: ['trivet maintenance end w1', 'trivet maintenance end w1 m2'],
       define: (command, flags) =>
-        returns(changes(command.argument('<host...>', 'names or addresses'), flags), flags).action(async (hosts, options) =>
+        returns(flags.workloads(changes(command.argument('<host...>', 'names or addresses'), flags)), flags).action(async (hosts, options) =>
           (await actions()).maintenanceEnd(hosts, options),
         ),
     },
@@ -91,7 +91,7 @@ export const start: Subcommand = {
   summary: 'start the cluster again after trivet stop',
   examples: ['trivet start', 'trivet start --without w1'],
   define: (command, flags) =>
-    returns(changes(command, flags), flags)
+    returns(flags.workloads(changes(command, flags)), flags)
       .option('--without <host>', 'start although this host is off (repeatable)', flags.commaList)
       .action(async (options) => (await actions()).startCluster(options)),
 };

@@ -8,7 +8,7 @@ export const up: Subcommand = {
   examples: ['trivet up', 'trivet up -f production.yaml -y'],
   define: (command, flags) =>
     flags
-      .run(flags.cluster(command, 'creates'))
+      .workloads(flags.run(flags.cluster(command, 'creates')))
       .option('--dry-run', 'the same as plan')
       .option('--from <phase>', 'start at this phase (an unknown name lists all)')
       .option('--only <phase>', 'run only this phase')

@@ -6,6 +6,7 @@ import type { ReadFact } from '../../model/fact.ts';
 import type { Host } from '../../model/host.ts';
 import { type Budget, budgetProblems, covers } from './budget-problems.ts';
 import { type Api, apiFor, list } from './cluster-objects.ts';
+import { interruptions } from './interruptions.ts';
 import { hasRefuge } from './node-turns.ts';
 import { claimOf, hasCondition, type KubeNode, type Metadata, selectsNode, type Volume } from './objects.ts';
 import { ignoresCordon, strandedIn } from './placement.ts';
@@ -48,9 +49,13 @@ export async function removalEffects(
       ({ metadata }) => `the protection of the disruption budget ${metadata.namespace}/${metadata.name}: its pods stop without an eviction`,
     ),
   ];
+  const moving = returning.length > 0 ? [] : evicted.filter((pod) => pod.controller !== undefined && pod.ready);
+  const homeless = moving.length === 0 ? [] : [...(await seen.stranded())(moving, names)].slice(0, most);
   const problems = [
     ...(await successorProblems(seen.api, evicted)),
     ...(await drainProblems(seen, evicted, { names, seconds, leaves: true })),
+    ...homeless.map(([pod, why]) => warning(pod, 'drain-workloads', `stays down: ${why}`, 'to avoid that, add a node that can run it')),
+    ...(await interruptions(seen.api, evicted, seen.everywhere)),
   ];
   return { destroys: destroys.flatMap(bounded), problems };
 }
@@ -138,7 +143,7 @@ async function evictionEffects(seen: Survey, present: readonly Pod[], seconds: n
     emptyDirs(evicted),
     localVolumes({ ...seen, pods: evicted, volumes: seen.volumes.filter(({ spec }) => !spec.nodeAffinity) }, []),
   ];
-  return { destroys: destroys.flatMap(bounded), problems: distinct };
+  return { destroys: destroys.flatMap(bounded), problems: [...distinct, ...(await interruptions(seen.api, evicted, seen.everywhere))] };
 }
 
 type Survey = Awaited<ReturnType<typeof survey>>;
@@ -158,7 +163,7 @@ async function survey(api: Api, names: readonly string[], joining: readonly Host
     known,
   );
   return {
-    ...{ api, nodes: known, pods, volumes, webhooks },
+    ...{ api, nodes: known, pods, volumes, webhooks, everywhere },
     budgets: Map.groupBy(budgets, ({ metadata }) => metadata.namespace ?? ''),
     stranded: once(async () => strandedIn({ nodes: [...new Set([...known, ...future])], pods: await everywhere(), volumes })),
     starting: once(async () => (await everywhere()).filter(({ ready, createdAt }) => !ready && Date.now() - createdAt < 120_000)),

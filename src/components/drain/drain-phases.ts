@@ -7,9 +7,11 @@ import type { Step } from '../../model/step.ts';
 import { plural } from '../../model/text.ts';
 import { shellProgram } from '../shell-program.ts';
 import { type Api, apiFor, nodeNamed } from './cluster-objects.ts';
+import { lastAttempts } from './interruptions.ts';
 import { hasCondition, type KubeNode } from './objects.ts';
-import { isEvicted, podsOn } from './pods.ts';
+import { isEvicted, type Pod, podsOn } from './pods.ts';
 import { interrupted, requiredWebhooks } from './webhooks.ts';
+import { noteOn, openNotes, takeNote, workloadsReturn } from './workloads.ts';
 
 export interface DrainRules {
   readonly hosts: (cluster: Cluster) => readonly Host[];
@@ -21,6 +23,8 @@ export interface DrainRules {
   readonly concerns: (node: KubeNode) => boolean;
   /** For the evictions on a node; 0: its pods stay. */
   readonly seconds: (cluster: Cluster, host: Host) => number;
+  /** Pods that stay. Default: none. */
+  readonly spares?: (pod: Pod, host: Host) => boolean;
   /** What to do after a drain that timed out. */
   readonly remedy: (host: Host) => string;
 }
@@ -78,9 +82,40 @@ export function nodePhase(
 /** Must precede the drain, which lists the pods once. */
 export function cordonPhase(name: string, rules: DrainRules): Phase {
   const about = { name, summary: 'keep new pods off the nodes', usualSeconds: 1 };
-  return nodePhase(about, rules, async (turn) =>
-    rules.concerns(turn.node) && (rules.mark !== undefined || !turn.node.spec?.unschedulable) ? cordon(turn) : [],
+  return nodePhase(about, rules, async (turn) => {
+    if (!rules.concerns(turn.node)) return [];
+    return [...(await noteWorkloads(turn, rules.leaves)), ...(rules.mark !== undefined || !turn.node.spec?.unschedulable ? cordon(turn) : [])];
+  });
+}
+
+/** The note of a node that is out of service stays: its pods have left. */
+export async function noteWorkloads(turn: Turn, leaves: boolean): Promise<readonly Step[]> {
+  const { api, host, node } = turn;
+  if (!hasCondition(node, 'Ready') || (node.spec?.unschedulable && noteOn(node) !== undefined)) return [];
+  return [noteStep(turn, `note which workloads of ${host.name} are ready`, JSON.stringify(await takeNote(api, host.name, leaves)))];
+}
+
+function noteStep({ host, request }: Turn, title: string, text: string): Step {
+  const hint = `kubectl annotate --dry-run=server node ${host.name} trial= shows why`;
+  return request({ id: '/workloads', title, attempt: 'note', goal: 'noted', words: [text], seconds: 60, hint });
+}
+
+/** Ends a node's turn. `halted`: as for workloadsReturn(). */
+export function workloadsPhase(rules: DrainRules, halted: boolean): Phase {
+  const about = { name: 'await-workloads', summary: 'wait until the workloads that were ready are ready again', usualSeconds: 5 };
+  const phase = nodePhase(about, rules, async (turn) =>
+    noteOn(turn.node) === undefined ? [] : [noteStep(turn, `record that the workloads of ${turn.host.name} are back`, '')],
   );
+  return { ...phase, awaits: (input) => notedWorkloads(input, halted) };
+}
+
+export async function notedWorkloads(input: PlanInput, halted: boolean): Promise<Watch | undefined> {
+  const { host, workloadSeconds: seconds } = input;
+  if (seconds === 0) return undefined;
+  const api = await apiFor(input);
+  const node = await nodeNamed(api, host.name);
+  const note = node && noteOn(node);
+  return note && { check: workloadsReturn(api, host.name, note, halted), steadySeconds: 0, seconds };
 }
 
 /** What cannot be taken back comes late: pods without a controller after the others. Webhooks come last, as they admit the others' successors. */
@@ -91,24 +126,34 @@ export function drainPhase(name: string, rules: DrainRules): Phase {
     const seconds = rules.seconds(cluster, host);
     // Only a running kubelet confirms that a pod has ended.
     if (!rules.concerns(node) || seconds === 0 || !hasCondition(node, 'Ready')) return [];
-    const [pods, webhooks] = await Promise.all([podsOn(api, [host.name]), requiredWebhooks(api)]);
+    const isCareful = turn.workloadSeconds !== 0;
+    const [pods, webhooks, notes] = await Promise.all([podsOn(api, [host.name]), requiredWebhooks(api), isCareful ? openNotes(api) : []]);
+    const evicted = pods.filter((pod) => isEvicted(pod, rules.leaves) && !rules.spares?.(pod, host));
+    const jobs = isCareful ? await lastAttempts(api, evicted) : [];
     const admitting = new Set(webhooks.flatMap(({ serving }) => serving));
     const waves = Map.groupBy(
-      pods.filter((pod) => isEvicted(pod, rules.leaves)),
+      evicted.filter((pod) => !jobs.includes(pod)),
       ({ uid, controller }) => (admitting.has(uid) ? '/webhooks' : controller === undefined ? '/bare' : ''),
     );
+    // A successor cannot start elsewhere while another pod keeps their volume attached to this node.
+    const sharesVolume = (pod: Pod) =>
+      node.status?.volumesAttached !== undefined && pods.some((other) => other !== pod && other.claims.some((one) => pod.claims.includes(one)));
+    const isReplica = (pod: Pod) => notes.some(({ ready }) => (ready[pod.workload] ?? 0) > 1) && !sharesVolume(pod);
+    const word = (pod: Pod) => `${pod.id}/${pod.uid}${isReplica(pod) ? `@${pod.controller?.uid}` : ''}`;
+    const hint = `${rules.remedy(host)}. With --workload-timeout 0, a drain waits for no replica and no Job`;
     const kinds = [
       ['', ''],
       ['/bare', ' without a controller'],
       ['/webhooks', ' of webhooks'],
     ] as const;
-    return kinds.flatMap(([id, kind]) => {
-      const words = waves.get(id)?.map((pod) => `${pod.id}/${pod.uid}`) ?? [];
+    const evictions = kinds.flatMap(([id, kind]) => {
+      const words = waves.get(id)?.map(word) ?? [];
       const title = `evict ${plural(words.length, 'pod')}${kind} on ${host.name}`;
-      return words.length === 0
-        ? []
-        : [request({ id, title, attempt: 'evict', goal: 'evicted', words, seconds, hint: rules.remedy(host) })];
+      return words.length === 0 ? [] : [request({ id, title, attempt: 'evict', goal: 'evicted', words, seconds, hint })];
     });
+    // First: they may need the other pods.
+    const title = `wait for the end of ${plural(jobs.length, 'pod')} of Jobs on ${host.name}`;
+    return [...(jobs.length === 0 ? [] : [request({ id: '/jobs', title, goal: 'evicted', words: jobs.map(word), seconds, hint })]), ...evictions];
   });
   return { ...phase, watch: (input) => webhooksReturn(input, rules.leaves) };
 }

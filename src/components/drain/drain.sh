@@ -2,6 +2,8 @@
 # drain.sh VERB [ARGUMENT...]: the requests of a drain, on a control-plane node. Each returns at once, and exits 0 if its goal is reached.
 #   cordon, cordoned                   the node accepts no new pods
 #   evict, evicted NAMESPACE/NAME/UID  these pods have stopped. Others do not count: a successor may tolerate the cordon
+#                                      With @CONTROLLER after it, a pod stays while it is the last one that serves and another may start
+#   note, noted TEXT                   the node has this note of its workloads; if that is empty, none
 #   detached VOLUME                    these volumes are no longer attached
 #   returned BOOT TIME UID...          the node is Ready in that boot; these pods have started after that time, and are ready
 #   uncordon, uncordoned [VERSION]     the node is Ready with this kubelet, and trivet's cordon is gone
@@ -30,22 +32,50 @@ evict() {
     "https://kubernetes:6443/api/v1/namespaces/$namespace/pods/$name/eviction" 2>&1 |
     sed -nE -e 's/.*"message":"(([^"\\]|\\.)*)".*/\1/p' -e '/^curl: /p'
 }
+# is_needed NAMESPACE UID CONTROLLER: sets $why. The lock lasts until the exit: other nodes are drained meanwhile.
+is_needed() {
+  if [ "$listed" != "$1" ]; then
+    [ -n "$listed" ] || { exec 9< "${lock:-/etc/kubernetes/pki}" && flock -w 10 9; } || { echo 'other nodes are being drained' && exit 1; }
+    columns='{.metadata.ownerReferences[*].uid},{.metadata.uid},{.metadata.deletionTimestamp},{.status.conditions[?(@.type=="Ready")].status}'
+    siblings=$(api -n "$1" get pods --field-selector status.phase!=Failed,status.phase!=Succeeded \
+      -o "jsonpath={range .items[*]}$columns,{.status.conditions[*].reason},{.metadata.name}{\"\\n\"}{end}") || exit 1
+    listed=$1
+  fi
+  why=$(printf '%s\n' "$siblings" | awk -F , -v own="$2" -v controller="$3" -v gone="$gone " '
+    !index($1, controller) { next }
+    $2 == own { spare += $4 != "True"; next }
+    $3 != "" || index(gone, " " $2 " ") { ending = 1; next }
+    $4 == "True" { spare = 1; next }
+    $5 ~ /Unschedulable/ { homeless = 1; next }
+    { starting = $6 }
+    END { if (!spare && (starting || ending || !homeless)) print "it is the last replica that serves, until " (starting ? starting : "another") " is ready" }')
+  [ -n "$why" ]
+}
 
 verb=$1
 shift
 case $verb in
   cordon) cordon ;;
   cordoned) is_cordoned ;;
+  note) api annotate --overwrite node "$node" "trivet.dev/workloads$([ -n "$1" ] && printf =%s "$1" || printf -- -)" ;;
+  noted) note=$(api get node "$node" -o 'jsonpath={.metadata.annotations.trivet\.dev/workloads}') && [ "$note" = "$1" ] ;;
   evict | evicted)
     [ "$verb" = evicted ] || cordon || exit 1
     pods=$(api get pods --all-namespaces --field-selector "spec.nodeName=$node" \
       -o 'jsonpath={range .items[*]}{.metadata.uid},{.metadata.deletionGracePeriodSeconds},{.status.phase}{"\n"}{end}') || exit 1
-    left=0 reasons=''
-    for pod do
+    left=0 reasons='' listed='' gone=''
+    for word do
+      pod=${word%@*}
       case $(printf '%s\n' "$pods" | sed -n "s/^${pod##*/},//p") in
         # Gone; only kept by a finalizer; or ended by itself.
         '' | 0,* | ,Succeeded | ,Failed) continue ;;
-        ,*) why=$([ "$verb" = evicted ] || evict "$pod") ;;
+        ,*)
+          if [ "$verb" = evicted ]; then
+            why='it still runs'
+          elif [ "$pod" = "$word" ] || ! is_needed "${pod%%/*}" "${pod##*/}" "${word#*@}"; then
+            why=$(evict "$pod") gone="$gone ${pod##*/}"
+          fi
+          ;;
         *) why='' ;;
       esac
       left=$((left + 1))

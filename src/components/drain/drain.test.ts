@@ -4,15 +4,16 @@ import { expect, test } from 'vitest';
 import { runProgram } from '../../../test/fake-host/run-program.ts';
 import { shellProgram } from '../shell-program.ts';
 
-const program = shellProgram('components/drain/drain.sh', { node: 'w1', address: '192.0.2.12', mark: 'upgrade' });
+const program = shellProgram('components/drain/drain.sh', { node: 'w1', address: '192.0.2.12', mark: 'upgrade', lock: import.meta.dirname });
 const refusal =
   '{"kind":"Status","message":"Cannot evict pod.","details":{"causes":[{"message":"The disruption budget web needs 2"}]},"code":429}';
 
 /** `node`: kubelet, Ready, cordoned, mark; empty: the API does not answer. `pods`: UID, grace period of its deletion, phase. */
-function run(words: string, { node = 'v2,True,true,cordoned', pods = '', attached = '' } = {}) {
+function run(words: string, { node = 'v2,True,true,cordoned', pods = '', attached = '', siblings = '' } = {}) {
   const { status, calls, stdout } = runProgram(program, words.split(' '), {
     kubectl: `case "$*" in
   *kubeletVersion*) [ -n '${node}' ] && printf %s '${node}' ;;
+  *ownerReferences*) printf '%s\\n' ${siblings} ;;
   *'get pods'*) [ -n '${node}' ] && printf '%s\\n' ${pods} ;;
   *volumesAttached*) printf '%s\\n' ${attached} ;;
 esac`,
@@ -62,3 +63,15 @@ test.each(['cordon', 'evict shop/a/a', 'evicted shop/a/a', 'uncordon v2'])(
     expect(run(words, { node: '' })).toMatchObject({ status: 1, changes: [] });
   },
 );
+
+test.each([
+  ['both are ready', 'a,,Running b,,Running', 'rs,a,,True,,web-1', 'web-1'],
+  ['the successor starts', 'b,,Running', 'rs,c,,False,,web-3 rs,d,,,Unschedulable,web-4', ''],
+  ['there is no successor yet', 'b,,Running', 'other,c,,True,,db-0', ''],
+  ['another drain has evicted the other', 'b,,Running', 'rs,c,2027,True,,web-3', ''],
+  ['the successor is ready', 'b,,Running', 'rs,c,,True,,web-3', 'web-2'],
+  ['no node can run the successor', 'b,,Running', 'rs,c,,,Unschedulable,web-3', 'web-2'],
+])('evict keeps the last replica while another may start: %s', (_, pods, others, evicted) => {
+  const { changes } = run('evict shop/web-1/a@rs shop/web-2/b@rs', { pods, siblings: `${others} rs,b,,True,,web-2` });
+  expect(changes.map((path) => path.split('/')[3]).join()).toBe(evicted);
+});

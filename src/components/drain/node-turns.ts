@@ -6,7 +6,7 @@ import type { Host } from '../../model/host.ts';
 import { type RollingStage, rolling } from '../../model/operation.ts';
 import type { Phase } from '../../model/phase.ts';
 import { apiFor, list } from './cluster-objects.ts';
-import { cordonMark, cordonPhase, type DrainRules, drainPhase, nodePhase } from './drain-phases.ts';
+import { cordonMark, cordonPhase, type DrainRules, drainPhase, nodePhase, workloadsPhase } from './drain-phases.ts';
 import { hasCondition, type KubeNode } from './objects.ts';
 
 export interface NodeTurns {
@@ -30,7 +30,7 @@ export function nodeTurns({ change, concerns, drainSeconds, gate, atOnce }: Node
     remedy: ({ name }) =>
       `${name} stays cordoned. Correct what keeps these pods (kubectl get pdb -A), and run trivet upgrade again; with --drain-timeout 0, pods stay while the kubelets restart`,
   };
-  const stage = rolling([cordonPhase('cordon-nodes', rules), drainPhase('drain-nodes', rules), change, uncordonPhase(rules)], gate);
+  const stage = rolling([cordonPhase('cordon-nodes', rules), drainPhase('drain-nodes', rules), change, uncordonPhase(rules), workloadsPhase(rules, false)], gate);
   const unfinished: RollingStage['unfinished'] = async (cluster, read) => {
     const [host] = change.hosts(cluster);
     const all = host === undefined ? [] : await list<KubeNode>(await apiFor({ cluster, host, read }), '/api/v1/nodes');

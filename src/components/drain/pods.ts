@@ -1,5 +1,6 @@
 /** The cluster's pods, and the rules that say which of them a drain evicts. The checks before a drain use the same rules. */
 
+import { podTrouble } from '../../model/readiness.ts';
 import { type Api, listPicked } from './cluster-objects.ts';
 import {
   type Condition,
@@ -36,6 +37,10 @@ export function allPods(api: Api): Promise<readonly Pod[]> {
   return listPicked(api, '/api/v1/pods', podOf);
 }
 
+export function podsIn(api: Api, namespace: string): Promise<readonly Pod[]> {
+  return listPicked(api, `/api/v1/namespaces/${namespace}/pods`, podOf);
+}
+
 /** The sum of the requests of the pods that hold resources, in thousandths. Each pod requests one of `pods`. */
 export function requested(pods: readonly Pod[], resource: string): number {
   return pods.reduce((sum, { ended, requests }) => sum + (ended ? 0 : (requests[resource] ?? 0)), 0);
@@ -63,11 +68,12 @@ export interface PodObject {
     readonly ownerReferences?: readonly {
       readonly apiVersion: string;
       readonly kind: string;
+      readonly name?: string;
       readonly uid: string;
       readonly controller?: boolean;
     }[];
   };
-  readonly spec: Pick<Container, 'resources'> & {
+  readonly spec: Pick<Container, 'resources' | 'restartPolicy'> & {
     readonly nodeName?: string;
     readonly nodeSelector?: Strings;
     readonly priority?: number;
@@ -91,12 +97,16 @@ export interface PodObject {
     readonly reason?: string;
     readonly message?: string;
     readonly conditions?: readonly Condition[];
+    readonly containerStatuses?: readonly { readonly state?: { readonly running?: { readonly startedAt: string } } }[];
   };
 }
 
 function podOf({ metadata, spec, status = {} }: PodObject) {
   const { name, namespace = '', uid, labels = {}, deletionTimestamp, finalizers = [] } = metadata;
   const { volumes = [], affinity } = spec;
+  const controller = metadata.ownerReferences?.find((owner) => owner.controller);
+  const { kind = 'Pod', name: owner = name } = controller ?? {};
+  const revision = `-${labels['pod-template-hash']}`;
   return {
     id: `${namespace}/${name}`,
     name,
@@ -105,7 +115,13 @@ function podOf({ metadata, spec, status = {} }: PodObject) {
     labels,
     finalizers,
     node: spec.nodeName ?? '',
-    controller: metadata.ownerReferences?.find((owner) => owner.controller),
+    controller,
+    /** `KIND NAMESPACE/NAME`, the same before and after a rollout. */
+    workload: owner.endsWith(revision) ? `Deployment ${namespace}/${owner.slice(0, -revision.length)}` : `${kind} ${namespace}/${owner}`,
+    /** It is no task, which ends by itself. */
+    lasts: (spec.restartPolicy ?? 'Always') === 'Always',
+    startedAt: status.containerStatuses?.[0]?.state?.running?.startedAt ?? '',
+    trouble: deletionTimestamp === undefined ? podTrouble(status) : 'it is terminating',
     isStatic: metadata.annotations?.['kubernetes.io/config.mirror'] !== undefined,
     createdAt: Date.parse(metadata.creationTimestamp ?? ''),
     /** The end of its grace period; undefined: it is not being deleted. */

@@ -4,9 +4,10 @@ import { nodes } from '../../model/cluster.ts';
 import type { Host } from '../../model/host.ts';
 import { dueLater, type Phase } from '../../model/phase.ts';
 import type { Secret } from '../../model/secret.ts';
-import { cordonPhase, type DrainRules, drainPhase, nodePhase } from '../drain/drain-phases.ts';
+import { cordonPhase, type DrainRules, drainPhase, nodePhase, notedWorkloads, noteWorkloads, workloadsPhase } from '../drain/drain-phases.ts';
 import { type Pod, podsOn } from '../drain/pods.ts';
 import { maintenanceMark } from '../host/maintenance-record.ts';
+import { packageManagerStep } from '../packages/packages.ts';
 import { successorOf } from '../upgrade/successor.ts';
 import { hostPhase, maintenanceProgram, maintenanceState } from './maintenance-program.ts';
 
@@ -58,7 +59,26 @@ export function leavePhases({ hosts, undrained, drainSeconds }: Turns, run = '')
       return [maintenanceProgram(cluster, host, run).step('take the host out of service', verb, ['has_left'], { hint: ways(host) })];
     },
   );
-  return [cordonPhase('cordon-nodes', rules), drainPhase('drain-nodes', rules), handOver];
+  // A host that only reboots is back sooner than many a pod.
+  const awaits: Phase['awaits'] = async (input) => (run === '' && undrained.includes(input.host) ? notedWorkloads(input, false) : undefined);
+  return [cordonPhase('cordon-nodes', rules), drainPhase('drain-nodes', rules), { ...handOver, awaits }];
+}
+
+/** Before the whole cluster stops. A power cut does not wait, so it may fail. */
+export function notePhase(hosts: readonly Host[]): Phase {
+  const about = { name: 'note-workloads', summary: 'note which workloads are ready', usualSeconds: 2 };
+  return nodePhase(about, drainRules(hosts, 0), async (turn) =>
+    (await noteWorkloads(turn, false)).map((step) => {
+      if (step.action.kind !== 'wait') return step;
+      const { attempt: argv = [], argv: check, hint } = step.action;
+      return { ...step, action: { kind: 'command', argv, check, hint, timeoutSeconds: 30, optional: true } };
+    }),
+  );
+}
+
+/** After the hosts are back in service, so that the operator can use any command to repair a workload. */
+export function awaitPhase(hosts: readonly Host[]): Phase {
+  return workloadsPhase(drainRules(hosts, 0), true);
 }
 
 export function holdPhase(hosts: readonly Host[]): Phase {
@@ -82,6 +102,7 @@ export function rebootPhases(turns: Turns, { run, command, ifRequired, daemons }
   const { hosts, returnSeconds } = turns;
   const title = command.reveal() === '' ? 'record the reboot' : 'run your command';
   const work = hostPhase('run', title, 1, hosts, async ({ cluster, host }) => [
+    packageManagerStep(host, 'package-manager'),
     maintenanceProgram(cluster, host, run).step(title, ['work', ifRequired ? 'required' : 'always'], ['is', 'rebooting'], {
       stdin: command,
       timeoutSeconds: commandSeconds,
@@ -93,6 +114,7 @@ export function rebootPhases(turns: Turns, { run, command, ifRequired, daemons }
     const hint = `no further host was started. Check the console of ${host.name}; once it runs, ${ways(host)}. If it is gone for good: trivet replace ${host.name} ADDRESS`;
     return [
       step('stop Kubernetes', ['halt', await successorOf(cluster, host, read)], ['may_reboot'], { hint: ways(host) }),
+      packageManagerStep(host, 'package-manager'),
       wait('reboot, and wait for the host', ['restart'], ['rebooted'], returnSeconds, hint),
     ];
   });
@@ -103,7 +125,7 @@ export function rebootPhases(turns: Turns, { run, command, ifRequired, daemons }
   const isAwaited = ({ uid, controller }: Pod, host: Host) =>
     daemons.has(uid) || (controller?.kind === 'DaemonSet' && !turns.undrained.includes(host));
   // Another host may fail while the command runs.
-  return [...leavePhases(turns, run), work, { ...reboot, gated: true }, ...returnPhases(turns, isAwaited).map(dueLater), done];
+  return [...leavePhases(turns, run), work, { ...reboot, gated: true }, ...returnPhases(turns, isAwaited).map(dueLater), done, awaitPhase(hosts)];
 }
 
 export function servePhase(hosts: readonly Host[], seconds: number): Phase {

@@ -3,7 +3,7 @@
 import { type LeavingHost, masters } from '../../model/cluster.ts';
 import type { Phase } from '../../model/phase.ts';
 import { list } from '../drain/cluster-objects.ts';
-import { cordonPhase, type DrainRules, drainPhase, nodePhase } from '../drain/drain-phases.ts';
+import { cordonPhase, type DrainRules, drainPhase, nodePhase, workloadsPhase } from '../drain/drain-phases.ts';
 import { claimOf, hasCondition, type Volume } from '../drain/objects.ts';
 import { podsOn } from '../drain/pods.ts';
 import { removalRecord } from '../host/removal-record.ts';
@@ -23,6 +23,8 @@ const rules: DrainRules = {
 export const cordon: Phase = cordonPhase('cordon', rules);
 
 export const drain: Phase = drainPhase('drain', rules);
+
+export const awaitWorkloads: Phase = workloadsPhase(rules, false);
 
 /** Only a running kubelet reports that a volume is unmounted. Without that report, the next pod waits six minutes for it. */
 export const detachVolumes: Phase = nodePhase(

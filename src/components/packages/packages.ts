@@ -87,18 +87,7 @@ async function packageSteps(input: PlanInput): Promise<readonly Step[]> {
         temporary: true,
       },
     },
-    {
-      id: 'packages/idle',
-      host: host.name,
-      title: 'wait until no other program installs packages',
-      action: {
-        kind: 'wait',
-        argv: ['sh', '-c', shellProgram('components/packages/package-manager.sh', {})],
-        everySeconds: 1,
-        deadlineSeconds: 900,
-        hint: 'on that host: systemctl status unattended-upgrades cloud-final; ps ax | grep -E "apt|dpkg"',
-      },
-    },
+    packageManagerStep(host, 'packages/idle'),
     {
       id: 'packages/install',
       host: host.name,
@@ -159,4 +148,19 @@ export function wantedPackages(files: readonly BundleFile[], release: string, na
     open.push(...file.package.needs);
   }
   return [...wanted.values()].sort((one, other) => (one.path < other.path ? -1 : 1));
+}
+
+export function packageManagerStep(host: Host, id: string): Step {
+  return {
+      id,
+      host: host.name,
+      title: 'wait until no other program installs packages',
+      action: {
+        kind: 'wait',
+        argv: ['sh', '-c', shellProgram('components/packages/package-manager.sh', {})],
+        everySeconds: 1,
+        deadlineSeconds: 900,
+        hint: 'on that host: systemctl status unattended-upgrades cloud-final; ps ax | grep -E "apt|dpkg"',
+      },
+    };
 }

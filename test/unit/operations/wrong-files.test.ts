@@ -182,10 +182,16 @@ test('remove does not clean the node that has taken the address of a dead one', 
   await expect(removal).rejects.toMatchObject({ code: 'UNSAFE_REMOVAL', remedy: expect.stringContaining('kubectl delete node old') });
 });
 
-test('up refuses a new taint that would delete pods', async () => {
+test('up names the pods that a new taint would delete, and evicts them before', async () => {
   const tainted = (effect: string) => right.replace('labels: { rack: r4 }', `taints: [{ key: a, effect: ${effect} }]`);
-  const up = (site: Site) => decideUp(site, { drainSeconds });
-  expect([await verdict(up, tainted('NoExecute')), await verdict(up, tainted('NoSchedule'))]).toEqual(['refused: evicting-taints', 'runs']);
+  const seen: string[] = [];
+  const up = async (site: Site) => {
+    const decision = await decideUp(site, { drainSeconds });
+    seen.push(`${decision.destroys} ${decision.operation?.stages.flatMap(({ phases }) => phases.map(({ name }) => name))}`);
+    return decision;
+  };
+  expect([await verdict(up, tainted('NoExecute')), await verdict(up, tainted('NoSchedule'))]).toEqual(['runs', 'runs']);
+  expect(seen).toEqual([expect.stringMatching(/shop\/app-.*drain-tainted.*finish.*uncordon-tainted/), expect.not.stringContaining('tainted')]);
 });
 
 test('the table has every decision', async () => {
