@@ -19,11 +19,18 @@ export type FindHelm = () => Promise<string>;
 export async function findHelm(bundle: Bundle | undefined): Promise<string> {
   const runsHere = process.platform === 'linux' && bundle?.manifest.architecture === process.arch.replace('x64', 'amd64');
   const bundled = runsHere ? bundle.manifest.files.filter(isHelm).map(({ path }) => join(bundle.directory, path)) : [];
-  const found = [...bundled, ...(process.env.PATH ?? '').split(delimiter).map((folder) => join(folder, 'helm'))].find(existsSync);
-  if (found !== undefined) return runnable(found);
-  throw new Failure('ADDON', 'a chart needs Helm, which is neither in the bundle nor on this computer', {
-    remedy: 'add it to the bundle: trivet bundle create -f FILE --helm',
-  });
+  const pinned = bundled.find(existsSync);
+  if (pinned !== undefined) return runnable(pinned);
+  const remedy = 'add it to the bundle: trivet bundle create -f FILE --helm';
+  // The one in /snap/bin is the program snap, which is of no use on a node.
+  const folders = (process.env.PATH ?? '').split(delimiter).map((folder) => folder.replace(/\/snap\/bin$/, '/snap/helm/current'));
+  const own = folders.map((folder) => join(folder, 'helm')).find(existsSync);
+  if (own === undefined) throw new Failure('ADDON', 'a chart needs Helm, which is neither in the bundle nor on this computer', { remedy });
+  const program = await runnable(own);
+  const [, major, minor] = /v(\d+)\.(\d+)/.exec((await runLocal([program, 'version', '--short'], { timeoutSeconds: 30 })).stdout) ?? [];
+  if (Number(major) * 100 + Number(minor) < 313)
+    throw new Failure('ADDON', `a chart needs Helm 3.13 or later: the bundle has none, and ${own} is ${major}.${minor}`, { remedy });
+  return program;
 }
 
 /** A bundle that was a tar, or is on a stick, has no executable files. */

@@ -14,6 +14,7 @@ import { definitionOf } from './named-addons.ts';
 import {
   definedApis,
   imagesIn,
+  isDefinition,
   type KubeObject,
   mentionedImages,
   objectsIn,
@@ -36,7 +37,10 @@ export interface Rendered {
   readonly images: readonly UsedImage[];
   /** What its definitions add to the API. */
   readonly apis: readonly string[];
-  readonly chart?: { readonly archive: Buffer; readonly values: string };
+  readonly chart?: {
+ readonly path: string; readonly archive: Buffer; readonly values: string;
+ /** Of its folder crds. */
+ readonly definitions: readonly KubeObject[] };
 }
 
 type Source = Pick<OpenAddon, 'render'> & { readonly inputs: unknown };
@@ -113,22 +117,20 @@ async function chart(addon: Addon, namespace: string, helm: FindHelm): Promise<S
         kubernetesVersion,
         ...[...apis, ...(addon.apiVersions ?? [])].flatMap((api) => ['--api-versions', api]),
       ];
-      const text = await runHelm(helm, {
-        args: ['template', name, path, '--namespace', namespace, '--skip-tests', '--values', '-', ...cluster],
+      const template = (...more: readonly string[]) => runHelm(helm, {
+        args: ['template', name, path, '--namespace', namespace, '--skip-tests', '--values', '-', ...cluster, ...more],
         stdin: values,
         failure: 'the chart does not render',
         remedy: `correct the chart or its values; helm template --debug ${path} shows more`,
       });
-      const documents = readDocuments(text, 'the rendered chart');
+      const documents = readDocuments(await template(), 'the rendered chart');
       const lasting = documents.filter(({ value }) => !('helm.sh/hook' in fieldsOf(fieldsOf(fieldsOf(value).metadata).annotations)));
       const objects = lasting.flatMap(({ place, value }) => objectsIn(value, place, namespace));
-      const crds = await runHelm(helm, {
-        args: ['show', 'crds', path],
-        failure: 'its folder crds cannot be read',
-        remedy: `helm lint ${path}`,
-      });
-      const defined = definedApis([...objects, ...readObjects(crds, 'the folder crds', namespace)]);
-      return { objects, apis: defined, images: imagesIn(documents), chart: { archive: await packedChart(path, helm), values } };
+      // They come first. `show crds` has those of disabled subcharts too, and in Helm 3 joins files without ---.
+      const all = readDocuments(await template('--include-crds'), 'the folder crds');
+      const crds = all.slice(0, all.length - documents.length).flatMap(({ place, value }) => objectsIn(value, place, namespace));
+      const packed = { path, archive: await packedChart(path, helm), values, definitions: crds.filter(isDefinition) };
+      return { objects, apis: definedApis([...objects, ...crds]), images: imagesIn(documents), chart: packed };
     },
   };
 }

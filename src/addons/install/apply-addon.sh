@@ -1,6 +1,6 @@
 #!/bin/sh
-# Records an add-on, applies it, and waits until it is ready. steps.ts names the files.
-# uses: deadline.sh ../addons/install/addon-input.sh
+# Records an add-on, applies it, and waits until it is ready. steps.ts names the files. With an argument, it waits for no custom resource.
+# uses: deadline.sh ../addons/install/addon-input.sh ../addons/install/addon-ready.sh
 set -u
 : "${name:?}" "${namespace:?}" "${seconds:?}" "${resumes?}" "${holders:?}"
 
@@ -28,32 +28,22 @@ install_chart() {
     found=$(sed -n '/^MANIFEST:/,$p' output | grep -cE "kind\"?: *[\"']?(PersistentVolume|CustomResourceDefinition|Namespace)")
     [ "$found" -ge "$holders" ] || { echo 'Helm would delete a volume, namespace or definition that the plan does not name; annotate it with helm.sh/resource-policy=keep' && return 1; }
   fi
-  quiet_helm "$@"
+  quiet_helm "$@" && quiet_helm get manifest "$name" || return 1
+  # The name of a Job often has the release's revision.
+  admin_kubectl label --local --overwrite -f output a=b -o 'jsonpath={.apiVersion} {.kind} {.metadata.name} {.metadata.namespace}{"\n"}' 2> /dev/null |
+    awk -v place="$namespace" '$1 == "batch/v1" && $2 == "Job" { print (NF > 3 ? $4 : place), $3 }' > jobs
 }
 
 # The notes of a chart and the patch of a Secret may have passwords.
 quiet_helm() { run_helm "$@" > output 2> errors || { sed -E 's/(, got &|\{\\?").*//' errors | tail -n 4 && false; }; }
 
-# Writes "KIND NAMESPACE NAME STATE" into the file unready. A DaemonSet cannot have pods on nodes that are off, and they hold back its update.
-is_ready() {
-  [ -s awaited ] || return 0
-  columns=K:.kind,S:.metadata.namespace,N:.metadata.name,G:.metadata.generation,W:.spec.replicas,T:.spec.updateStrategy.type
-  for field in observedGeneration updatedReplicas availableReplicas replicas desiredNumberScheduled updatedNumberScheduled numberAvailable \
-    phase 'conditions[?(@.status=="True")].type'; do columns="$columns,C:.status.$field"; done
-  admin_kubectl get -f awaited --ignore-not-found --no-headers -o "custom-columns=$columns,P:.spec.updateStrategy.rollingUpdate.partition" > states 2> errors || return 1
-  awk -v off="$off" '
-    { wanted = 1; ready = 0; current = 1; by_hand = $6 == "OnDelete" || $16 + 0 > 0 }
-    $1 == "Deployment" || $1 == "StatefulSet" { wanted = $5; ready = $9; current = $4 == $7 && (by_hand || $8 + 0 >= $10 + 0) }
-    $1 == "DaemonSet" { wanted = $11 + 0 > off ? $11 - off : $11 + 0 > 0; ready = $13; current = $4 == $7 && (by_hand || off > 0 || $12 + 0 >= wanted) }
-    $1 == "Job" || $1 == "Pod" || $1 == "APIService" { ready = $14 == "Succeeded" || $15 ~ /(^|,)(Complete|Suspended|Ready|Available)(,|$)/ }
-    ready + 0 < wanted + 0 || !current { print $1, $2, $3, "has " ready + 0 " of " wanted " ready" (current ? "" : ", and its update is not complete") }
-  ' states > unready && [ ! -s unready ]
-}
+# Before the rest, which erases the traces of these keys.
+revoke() { while read -r place secret patch; do admin_kubectl -n "$place" patch secret "$secret" --type=merge -p "$patch" > /dev/null || return; done < revoked; }
 
 # The engine shows the last 15 lines.
 explain() {
   head -n 3 unready | while read -r kind place workload state; do echo "$kind $workload $state"; done
-  read -r kind place workload _ < unready && [ "$kind" != APIService ] || return 0
+  read -r kind place workload _ < unready && [ "$place" != '<none>' ] || return 0
   pod=$(admin_kubectl -n "$place" get pods --no-headers --sort-by .metadata.creationTimestamp 2> /dev/null |
     awk -v name="$workload" 'index($1 "-", name "-") == 1 && split($2, count, "/") && count[1] != count[2] { pod = $1 } END { print pod }')
   echo "last events of $place/${pod:-$workload}:"
@@ -62,15 +52,16 @@ explain() {
   [ -z "$pod" ] || admin_kubectl -n "$place" logs "$pod" --all-containers --tail 3 2> /dev/null | tail -n 3 | sed 's/^/  log: /'
 }
 
-apply pending 30 || exit 1
+[ $# = 0 ] || : > custom
+apply pending 30 && revoke || exit 1
 [ ! -s repeated ] || admin_kubectl delete -f repeated --ignore-not-found --request-timeout=0 --timeout=60s > /dev/null || exit 1
 off=$(admin_kubectl get nodes -l kubernetes.io/os -o 'jsonpath={.items[*].status.conditions[?(@.type=="Ready")].status}' | tr ' ' '\n' | grep -c Unknown)
-if apply first 30 && apply second "$seconds" && install_chart && retry "$seconds" 1.5 is_ready; then
+if apply first 30 && apply second "$seconds" && install_chart && retry "$seconds" 1.5 has_result && [ ! -s unready ]; then
   apply ready 30
   exit
 fi
-: > unready
-is_ready || explain | cut -c 1-300
+[ -s unready ] || has_result
+explain | cut -c 1-300
 if [ -s hooks ] && admin_kubectl delete -f hooks --ignore-not-found > /dev/null; then
   echo 'its webhooks and API services were removed again, as they would make other requests fail'
 fi

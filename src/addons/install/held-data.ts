@@ -1,6 +1,7 @@
 /** Finds the data that would be deleted together with an object. */
 
 import { fieldsOf, recordsOf } from '../../model/json.ts';
+import { listed } from '../../model/text.ts';
 import type { AddonInput } from '../named-addon.ts';
 import { isDefinition, isSame, type KubeObject, titleOf } from '../objects.ts';
 import { readDeletedWith } from './deleted-with.ts';
@@ -28,11 +29,6 @@ export async function heldData(input: AddonInput, own: readonly KubeObject[]): P
     else if (names.length > 0) held.set(live, text);
   }
   return held;
-}
-
-/** `a, b and 3 more` */
-export function listed(names: readonly string[], most: number): string {
-  return `${names.slice(0, most).join(', ')}${names.length > most ? ` and ${names.length - most} more` : ''}`;
 }
 
 export function isKeptByHelm({ metadata }: KubeObject): boolean {

@@ -54,7 +54,7 @@ export async function getObjects(
 
 /** Those that exist, as the cluster has them. */
 export async function liveObjects(input: AddonInput, objects: readonly KubeObject[]): Promise<readonly KubeObject[]> {
-  return objects.length === 0 ? [] : getObjects(input, ['-f', '-'], objects.map(referenceTo));
+  return objects.length === 0 ? [] : getObjects(input, ['--show-managed-fields', '-f', '-'], objects.map(referenceTo));
 }
 
 /** As a chart sees them: GROUP/VERSION, and GROUP/VERSION/KIND. */

@@ -22,7 +22,10 @@ function phaseOf(part: keyof AddonSteps, name: string, summary: string): Phase {
     adopted: true,
     plan: async (input) => {
       const steps = (await actsForCluster(input)) ? (input.cluster.addonSteps?.[part] ?? []) : [];
-      return steps.map((step) => ({ ...step, id: `${name}/${step.id}`, host: input.host.name }));
+      return steps.map(({ action, ...step }) => ({
+        ...{ ...step, id: `${name}/${step.id}`, host: input.host.name },
+        action: action.kind === 'command' && input.workloadSeconds === 0 ? { ...action, argv: [...action.argv, 'at-once'] } : action,
+      }));
     },
   };
 }

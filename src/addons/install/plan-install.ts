@@ -8,15 +8,17 @@ import { reachableHosts } from '../../model/cluster.ts';
 import type { Emit } from '../../model/event.ts';
 import { Failure } from '../../model/failure.ts';
 import { fieldsOf, recordsOf } from '../../model/json.ts';
-import { plural } from '../../model/text.ts';
+import { quote } from '../../model/quote.ts';
+import { listed, plural } from '../../model/text.ts';
 import { findHelm } from '../helm.ts';
 import { type AddonInput, addonProblem } from '../named-addon.ts';
 import { definitionOf } from '../named-addons.ts';
 import { isSame, type KubeObject, ownerKey, referenceTo, titleOf } from '../objects.ts';
 import { openAddon, unlistedImages } from '../open-addon.ts';
 import type { AddonRecord } from '../records.ts';
-import { heldData, isKeptByHelm, listed } from './held-data.ts';
+import { heldData, isKeptByHelm } from './held-data.ts';
 import { bundledImages, imageProblems } from './image-problems.ts';
+import { outdatedDefinitions, revokedKeys } from './left-behind.ts';
 import { belongsTo, liveObjects, releasedObjects, servedApis } from './live-objects.ts';
 import { ownerProblems, refusals } from './object-problems.ts';
 import { type Installation, isHook } from './steps.ts';
@@ -120,8 +122,27 @@ async function addTo(plan: InstallPlan, input: PlanningInput, { addon, former, i
     ...twice.map((object) => addonProblem('error', name, `${titleOf(object)} is defined twice`, 'keep one of them')),
   );
   await noteDropped(plan, input, record, dropped);
-  const summary = former === undefined ? plural(objects.length, 'object') : changesSince(former, record, live);
-  plan.installations.push({ record, digest, objects, chart, summary, former, live, repeated, apis, seconds: addon.timeoutSeconds ?? 300 });
+  const revoked = revokedKeys(objects, before, live);
+  plan.destroys.push(...revoked.map(({ secret, keys }) => `${keys.join(', ')} in the ${titleOf(secret)}: the add-on ${name} no longer has that`));
+  const definitions = chart === undefined ? [] : await newDefinitions(plan, input, { addon, former }, chart);
+  const summary = former === undefined ? plural(objects.length, 'object') : changesSince(former, record, live, definitions);
+  plan.installations.push({ record, digest, objects, chart, summary, former, live, repeated, revoked, definitions, apis, seconds: addon.timeoutSeconds ?? 300 });
+}
+
+/** Returns those of the folder crds that trivet applies, and names the others. */
+async function newDefinitions(
+  plan: InstallPlan,
+  input: AddonInput,
+  { addon, former }: Omit<Wanted, 'isForced'>,
+  { definitions, path }: NonNullable<Installation['chart']>,
+): Promise<readonly KubeObject[]> {
+  return outdatedDefinitions(definitions, await liveObjects(input, definitions)).flatMap(({ definition, lacks, isSafe }) => {
+    if (isSafe && former !== undefined) return [definition];
+    const command = `${quote(['helm', 'show', 'crds', path])} | kubectl apply --server-side --force-conflicts -f -`;
+    const message = `the definition ${definition.metadata.name} lacks ${listed(lacks, 3)}, so Kubernetes drops that from objects. It stays, as others may need it as it is; to replace it, first: ${command}`;
+    plan.problems.push(addonProblem('warning', addon.name, message, ''));
+    return [];
+  });
 }
 
 const among = (objects: readonly KubeObject[], object: KubeObject): boolean => objects.some((other) => isSame(object, other));
@@ -142,14 +163,14 @@ function recorded(object: KubeObject): KubeObject {
   return { ...referenceTo(object), digest: hash('sha256', JSON.stringify(object)).slice(0, object.kind === 'Secret' ? 2 : 8) };
 }
 
-function changesSince(former: AddonRecord, { objects }: AddonRecord, live: readonly KubeObject[]): string {
+function changesSince(former: AddonRecord, { objects }: AddonRecord, live: readonly KubeObject[], definitions: readonly KubeObject[]): string {
   const changes = objects.flatMap((object) => {
     if (object.dropped) return [];
     const title = `${object.kind} ${object.metadata.name}`;
     if (!among(live, object)) return [`create ${title}`];
     return former.objects.find((other) => isSame(object, other))?.digest === object.digest ? [] : [`change ${title}`];
   });
-  return listed(changes, 6) || 'apply its objects again';
+  return listed([...definitions.map(({ metadata }) => `extend the definition ${metadata.name}`), ...changes], 6) || 'apply its objects again';
 }
 
 /** Helm deletes what a chart no longer has; trivet does not. */

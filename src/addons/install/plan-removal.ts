@@ -5,7 +5,8 @@ import type { AddonInput } from '../named-addon.ts';
 import { definitionOf } from '../named-addons.ts';
 import { type KubeObject, titleOf } from '../objects.ts';
 import type { AddonRecord } from '../records.ts';
-import { heldData, isForData, isKeptByHelm, lastingClaims, listed } from './held-data.ts';
+import { heldData, isForData, isKeptByHelm, lastingClaims } from './held-data.ts';
+import { listed } from '../../model/text.ts';
 import { belongsTo, isForeignRelease, liveObjects, releasedObjects } from './live-objects.ts';
 import type { Removal } from './steps.ts';
 

@@ -6,13 +6,15 @@ import { join } from 'node:path';
 import { kubectl } from '../../components/kubeadm/kubectl.ts';
 import { shellProgram } from '../../components/shell-program.ts';
 import { type Bundle, isHelm } from '../../model/bundle.ts';
+import { readyCondition } from '../../model/readiness.ts';
 import { Secret } from '../../model/secret.ts';
 import type { ClusterStep, CommandAction } from '../../model/step.ts';
 import { findHelm } from '../helm.ts';
-import { groupOf, isDefinition, isWorkload, type KubeObject, referenceTo } from '../objects.ts';
+import { groupOf, isDefinition, isSame, isWorkload, type KubeObject, referenceTo } from '../objects.ts';
 import type { Rendered } from '../open-addon.ts';
 import { type AddonRecord, recordObject } from '../records.ts';
 import { isForData, isKeptByHelm } from './held-data.ts';
+import type { Revoked } from './left-behind.ts';
 import { objectsText } from './live-objects.ts';
 
 export interface Installation {
@@ -27,6 +29,9 @@ export interface Installation {
   readonly live: readonly KubeObject[];
   /** Jobs that are deleted first, to run again. */
   readonly repeated: readonly KubeObject[];
+  readonly revoked: readonly Revoked[];
+  /** Of a chart's folder crds: they are applied before Helm runs. */
+  readonly definitions: readonly KubeObject[];
   readonly apis: Rendered['apis'];
   /** To become ready. */
   readonly seconds: number;
@@ -44,23 +49,32 @@ const helm = '/opt/trivet/bin/helm';
 export const isHook = ({ kind }: KubeObject): boolean => /^(APIService|(Mutating|Validating)WebhookConfiguration)$/.test(kind);
 const isBase = (object: KubeObject): boolean => object.kind === 'Namespace' || isDefinition(object);
 const isAwaited = (object: KubeObject): boolean =>
-  isWorkload(object) || /^(batch\/v1 Job|v1 Pod|\S+ APIService)$/.test(`${object.apiVersion} ${object.kind}`);
+  isWorkload(object) || /^(v1 Pod|\S+ APIService)$/.test(`${object.apiVersion} ${object.kind}`);
+const isCustom = (object: KubeObject): boolean => groupOf(object).includes('.') && !groupOf(object).endsWith('.k8s.io');
 const references = (objects: readonly KubeObject[]): string => objectsText(objects.map(referenceTo));
 
-export function installStep({ record, digest, objects, chart, summary, former, live, repeated, seconds }: Installation): ClusterStep {
+export function installStep(installation: Installation): ClusterStep {
+  const { record, digest, objects, chart, summary, former, live, repeated, revoked, definitions, seconds } = installation;
   const { name, namespace } = record;
   // The digest would not tell a repeated application from the former one.
   const run = randomUUID();
   const ready = recordObject({ ...record, worked: true, applied: digest }, run);
   const holders = live.filter((object) => isForData(object) && !isKeptByHelm(object)).length;
+  // What was broken before does not hold up a change, unless the last attempt has failed.
+  const broken = former?.applied ? live.filter((object) => (readyCondition(object)?.status ?? 'True') !== 'True') : [];
+  const placeOf = ({ metadata }: KubeObject) => `${metadata.namespace} ${metadata.name}`;
+  const without = (keys: readonly string[]) => JSON.stringify({ data: Object.fromEntries(keys.map((key) => [key, null])) });
   const files = {
     pending: objectsText([recordObject(record, 'pending')]),
     ready: objectsText([ready]),
     ...(chart === undefined
       ? { first: objectsText(objects.filter(isBase)), second: objectsText(objects.filter((object) => !isBase(object))) }
-      : { 'chart.tgz': chart.archive, values: chart.values }),
+      : { first: objectsText(definitions), 'chart.tgz': chart.archive, values: chart.values }),
     repeated: references(repeated),
     awaited: references(objects.filter(isAwaited)),
+    custom: references(objects.filter((object) => isCustom(object) && !broken.some((other) => isSame(object, other)))),
+    jobs: objects.flatMap((object) => (!chart && object.kind === 'Job' && groupOf(object) === 'batch' ? `${placeOf(object)}\n` : [])).join(''),
+    revoked: revoked.map(({ secret, keys }) => `${placeOf(secret)} ${without(keys)}\n`).join(''),
     hooks: record.worked ? '' : references(objects.filter(isHook)),
   };
   return {
@@ -70,7 +84,7 @@ export function installStep({ record, digest, objects, chart, summary, former, l
       ...program('apply-addon', { name, namespace, seconds, holders, resumes: former && !former.applied ? 'yes' : '' }, files),
       check: ['sh', '-c', `${kubectl} -n kube-system get configmap ${ready.metadata.name} --show-labels | grep -qF ${run}`],
       timeoutSeconds: 3 * seconds + 180,
-      hint: `correct the cause and run trivet up again, with a larger timeoutSeconds if it is only slow; or: trivet addon remove ${name}`,
+      hint: `correct the cause and run trivet up again, with a larger timeoutSeconds if it is only slow${files.custom && ', or with --workload-timeout 0 to wait for no custom resource'}; or: trivet addon remove ${name}`,
     },
   };
 }
@@ -78,7 +92,7 @@ export function installStep({ record, digest, objects, chart, summary, former, l
 /** Custom resources go first, while their controller can still finalize them. */
 export function removalStep({ record, byHelm, objects }: Removal): ClusterStep {
   const { name, namespace } = record;
-  const isFirst = (object: KubeObject) => isHook(object) || (groupOf(object).includes('.') && !groupOf(object).endsWith('.k8s.io'));
+  const isFirst = (object: KubeObject) => isHook(object) || isCustom(object);
   const files = {
     release: byHelm ? name : '',
     first: references(objects.filter(isFirst)),
@@ -97,12 +111,12 @@ export function removalStep({ record, byHelm, objects }: Removal): ClusterStep {
   };
 }
 
-/** None if the operator's Helm is no program for Linux: the node needs its own then. */
+/** None if the operator's Helm is no program for Linux, or only starts another one: the node needs its own then. */
 export async function helmSteps(bundle: Bundle | undefined): Promise<readonly ClusterStep[]> {
   const file = bundle?.manifest.files.find(isHelm);
   const source = bundle === undefined || file === undefined ? await findHelm(undefined) : join(bundle.directory, file.path);
   const content = await readFile(source);
-  if (content.toString('latin1', 1, 4) !== 'ELF') return [];
+  if (content.toString('latin1', 1, 4) !== 'ELF' || !content.includes('helm.sh/helm')) return [];
   const action = { kind: 'upload', source, path: helm, sha256: hash('sha256', content), bytes: content.length, mode: 0o755 } as const;
   return [{ id: 'upload.helm', title: `upload helm (${Math.round(content.length / 1e6)} MB)`, action }];
 }

@@ -1,7 +1,7 @@
 /** Checks that the add-ons go on with the new version. */
 
 import { findHelm } from '../../addons/helm.ts';
-import { listed } from '../../addons/install/held-data.ts';
+import { listed } from '../../model/text.ts';
 import { bundledImages } from '../../addons/install/image-problems.ts';
 import { servedApis } from '../../addons/install/live-objects.ts';
 import { addonProblem } from '../../addons/named-addon.ts';
