@@ -1,9 +1,11 @@
 /** Creates the objects of a plan in the running cluster. It replaces none. */
 
+import { setTimeout as delay } from 'node:timers/promises';
 import type { KubernetesClient } from '../../kubernetes/client.ts';
 import { chunks } from '../../model/chunks.ts';
 import type { JsonObject } from '../../model/cluster.ts';
 import { messageOf } from '../../model/failure.ts';
+import { balancerAddresses } from '../../model/readiness.ts';
 import { type Return, type ReturnPlan, stageOf } from './plan-return.ts';
 import { type ApiObject, apiObject, apiPath, objectName } from './resources.ts';
 
@@ -40,8 +42,9 @@ export async function bringBack(
   const uids = new Map(
     [...present, ...made.values()].map(({ resource, body }) => [`${resource.kind}/${body.metadata.name}`, body.metadata.uid]),
   );
-  await each([...made.keys()], warnings, async ({ past: { resource, body } }) => {
+  await each([...made.keys()], warnings, async ({ past: { resource, body }, isPinned }) => {
     const { name, namespace, managedFields, ownerReferences = [] } = body.metadata;
+    if (isPinned) await unpin(client, apiPath(resource, namespace, name));
     // With the uid of a deleted owner, the garbage collector would delete the object at once.
     const owners = ownerReferences.map((owner) => ({ ...owner, uid: uids.get(`${owner.kind}/${owner.name}`) })).filter(({ uid }) => uid);
     // With their former managers, Helm and kubectl apply find no conflicts.
@@ -52,6 +55,12 @@ export async function bringBack(
   });
   signal.throwIfAborted();
   return { created: [...made.values()].map(objectName), warnings, failures };
+}
+
+/** A Service keeps the address that it has got. If it has none, it may now get any. */
+async function unpin(client: KubernetesClient, path: string): Promise<void> {
+  for (let tries = 0; tries < 20 && balancerAddresses(await client.get(path)).length === 0; tries++) await delay(500);
+  await client.patch(path, { spec: { loadBalancerIP: null } });
 }
 
 /** undefined: someone else has created it meanwhile. */

@@ -76,3 +76,9 @@ test('objectChange hides the values of a Secret, also in its annotations, unless
   expect(JSON.stringify(hidden)).not.toContain('c2VjcmV0');
   expect(shown && changeText(shown)).toMatch(/^changed +secret\/a in shop, by helm\?\n.*\n +data.key: \(none\) → "c2VjcmV0"\n$/);
 });
+
+test('planReturn mixes no former revision into a release that was installed anew', () => {
+  const revision = (name: string, release: string) => object('Secret', { data: { release } }, { name, labels: { owner: 'helm', name: 'shop' } });
+  const past = [revision('v1', 'a'), revision('v2', 'b')];
+  expect(['new', 'a'].map((release) => planReturn(past, [revision('v1', release)]).create.length)).toEqual([0, 1]);
+});

@@ -1,6 +1,8 @@
 /** Decides which objects of the past are created again in the running cluster, and in which form. Pure. */
 
+import { isIP } from 'node:net';
 import { Failure } from '../../model/failure.ts';
+import { balancerAddresses } from '../../model/readiness.ts';
 import { isCustom, isFinished, ordersRestore } from './finished.ts';
 import { type ApiObject, objectName } from './resources.ts';
 
@@ -11,11 +13,17 @@ export interface Return {
   readonly note?: string;
   /** A retained volume that still names the deleted claim. */
   readonly releases?: ApiObject;
+  /** A Service that asks for its former address, until it has one. */
+  readonly isPinned?: true;
 }
 
 export interface ReturnPlan {
   readonly create: readonly Return[];
   readonly leftOut: readonly { readonly object: string; readonly reason: string }[];
+  /** Those that this run or an earlier one creates. */
+  readonly awaited: readonly ApiObject[];
+  /** Claims that exist without their former data, each with the way back. */
+  readonly strayed: readonly string[];
 }
 
 /** Policies and data come before the pods that need them; a quota refuses everything until it has been counted. */
@@ -42,22 +50,54 @@ export function stageOf({ resource }: ApiObject): number {
 export function planReturn(past: readonly ApiObject[], present: readonly ApiObject[], named?: ApiObject): ReturnPlan {
   const living = new Map(present.map((one) => [objectName(one), one]));
   refuseEndingClaims(past, living);
+  const releases = newerReleases(past, present);
   const judged = past.map((one) => {
     const found = living.get(objectName(one));
     const exists = found && (found.body.metadata.deletionTimestamp ? 'still being deleted; run this again when it is gone' : 'exists');
-    return { one, reason: exists ?? (one === named ? undefined : whyNot(one, past)) };
+    const against = one === named ? undefined : whyNot(one, past, releases);
+    return { one, reason: exists ?? against, isNew: against === undefined && found?.body.metadata.uid !== one.body.metadata.uid };
   });
   return {
     create: judged
       .flatMap(({ one, reason }) => (reason === undefined ? [returned(one, living)] : []))
       .sort((one, other) => stageOf(one.past) - stageOf(other.past)),
     leftOut: judged.flatMap(({ one, reason }) => (reason === undefined ? [] : [{ object: objectName(one), reason }])),
+    awaited: judged.flatMap(({ one, isNew }) => (isNew ? one : [])),
+    strayed: past.flatMap((one) => strayedClaim(one, living)),
   };
+}
+
+function releaseOf({ body: { metadata } }: ApiObject): string | undefined {
+  return metadata.labels?.owner === 'helm' ? metadata.labels.name : undefined;
+}
+
+/** Helm takes the highest revision for the present one, and a new installation counts from 1. */
+function newerReleases(past: readonly ApiObject[], present: readonly ApiObject[]): ReadonlySet<string | undefined> {
+  const known = new Set(past.filter(releaseOf).map(({ body }) => Object(body.data).release));
+  return new Set(present.filter((one) => releaseOf(one) && !known.has(Object(one.body.data).release)).map(releaseOf));
+}
+
+const isEphemeral = ({ resource, body }: ApiObject): boolean =>
+  resource.kind === 'PersistentVolumeClaim' && body.metadata.ownerReferences?.some(({ kind }) => kind === 'Pod') === true;
+
+const retain = (volume: string): string => `kubectl patch pv ${volume} -p '{"spec":{"persistentVolumeReclaimPolicy":"Retain"}}'`;
+
+/** A StatefulSet or an operator has made a new claim of the same name, and the volume of the former one is still there. */
+function strayedClaim(past: ApiObject, living: ReadonlyMap<string, ApiObject>): readonly string[] {
+  const now = past.resource.kind === 'PersistentVolumeClaim' && !isEphemeral(past) ? living.get(objectName(past)) : undefined;
+  const [former, other] = [past, now].map((one) => Object(one?.body.spec).volumeName);
+  const { claimRef } = Object(living.get(`persistentvolume/${former}`)?.body.spec);
+  const { name, namespace } = past.body.metadata;
+  if (now === undefined || former === other || claimRef?.name !== name || claimRef.namespace !== namespace) return [];
+  const commands = [...[former, other].filter(Boolean).map(retain), `kubectl -n ${namespace} delete pvc ${name}`];
+  return [
+    `the claim ${name} has ${other ? `the volume ${other}` : 'no volume'} now, and its former data are in the volume ${former}. To go back, scale its workload to 0, then: ${commands.join(' && ')}`,
+  ];
 }
 
 /** Once they are gone, a StatefulSet or an operator that has come back would make empty ones. */
 function refuseEndingClaims(past: readonly ApiObject[], living: ReadonlyMap<string, ApiObject>): void {
-  const claims = past.filter(({ resource, body }) => resource.kind === 'PersistentVolumeClaim' && !body.metadata.deletionTimestamp);
+  const claims = past.filter((one) => one.resource.kind === 'PersistentVolumeClaim' && !one.body.metadata.deletionTimestamp && !isEphemeral(one));
   const ending = claims.map(objectName).filter((name) => living.get(name)?.body.metadata.deletionTimestamp);
   if (ending.length === 0) return;
   throw new Failure('KUBERNETES', 'claims are still being deleted, and would be replaced by empty ones; nothing was changed', {
@@ -66,13 +106,14 @@ function refuseEndingClaims(past: readonly ApiObject[], living: ReadonlyMap<stri
   });
 }
 
-function whyNot(object: ApiObject, all: readonly ApiObject[]): string | undefined {
+function whyNot(object: ApiObject, all: readonly ApiObject[], releases: ReadonlySet<string | undefined>): string | undefined {
   const { metadata } = object.body;
   const name = objectName(object);
   const isSelected = (one: ApiObject) => objectName(one) === `service/${metadata.name}` && Object(one.body.spec).selector !== undefined;
   if (metadata.deletionTimestamp !== undefined) return 'was being deleted at that time';
+  if (releases.has(releaseOf(object))) return 'Helm has a newer history of this release';
   // A controller would make these again, but with other data.
-  const holdsData = /^(secret|persistentvolumeclaim|namespace)\//.test(name);
+  const holdsData = /^(secret|persistentvolumeclaim|namespace)\//.test(name) && !isEphemeral(object);
   const isOwned = !holdsData && metadata.ownerReferences?.some(({ controller }) => controller);
   if (isOwned || name === 'configmap/kube-root-ca.crt' || (name.startsWith('endpoints/') && all.some(isSelected)))
     return 'made by a controller';
@@ -103,6 +144,13 @@ function returned(past: ApiObject, living: ReadonlyMap<string, ApiObject>): Retu
           : /^(nodeName|ephemeralContainers)$/,
       );
       break;
+    case 'service': {
+      const [address = '', ...others] = balancerAddresses(past.body);
+      const asks = spec.loadBalancerIP !== undefined || Object.values(annotations).some((value) => value.includes(address));
+      if (isIP(address) === 0 || others.length > 0 || asks) break;
+      spec.loadBalancerIP = address;
+      return { past, body, isPinned: true, note: `with the address ${address}, if that is free` };
+    }
     case 'secret':
       if (body.type !== 'kubernetes.io/service-account-token') break;
       drop(annotations, /service-account\.uid$/);
@@ -118,8 +166,7 @@ function returned(past: ApiObject, living: ReadonlyMap<string, ApiObject>): Retu
       }
       drop(spec, /^volumeName$/);
       if (volume && isOwn && !volume.body.metadata.deletionTimestamp) {
-        const retain = `kubectl patch pv ${former} -p '{"spec":{"persistentVolumeReclaimPolicy":"Retain"}}'`;
-        return { past, body, note: `WITHOUT ITS DATA, although the volume ${former} still exists. To get them back, first: ${retain}` };
+        return { past, body, note: `WITHOUT ITS DATA, although the volume ${former} still exists. To get them back, first: ${retain(former)}` };
       }
       if (former !== undefined) return { past, body, note: `WITHOUT ITS DATA: the volume ${former} is deleted, or has another claim` };
     }
