@@ -19,6 +19,7 @@ import {
   recordsOfMembers,
   restoreStep,
   stepOf,
+  webhookHint,
 } from './restore-steps.ts';
 
 export function restorePhases(restore: Restore): { readonly [Name in 'prepare' | 'stop' | 'start' | 'finish']: Phase } {
@@ -129,16 +130,17 @@ async function finishSteps(input: PlanInput, restore: Restore): Promise<readonly
     ...(first
       ? [
           ...deleteNodes(cluster, host, step, restore),
-          // The restored leases name leaders that no longer exist: the controllers would wait 15 s for them.
+          // The restored leases name leaders that no longer exist: the controllers would wait 15 s for them. If a webhook refuses, they do.
           step('leases', 'let the controllers elect new leaders now; forget earlier removals of these hosts', {
             kind: 'command',
             argv: [
               'sh',
               '-ec',
-              `${readmitMembers(host, await recordsOfMembers(cluster, read))}; ${kubectlAt(host)} -n kube-system delete lease --ignore-not-found ${leases.join(' ')}; touch ${marker}`,
+              `${readmitMembers(host, await recordsOfMembers(cluster, read))}; ${kubectlAt(host)} -n kube-system delete lease --ignore-not-found --request-timeout=5s ${leases.join(' ')} || true; touch ${marker}`,
             ],
             check: ['test', '-e', marker],
             timeoutSeconds: 60,
+            hint: webhookHint,
           }),
           await keepRemovedHosts(input, step, restore),
         ]

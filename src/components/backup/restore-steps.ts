@@ -104,6 +104,9 @@ export function bringBackup(restore: Restore, host: Host, phase: string): readon
   ];
 }
 
+export const webhookHint =
+  'the data are restored. If a webhook of the backup refuses this, wait for its pods, or set its failurePolicy to Ignore: kubectl edit validatingwebhookconfigurations,mutatingwebhookconfigurations. Then run the same command again';
+
 /**
  * Deletes old Node objects: kubeadm would refuse to join a node that is there. Control-plane nodes also get the record of their removal. With it, a
  * host that was given up takes itself out of service if it starts again; otherwise several of them would bring back the former cluster.
@@ -117,7 +120,7 @@ export function deleteNodes(cluster: Cluster, host: Host, step: MakeStep, { forg
       record: isMaster ? removalRecord(name) : '',
     });
     const run = (verb: string) => ['sh', '-c', program, 'trivet', verb];
-    const action = { kind: 'command', argv: run('delete'), check: run('check'), timeoutSeconds: 60 } as const;
+    const action = { kind: 'command', argv: run('delete'), check: run('check'), timeoutSeconds: 60, hint: webhookHint } as const;
     return step(`node-${name}`, `delete the old Node object of ${name}`, action);
   });
 }
@@ -127,7 +130,7 @@ export async function keepRemovedHosts({ cluster, host, read }: PlanInput, step:
   const { id, removals, forgotten } = restore;
   const program = await keepFenced(cluster, host, read, { removals, lost: forgotten, at: timeOf(id) ?? 0 });
   const run = (verb: string) => ['sh', '-c', program, 'trivet', verb];
-  const action = { kind: 'command', argv: run('run'), check: run('check'), timeoutSeconds: 120 } as const;
+  const action = { kind: 'command', argv: run('run'), check: run('check'), timeoutSeconds: 120, hint: webhookHint } as const;
   return step('removed-hosts', 'keep removed hosts out of service', action);
 }
 
