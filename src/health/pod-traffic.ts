@@ -22,7 +22,7 @@ interface DnsPod {
 }
 
 /** Reports nothing about hosts or an API that do not answer: other checks do. */
-export const podTraffic: Check = {
+const traffic = (inFull: boolean): Check => ({
   name: 'pod-traffic',
   run: async (input) => {
     const { cluster, hosts, read } = input;
@@ -32,10 +32,41 @@ export const podTraffic: Check = {
     const answering = present.filter((host) => typeof tunnels.get(host) === 'object');
     const { pods, service } = await dnsOf({ ...input, hosts: answering });
     if (pods.length === 0) return [];
-    const found = answering.map((host) => problemsOn(host, pods.filter((pod) => pod.host !== host).slice(0, 3), service, read));
+    const found = answering.map(async (host) => {
+      const others = pods.filter((pod) => pod.host !== host).slice(0, 3);
+      const problems = await problemsOn(host, others, service, read);
+      return inFull && problems.length === 0 && others.length > 0 ? lostPackets(host, others, read) : problems;
+    });
     return (await Promise.all(found)).flat();
   },
-};
+});
+
+export const podTraffic: Check = traffic(false);
+
+/** Also with packets of the full size. */
+export const podTrafficInFull: Check = traffic(true);
+
+/** A long request for the metrics of CoreDNS, which are long too. Prints the addresses that answer only a short one. */
+const fullPackets = `ask() { curl -s --noproxy '*' --max-time 3 -o /dev/null "$@"; }
+hangs() { ask -H "Padding: $(printf %09000d 0)" "http://$1:9153/metrics"; [ $? = 28 ]; }
+for pod do { hangs "$pod" && ask "http://$pod:9153/" && hangs "$pod" && echo "$pod"; } & done; wait`;
+
+async function lostPackets(host: Host, pods: readonly DnsPod[], read: ReadFact): Promise<readonly Problem[]> {
+  const argv = asPod(['sh', '-c', fullPackets, 'full-packets', ...pods.map(({ address }) => address)]);
+  const parse: Fact<readonly DnsPod[]>['parse'] = ({ stdout }) => pods.filter(({ address }) => stdout.split('\n').includes(address));
+  const lost = await valueOrReason(read(host, { name: 'full-packets', argv, slow: true, parse }));
+  return (typeof lost === 'string' ? [] : lost.slice(0, 1)).map(({ host: other }) => ({
+    severity: 'error',
+    check: 'pod-traffic',
+    host: host.name,
+    message: `only small packets pass between its pods and those on ${other.name}, so large requests hang`,
+    remedy: 'give both nodes an MTU that the network between them carries: trivet exec -- ip link',
+  }));
+}
+
+function asPod(argv: readonly string[]): readonly string[] {
+  return ['unshare', '--net', 'sh', '-c', shellProgram('components/pod-network/as-pod.sh', { cni: cniPath }), 'as-pod', ...argv];
+}
 
 async function dnsOf({ cluster, hosts, read }: CheckInput): Promise<{ pods: readonly DnsPod[]; service: readonly string[] }> {
   const [master] = masters({ ...cluster, hosts });
@@ -93,10 +124,9 @@ async function problemsOn(host: Host, pods: readonly DnsPod[], service: readonly
 /** Empty on a node without the built-in network. */
 function fromPod(addresses: readonly string[]): Fact<readonly Reach[] | { readonly refusal: string }> {
   const { name, argv, parse } = reachable(addresses.map((address) => ({ address, port: 53 })));
-  const program = shellProgram('components/pod-network/as-pod.sh', { cni: cniPath });
   return {
     name: `as-pod ${name}`,
-    argv: ['unshare', '--net', 'sh', '-c', program, 'as-pod', ...argv],
+    argv: asPod(argv),
     slow: true,
     parse: (result) =>
       result.code === 3 ? { refusal: /"msg": *"(.*)"/.exec(result.stderr)?.[1] ?? lastLine(result.stderr) } : parse(result),

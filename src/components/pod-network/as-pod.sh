@@ -6,8 +6,9 @@ set -u
 
 range=$(sed -n 's/.*"subnet": "\([0-9./]*\)".*/\1/p' "$cni")
 [ -n "$range" ] || exit 1
+mtu=$(sed -n 's/.*"mtu": \([0-9]*\).*/\1/p' "$cni")
 plugin() {
-  printf '{"cniVersion":"1.0.0","name":"trivet","type":"bridge","bridge":"cni0","isGateway":true,"ipam":{"type":"host-local","ranges":[[{"subnet":"%s"}]],"routes":[{"dst":"0.0.0.0/0"}]}}' "$range" |
+  printf '{"cniVersion":"1.0.0","name":"trivet","type":"bridge","bridge":"cni0","isGateway":true,"mtu":%s,"ipam":{"type":"host-local","ranges":[[{"subnet":"%s"}]],"routes":[{"dst":"0.0.0.0/0"}]}}' "${mtu:-0}" "$range" |
     CNI_COMMAND=$1 CNI_CONTAINERID=trivet-probe CNI_NETNS=/proc/$$/ns/net CNI_IFNAME=eth0 CNI_PATH=/opt/cni/bin \
       nsenter --net=/proc/1/ns/net /opt/cni/bin/bridge >&2
 }

@@ -1,4 +1,4 @@
-/** Subjects: DNS, kube-proxy and the pod network run, and bootstrap tokens expire. */
+/** Subjects: DNS, kube-proxy and aggregated APIs run, and bootstrap tokens expire. */
 
 import { problemsOf, type Subject } from './subject.ts';
 
@@ -22,6 +22,19 @@ export const addons: Subject = {
       return [];
     });
   },
+};
+
+export const aggregatedApis: Subject = {
+  means: 'Its requests fail, and every deleted namespace stays Terminating.',
+  see: 'kubectl get apiservices',
+  judge: ({ objects: { deadApis } }) =>
+    deadApis.map(({ name, why }) =>
+      problemsOf('aggregated-apis').warning(
+        undefined,
+        `the API ${name} is unavailable (${why})`,
+        `repair the pods of its Service; if its program is gone for good: kubectl delete apiservice ${name}`,
+      ),
+    ),
 };
 
 export const joinTokens: Subject = {

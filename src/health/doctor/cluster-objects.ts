@@ -3,7 +3,8 @@
 import { parse } from 'yaml';
 import { jsonLines, ownApiCurl, ownApiserver } from '../../components/kubeadm/api-curl.ts';
 import type { Fact } from '../../model/fact.ts';
-import { fieldsOf, textOf } from '../../model/json.ts';
+import { fieldsOf, recordsOf, textOf } from '../../model/json.ts';
+import { whyUnready } from '../../model/readiness.ts';
 
 export interface Workload {
   readonly name: string;
@@ -23,6 +24,8 @@ export interface ClusterObjects {
   readonly corefile: string | undefined;
   /** Deployments and DaemonSets in kube-system. */
   readonly workloads: readonly Workload[];
+  /** Aggregated APIs that are unavailable. */
+  readonly deadApis: readonly { readonly name: string; readonly why: string }[];
   /** Bootstrap tokens that never expire. */
   readonly eternalTokens: number;
 }
@@ -35,6 +38,7 @@ export const nothingRead: ClusterObjects = {
   kubeProxyServer: undefined,
   corefile: undefined,
   workloads: [],
+  deadApis: [],
   eternalTokens: 0,
 };
 
@@ -43,6 +47,7 @@ const paths = [
   ...['kubeadm-config', 'kube-proxy', 'coredns'].map((name) => `api/v1/namespaces/kube-system/configmaps/${name}`),
   'apis/apps/v1/namespaces/kube-system/deployments',
   'apis/apps/v1/namespaces/kube-system/daemonsets',
+  'apis/apiregistration.k8s.io/v1/apiservices',
 ];
 
 /** `address`: of the apiserver on this host. Of the tokens, only the names of their keys leave the host. */
@@ -79,6 +84,10 @@ export function parseObjects(stdout: string): ClusterObjects {
     workloads: objects.flatMap(({ kind, items }) =>
       (kind === 'DeploymentList' || kind === 'DaemonSetList') && Array.isArray(items) ? items.map(workload) : [],
     ),
+    deadApis: recordsOf(objects.find(({ kind }) => kind === 'APIServiceList')?.items).flatMap((api) => {
+      const why = whyUnready(api);
+      return why === undefined ? [] : { name: String(fieldsOf(api.metadata).name), why };
+    }),
     eternalTokens: Math.max(0, count('token-id') - count('expiration')),
   };
 }

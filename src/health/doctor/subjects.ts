@@ -7,7 +7,7 @@ import { clocks } from '../preflight/checks/clocks.ts';
 import { duplicates } from '../preflight/checks/duplicates.ts';
 import { sameCluster } from '../preflight/checks/same-cluster.ts';
 import type { Survey } from '../preflight/survey.ts';
-import { addons, joinTokens } from './addons.ts';
+import { addons, aggregatedApis, joinTokens } from './addons.ts';
 import { addressRanges, defaultRoute } from './addresses.ts';
 import { balancerFiles } from './balancer-files.ts';
 import { certificateNames, keyFiles } from './certificates.ts';
@@ -17,6 +17,7 @@ import { etcdDisk, etcdState } from './etcd-state.ts';
 import { firewallReload, forwarding, vrrpFilter } from './firewall.ts';
 import { keepalived } from './keepalived.ts';
 import { containerRuntime, kubeletFlags, packageHolds, swap } from './kubelet.ts';
+import { mtu } from './mtu.ts';
 import { endpointName, nameServers } from './name-resolution.ts';
 import { nodeState } from './node-state.ts';
 import { ports } from './ports.ts';
@@ -57,10 +58,12 @@ export const subjects: Readonly<Record<string, Subject>> = {
   versions,
   'node-state': nodeState,
   addons,
+  'aggregated-apis': aggregatedApis,
   drift,
   'name-servers': nameServers,
   forwarding,
   ports,
+  mtu,
   'firewall-reload': firewallReload,
   routes: defaultRoute,
   'address-ranges': addressRanges,
