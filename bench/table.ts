@@ -35,6 +35,7 @@ import { operationsSchema, operationsTable } from './parts/operations-result.ts'
 import { planningSchema, planningTable } from './parts/planning-result.ts';
 import { restoreSchema, restoreTable } from './parts/restore-result.ts';
 import { loadResult, resultsDirectory } from './parts/results.ts';
+import { outcomesSchema, outcomesTable } from './parts/outcomes-result.ts';
 import { deadNodesSchema, deadNodesTable, routineSchema, routineTable, vipTimersSchema, vipTimersTable } from './parts/routine-results.ts';
 import { recorderSchema, recorderTable, timeMachineSchema, timeMachineTable } from './parts/time-machine-result.ts';
 import { tunnelSchema, tunnelTable } from './parts/tunnel-result.ts';
@@ -51,6 +52,7 @@ const tables = {
   planning: (result: unknown) => planningTable(planningSchema.parse(result)),
   guard: (result: unknown) => guardTable(guardSchema.parse(result)),
   addons: (result: unknown) => addonsTable(addonsSchema.parse(result)),
+  outcomes: (result: unknown) => outcomesTable(outcomesSchema.parse(result)),
   routine: (result: unknown) => routineTable(routineSchema.parse(result)),
   'dead-nodes': (result: unknown) => deadNodesTable(deadNodesSchema.parse(result)),
   'time-machine': (result: unknown) => timeMachineTable(timeMachineSchema.parse(result)),

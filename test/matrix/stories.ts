@@ -66,6 +66,12 @@ export const stories: readonly Story[] = [
     source: ['archive', ...restore],
   },
   {
+    name: 'outcomes',
+    proves: 'reboots, add-ons and the past succeed only if the workloads run afterwards; doctor sends full packets',
+    files: ['outcomes'],
+    source: ['components/{drain,maintenance}', 'addons/install', 'archive/{past,recorder}', 'operations/past', 'health/pod-traffic.ts'],
+  },
+  {
     name: 'hosts',
     proves: 'hosts and networks as they really are, official releases from a mirror, the examples of the help',
     files: ['bad-hosts', 'hosts', 'real-hosts', 'pod-network', 'official-bundle', 'help-examples'],

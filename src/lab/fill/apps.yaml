@@ -45,6 +45,35 @@
   metadata: { name: web, namespace: shop }
   spec: { minAvailable: 2, selector: { matchLabels: { app: web } } }
 
+# Replicas without a budget, which take a while to start.
+- apiVersion: apps/v1
+  kind: Deployment
+  metadata: { name: front, namespace: shop }
+  spec:
+    replicas: 2
+    selector: { matchLabels: { app: front } }
+    template:
+      metadata: { labels: { app: front } }
+      spec:
+        containers:
+          - { name: hello, image: trivet.dev/hello:v1, startupProbe: { tcpSocket: { port: 8080 }, initialDelaySeconds: 4, periodSeconds: 1, failureThreshold: 60 } }
+        tolerations: *tolerations
+        affinity: *onWorkers
+
+- apiVersion: v1
+  kind: Service
+  metadata: { name: front, namespace: shop }
+  spec: { selector: { app: front }, ports: [{ port: 80, targetPort: 8080 }] }
+
+# Never ends.
+- apiVersion: batch/v1
+  kind: Job
+  metadata: { name: report, namespace: shop }
+  spec:
+    backoffLimit: 1000
+    template:
+      spec: { restartPolicy: OnFailure, containers: *hello, tolerations: *tolerations, affinity: *onWorkers }
+
 # Data in an emptyDir, which is lost with its pod.
 - apiVersion: apps/v1
   kind: Deployment

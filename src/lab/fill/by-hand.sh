@@ -17,6 +17,10 @@ if [ -z "$(k -n policy get secret webhook --ignore-not-found -o name)" ]; then
   k -n policy create secret generic webhook --from-file "$tls/ca.crt" --from-file "tls.crt=$tls/apiserver.crt" --from-file "tls.key=$tls/apiserver.key"
 fi
 
+# Whoever deletes the definition deletes the namespace too.
+owner=$(k get crd widgets.example.com -o 'jsonpath=apiVersion: {.apiVersion}, kind: {.kind}, name: {.metadata.name}, uid: {.metadata.uid}')
+k patch namespace shop --type=merge -p "metadata: {ownerReferences: [{$owner}]}"
+
 # The same taint on every node does not change where pods run.
 k label node "$@" example.com/rack=r1 --overwrite
 k taint node "$@" example.com/rack=r1:PreferNoSchedule --overwrite

@@ -17,6 +17,11 @@
   metadata: { name: blue, namespace: shop, finalizers: [example.com/clean-up] }
   spec: { size: 3 }
 
+- apiVersion: example.com/v1
+  kind: Widget
+  metadata: { name: finished, namespace: shop }
+  status: { phase: Succeeded }
+
 # Is deleted, and stays, because no controller removes its finalizer.
 - apiVersion: example.com/v1
   kind: Widget

@@ -11,8 +11,8 @@ import { addonLab } from './addon-lab.ts';
 import { endLabAfterAll, keptLab } from './end-lab.ts';
 import { twoPatches } from './two-patches.ts';
 
-/** `settings`: keys below spec. Returns the figures, which are stored under the lab's name once they are complete. */
-export function measuredLab(name: string, schema: z.ZodObject, settings: Readonly<Record<string, unknown>> = {}): Record<string, unknown> {
+/** `settings`: keys below spec. Returns the figures, which are stored as `result` once they are complete. */
+export function measuredLab(name: string, schema: z.ZodObject, settings: Readonly<Record<string, unknown>> = {}, result = name): Record<string, unknown> {
   const { file, set, run } = addonLab(name);
   const figures = {};
   beforeAll(async () => {
@@ -26,7 +26,7 @@ export function measuredLab(name: string, schema: z.ZodObject, settings: Readonl
   afterAll(async () => {
     console.log(JSON.stringify(figures));
     const { data } = schema.safeParse({ ...figures, on: await surroundings() });
-    if (data !== undefined) await saveResult(name, data);
+    if (data !== undefined) await saveResult(result, data);
   });
   return figures;
 }

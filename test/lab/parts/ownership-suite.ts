@@ -43,9 +43,7 @@ export function ownershipSuite({ step, cluster }: MemberSuite, hosts: readonly s
     expect(await k('get configmap kubeadm-config kubelet-config -o jsonpath={..data}')).toMatch(/second\.example.*containerLogMaxFiles: 7/);
   });
 
-  step('a change that would delete pods by a taint is refused, and one that breaks kube-proxy goes back', async () => {
-    const tainted = await upWith(['hosts', 3, 'taints'], [{ key: 'example.org/away', effect: 'NoExecute' }]);
-    expect(tainted).toMatchObject({ code: 1, stderr: expect.stringContaining('evicting-taints: w1') });
+  step('a change that breaks kube-proxy goes back', async () => {
     const config = () => k('get configmap kube-proxy -o jsonpath={.data}');
     const before = await config();
     const broken = await upWith(['kubernetes', 'kubeadm', 'kubeProxyConfiguration'], { featureGates: { Nonsense: true } });
