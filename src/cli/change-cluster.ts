@@ -1,5 +1,6 @@
 /** Runs an operation that changes a cluster: check, show the plan, ask, lock, check again, run. */
 
+import { type RunWatch } from '../model/operation.ts';
 import { hostname, userInfo } from 'node:os';
 import { lockHosts } from '../engine/lock.ts';
 import { patiently } from '../engine/patience.ts';
@@ -36,8 +37,8 @@ export const operator = `${userInfo().username}@${hostname()}`;
 
 /** How a command shows a decision, and what it watches while that runs. */
 export interface Presentation {
-  /** Started before the operation, and released after it. The run ends if `lost` settles. */
-  readonly watch?: (session: Session) => Promise<Watch>;
+  /** Started before the operation, and released after it. */
+  readonly watch?: (session: Session) => Promise<RunWatch>;
   /** Shown above the plan: what the change means, such as the quorum before and after. Ends with a newline. */
   readonly explanation?: string;
   readonly question: string;
@@ -45,11 +46,6 @@ export interface Presentation {
   readonly whyEmpty?: string;
   /** Shown before the question: every step (default), or only the explanation. */
   readonly shows?: 'steps' | 'explanation';
-}
-
-export interface Watch {
-  readonly lost: Promise<Failure>;
-  readonly release: () => Promise<void>;
 }
 
 export interface Change<Outcome> {

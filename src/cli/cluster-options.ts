@@ -231,3 +231,14 @@ async function fetched(url: string, sha256: string | undefined): Promise<string>
   const { fetchBundle } = await import('../bundle/fetch-bundle.ts');
   return fetchBundle(url, sha256);
 }
+
+/** undefined: the cluster is given by flags. Throws USAGE for standard input. */
+export function clusterFileOf({ file, master, node }: ClusterOptions): string | undefined {
+  if (file === '-') {
+    throw new Failure('USAGE', 'this command changes the cluster file, so it cannot read it from standard input', {
+      remedy: 'save the cluster file, and name it with -f FILE',
+    });
+  }
+  return master === undefined && node === undefined ? (file ?? 'cluster.yaml') : undefined;
+}
+

@@ -1,5 +1,6 @@
 /** An operation on a cluster: the hosts that it needs, and its phases, stage by stage. */
 
+import { type Failure } from './failure.ts';
 import type { Check } from './check.ts';
 import { type Cluster, workers } from './cluster.ts';
 import type { ReadFact } from './fact.ts';
@@ -60,4 +61,10 @@ export function rolling(phases: readonly Phase[], gate: readonly Check[], gateSe
 /** The default number of overlapping turns: a tenth of the workers, and at most 16. */
 export function tenthOfWorkers(cluster: Cluster): number {
   return Math.min(16, Math.max(1, Math.floor(workers(cluster).length / 10)));
+}
+
+/** Watches clients while an operation runs, which ends if `lost` settles. */
+export interface RunWatch {
+  readonly lost: Promise<Failure>;
+  readonly release: () => Promise<void>;
 }

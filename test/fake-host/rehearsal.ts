@@ -3,7 +3,7 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { controlPlaneFile } from '../../src/cli/control-plane-files.ts';
+import { controlPlaneFile } from '../../src/operations/local-files/control-plane-files.ts';
 import { etcdOf } from '../../src/components/etcd/topologies.ts';
 import type { Clock } from '../../src/engine/clock.ts';
 import { type RunOperationInput, type RunOperationResult, runOperation } from '../../src/engine/run-operation.ts';

@@ -1,5 +1,6 @@
 /** Implements trivet up and trivet plan: preflight, plan, confirmation, run. */
 
+import { clusterFileOf } from '../cluster-options.ts';
 import { phaseNames, type RunOperationResult, refuseUnknownPhases } from '../../engine/run-operation.ts';
 import { type Cluster, isNodeLocal, reachableHosts } from '../../model/cluster.ts';
 import { Failure } from '../../model/failure.ts';
@@ -8,7 +9,6 @@ import type { AddonRequest } from '../../operations/up/addons.ts';
 import { decideUp, type UpOutcome } from '../../operations/up/decide.ts';
 import { up as operation } from '../../operations/up.ts';
 import { changeCluster, type Presentation, type Report, type RunOptions } from '../change-cluster.ts';
-import { clusterFileOf } from '../edit-cluster-file.ts';
 import { continueMove, presentMove, reportMove } from '../endpoint/run-move.ts';
 import { directEndpoints, endpointLines } from '../endpoint-lines.ts';
 import { keepOnThisComputer, keepOrigin } from '../kept-clusters.ts';

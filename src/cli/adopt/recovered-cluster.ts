@@ -11,7 +11,7 @@ import { describe, layoutOf } from '../../operations/endpoint-move/plan-move.ts'
 import { parseClusterFile } from '../../spec/parse-cluster-file.ts';
 import { problemsFailure } from '../../spec/problem.ts';
 import { type ClusterOptions, connectionFlags } from '../cluster-options.ts';
-import { findControlPlaneNode } from '../find-control-plane-node.ts';
+import { findControlPlaneNode } from '../../operations/kubeconfig/find-control-plane-node.ts';
 import type { Session } from '../with-cluster.ts';
 import { bundleHere } from './adopted-cluster.ts';
 

@@ -8,7 +8,7 @@ import type { ClusterSpec } from '../../model/cluster.ts';
 import type { ReadFact } from '../../model/fact.ts';
 import { Failure } from '../../model/failure.ts';
 import type { Host } from '../../model/host.ts';
-import { findControlPlaneNode } from '../find-control-plane-node.ts';
+import { findControlPlaneNode } from '../../operations/kubeconfig/find-control-plane-node.ts';
 import type { Session } from '../with-cluster.ts';
 import type { AdoptReport, Surveyed } from './adopt-text.ts';
 import { adoptedCluster } from './adopted-cluster.ts';

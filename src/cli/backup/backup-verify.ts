@@ -1,5 +1,6 @@
 /** Implements trivet backup verify: rehearses the restore of a backup on a control-plane node. */
 
+import { verifyBackup } from '../../operations/restore/verify-backup.ts';
 import { existsSync } from 'node:fs';
 import { fetchBackup } from '../../archive/open-archive.ts';
 import { rebuildBackup } from '../../archive/rebuild.ts';
@@ -42,59 +43,10 @@ export async function backupVerify(name: string | undefined, options: Options): 
 
 async function verify(name: string | undefined, options: Options): Promise<void> {
   await withCluster(options, { bundle: false }, async (session) => {
-    refuseUserEtcd(session.cluster.etcd.name);
-    const [onHosts, traces] = await Promise.all([fromControlPlane(session, storedBackups), fromControlPlane(session, clusterTraces)]);
-    // The same choice as that of a restore: backups of an earlier cluster with this name may have higher revisions.
-    const authorities = new Set([...traces.values()].flatMap(({ caSha256 }) => caSha256 ?? []));
-    const start = performance.now();
-    const chosen =
-      name !== undefined && existsSync(name)
-        ? undefined
-        : chooseBackup(await knownBackups(onHosts, localBackupDirectory(session.cluster.name)), name, authorities);
-    const host = chosen?.hosts[0] ?? [...onHosts.keys()][0];
-    if (host === undefined) throw new Failure('BACKUP', 'there is no control-plane node to rehearse on', { remedy: 'trivet status' });
-    const path = chosen?.path ?? name;
-    const { manifest, keys } =
-      chosen !== undefined && chosen.hosts.length > 0
-        ? { manifest: chosen.manifest, keys: await rehearse(session, host, `${snapshotDirectory}/${chosen.name}${backupSuffix}`) }
-        : await rehearseLocal(session, host, path ?? '');
-    const seconds = Math.round((performance.now() - start) / 100) / 10;
-    if (keys !== manifest.keys) {
-      throw new Failure('BACKUP', `${manifest.name} has ${keys} objects, and ${manifest.keys} when it was made`, {
-        remedy: 'trivet backup now',
-      });
-    }
+    const { manifest, host, keys, seconds } = await verifyBackup(session, name);
     await printResult(options.output, {
       data: { name: manifest.name, host: host.name, keys, revision: manifest.revision, seconds },
       text: () => `${manifest.name}: a scratch etcd on ${host.name} started with it and has all ${keys} objects (${seconds} s)\n`,
     });
-  });
-}
-
-async function rehearseLocal(session: Session, host: Host, path: string): Promise<{ manifest: BackupManifest; keys: number }> {
-  const { manifest, sha256 } = await readBackup(path);
-  const connection = await session.connect(host, session.signal);
-  const uploaded = `${backupDirectory}/verify-${sha256.slice(0, 12)}${backupSuffix}`;
-  try {
-    await connection.upload(path, uploaded, { sha256, mode: 0o600, owner: 'root:root', signal: session.signal });
-    return { manifest, keys: await rehearse(session, host, uploaded) };
-  } finally {
-    await remove(connection, uploaded);
-  }
-}
-
-async function remove(connection: Connection, path: string): Promise<void> {
-  await connection.run(['rm', '-f', '--', path]);
-}
-
-/** Returns the number of keys. */
-async function rehearse({ cluster, connect, signal }: Session, host: Host, path: string): Promise<number> {
-  const connection = await connect(host, signal);
-  const { code, stdout, stderr } = await connection.run(backupArgv(cluster, host, 'rehearse', path), { signal, timeoutSeconds: 900 });
-  const keys = /^keys (\d+)$/m.exec(stdout)?.[1];
-  if (code === 0 && keys !== undefined) return Number(keys);
-  throw new Failure('BACKUP', `the backup cannot be restored: ${stderr.trim().split('\n').at(-1) ?? ''}`, {
-    host: host.name,
-    remedy: 'trivet backup list shows others; trivet backup now makes a new one',
   });
 }

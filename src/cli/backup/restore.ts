@@ -5,7 +5,7 @@ import { refuseEmpty } from '../../archive/open-archive.ts';
 import { Failure } from '../../model/failure.ts';
 import type { Decision } from '../../operations/decision.ts';
 import { decideDeleteOldData, decideRestore, type RestoreOutcome } from '../../operations/restore/decide.ts';
-import type { StorageWish } from '../../operations/restore/stored-source.ts';
+import { refuseWithoutStorage, type StorageWish, storageWish } from '../../operations/restore/stored-source.ts';
 import { up } from '../actions/up.ts';
 import { changeCluster, type Report, type RunOptions } from '../change-cluster.ts';
 import { printWarning } from '../print-result.ts';
@@ -43,15 +43,10 @@ export async function restore(name: string | undefined, options: RestoreOptions)
     { ...options, backupsSuffice: name !== undefined },
     spec,
     async (archive) => {
-      if (name === undefined) refuseEmpty(archive, '; to restore from disks and backups: --without-storage');
-      await restoreFrom(name, options, { archive, at, listedAt: performance.now(), fetched: new Map() });
+      await restoreFrom(name, options, storageWish(archive, name, at));
     },
     (error) => {
-      if (at !== undefined) throw error;
-      if (name === undefined)
-        throw new Failure(error.code, error.message, {
-          remedy: `${error.remedy}. To restore from disks and backups, which may be older: --without-storage`,
-        });
+      refuseWithoutStorage(error, name, at);
       printWarning(error.message);
       return restoreFrom(name, options);
     },

@@ -1,5 +1,6 @@
 /** `trivet drill run` and `suite`: checks the cluster, shows the plan, asks, runs one drill after another, and reports. */
 
+import { type Wanted, wantedDrills } from '../../drill/drills/wanted-drills.ts';
 import { randomBytes } from 'node:crypto';
 import { clientGoTimeouts } from '../../components/kubelet/client-go-timeouts.ts';
 import type { Drill } from '../../drill/drills/drill.ts';
@@ -39,11 +40,6 @@ export interface DrillRunOptions extends ClusterOptions, OutcomeForms {
   readonly clientsOn?: readonly string[];
   readonly budget?: readonly string[];
 }
-
-export type Wanted =
-  | { readonly kind: 'named'; readonly names: readonly string[] }
-  /** No groups: all. */
-  | { readonly kind: 'suite'; readonly groups: readonly string[] };
 
 /** Exit status: 0 all pass, 1 one fails, 3 one is inconclusive or refused. */
 export async function drillRun(wanted: Wanted, options: DrillRunOptions): Promise<number> {
@@ -89,25 +85,6 @@ function withoutFault(error: unknown): unknown {
 }
 
 const refusals = new Set<Failure['code']>(['DRILL_REFUSED', 'CONFIRMATION', 'LOCKED']);
-
-export function wantedDrills(wanted: Wanted): readonly Drill[] {
-  if (wanted.kind === 'named') return wanted.names.map(named);
-  const groups = new Set<string>(allDrills.map(({ group }) => group));
-  const unknown = wanted.groups.filter((group) => !groups.has(group));
-  if (unknown.length > 0)
-    throw new Failure('USAGE', `--only ${unknown.join(', ')}: unknown group`, { remedy: `groups are ${[...groups].join(', ')}` });
-  // Loads slow the user's own pods down, so they run only on request.
-  return allDrills.filter(({ group }) => (wanted.groups.length === 0 ? group !== 'load' : wanted.groups.includes(group)));
-}
-
-function named(name: string): Drill {
-  const drill = drillNamed(name);
-  if (drill !== undefined) return drill;
-  const near = allDrills.filter((one) => one.name.includes(name) || name.includes(one.name)).map((one) => one.name);
-  throw new Failure('USAGE', `unknown drill ${name}`, {
-    remedy: `${near.length === 0 ? '' : `${near.slice(0, 5).join(', ')}? `}trivet drill list shows all`,
-  });
-}
 
 function checkPlaces({ cluster }: Session, { clientsOn = [] }: DrillRunOptions): void {
   const names = cluster.hosts.map(({ name }) => name);

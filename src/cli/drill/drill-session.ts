@@ -13,7 +13,7 @@ import { type Cluster, masters, tlsServerName } from '../../model/cluster.ts';
 import { Failure } from '../../model/failure.ts';
 import { refuseOtherCluster } from '../../operations/guard/file-fits.ts';
 import { findApiserver } from '../find-apiserver.ts';
-import { findControlPlaneNode } from '../find-control-plane-node.ts';
+import { findControlPlaneNode } from '../../operations/kubeconfig/find-control-plane-node.ts';
 import { readStatus } from '../read-status.ts';
 import { version } from '../version.ts';
 import type { Session } from '../with-cluster.ts';

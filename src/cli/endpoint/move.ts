@@ -1,5 +1,7 @@
 /** Implements trivet endpoint move, rollback and retire. */
 
+import { clusterFileOf } from '../cluster-options.ts';
+import { formerFile, noMove, wayBack } from '../../operations/endpoint-move/way-back.ts';
 import type { EndpointLayout } from '../../components/endpoint-move/endpoint-move.ts';
 import { endsOf, type MoveRecord, recordedMove } from '../../components/endpoint-move/move-record.ts';
 import { batchingFactReader } from '../../engine/fact-reader.ts';
@@ -12,9 +14,9 @@ import { schemeOf, schemes } from '../../schemes/schemes.ts';
 import { serviceSubnetOf } from '../../spec/scheme-options.ts';
 import type { RunOptions } from '../change-cluster.ts';
 import { readClusterSpec } from '../cluster-options.ts';
-import { clusterFileOf, withFileChange } from '../edit-cluster-file.ts';
+import { withFileChange } from '../../operations/local-files/edit-cluster-file.ts';
 import { type Session, withCluster } from '../with-cluster.ts';
-import { balancerNames, firstValid, planEndpointChange, roleOf } from './endpoint-settings.ts';
+import { balancerNames, firstValid, planEndpointChange, roleOf } from '../../operations/endpoint-move/endpoint-settings.ts';
 import { freeEndpointName } from './free-endpoint-name.ts';
 import { type MoveFlags, runMove } from './run-move.ts';
 
@@ -47,32 +49,11 @@ export async function endpointRetire({ now = false, ...options }: MoveFlags & { 
 
 export async function endpointRollback(options: MoveFlags): Promise<void> {
   const { file, spec } = await readFile(options);
-  const { target, balancers } = await withCluster(options, { bundle: false }, wayBack);
+  const way = await withCluster(options, { bundle: false }, wayBack);
   const former = { ...spec, scheme: schemeOf(spec.schemeOptions) };
   const go = (changed: Partial<RunOptions> = {}) => runMove({ ...options, ...changed }, { retire: 'when-unused', back: true, former });
-  if (sameLayout(target, former)) return go();
-  const definition = schemes.find(({ name }) => name === target.scheme.name);
-  const usual = spec.hosts[0]?.ssh;
-  const unlisted = balancers
-    .filter(({ name }) => !spec.hosts.some((host) => host.name === name))
-    .map(({ ssh, ...host }) => ({ ...host, ...(ssh?.user === usual?.user && ssh?.port === usual?.port ? {} : ssh) }));
-  const change = await firstValid(file, 'with the former endpoint', [
-    {
-      scheme: definition?.variants === undefined ? target.scheme.name : target.schemeOptions,
-      // An address, if the cluster was adopted with one.
-      ...(target.endpoint.domain === spec.endpoint.domain ? {} : { domain: target.endpoint.domain }),
-      address: target.endpoint.address,
-      port: target.endpoint.port,
-      serviceSubnet: serviceSubnetOf(target.scheme) === spec.network.serviceSubnet ? undefined : spec.network.serviceSubnet,
-      without: roleOf(target.scheme) === 'lb' ? [] : balancerNames(spec),
-      balancers: roleOf(target.scheme) === 'lb' ? unlisted : [],
-    },
-  ]).catch((error: unknown) => {
-    if (!(error instanceof Failure) || error.code !== 'CLUSTER_FILE') throw error;
-    const remedy = `delete the lines of hosts that have not joined from ${file}, and run the command again. If they have joined, complete the move: trivet up`;
-    throw new Failure(error.code, error.message, { findings: error.findings, remedy });
-  });
-  await withFileChange(change, options.dryRun, go);
+  if (sameLayout(way.target, former)) return go();
+  await withFileChange(await formerFile(file, spec, way), options.dryRun, go);
 }
 
 async function readFile(options: RunOptions): Promise<{ readonly file: string; readonly spec: ClusterSpec }> {
@@ -83,20 +64,4 @@ async function readFile(options: RunOptions): Promise<{ readonly file: string; r
     });
   }
   return { file, spec: await readClusterSpec(options, () => undefined) };
-}
-
-async function wayBack(session: Session): Promise<{ readonly target: EndpointLayout; readonly balancers: MoveRecord['balancers'] }> {
-  const read = batchingFactReader(session);
-  const record = await recordedMove(session.cluster, read);
-  if (record !== undefined) return { target: layoutOf(endsOf(record).origin), balancers: record.balancers };
-  // A move that ended at the question or during its backup has changed only the cluster file.
-  const running = await formerCluster(session.cluster, read);
-  if (running === undefined || sameLayout(running, session.cluster)) throw noMove();
-  return { target: running, balancers: running.hosts.filter(({ roles }) => roles.includes('lb')) };
-}
-
-function noMove(): Failure {
-  return new Failure('USAGE', 'no move of the endpoint is under way, and no former endpoint is kept', {
-    remedy: 'to another endpoint, or back to an earlier one: trivet endpoint move --to SCHEME',
-  });
 }

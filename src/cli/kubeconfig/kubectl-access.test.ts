@@ -7,9 +7,9 @@ import { bind, clusterFile, specOf } from '../../../test/fake-host/rehearsal.ts'
 import { readKubeconfig } from '../../kubernetes/kubeconfig.ts';
 import type { Connect } from '../../model/connection.ts';
 import { Failure } from '../../model/failure.ts';
-import { adminKubeconfig } from './admin-kubeconfig.ts';
+import { adminKubeconfig } from '../../operations/kubeconfig/admin-kubeconfig.ts';
 import { addAccess } from './kubectl-access.ts';
-import { mergeKubeconfig } from './merge-kubeconfig.ts';
+import { mergeKubeconfig } from '../../operations/kubeconfig/merge-kubeconfig.ts';
 import { ownContexts, removeAccess } from './remove-access.ts';
 
 const adminConf = `clusters: [{cluster: {certificate-authority-data: Y2E=}}]

@@ -6,10 +6,10 @@ import { formatSshCommand } from '../../connection/ssh-argv.ts';
 import { isAdopted, masters, reachableHosts } from '../../model/cluster.ts';
 import { Failure, messageOf } from '../../model/failure.ts';
 import type { Session } from '../with-cluster.ts';
-import { adminKubeconfig, authorityOf, type Kubeconfig } from './admin-kubeconfig.ts';
+import { adminKubeconfig, authorityOf, type Kubeconfig } from '../../operations/kubeconfig/admin-kubeconfig.ts';
 import { adminConfPath, clusterAccess } from './cluster-access.ts';
-import { changeKubeconfig, kubeconfigPath, kubeconfigPaths, readKubeconfigFile } from './kubeconfig-file.ts';
-import { kubeconfigContents, mergeKubeconfig } from './merge-kubeconfig.ts';
+import { changeKubeconfig, kubeconfigPath, kubeconfigPaths, readKubeconfigFile } from '../../operations/kubeconfig/kubeconfig-file.ts';
+import { kubeconfigContents, mergeKubeconfig } from '../../operations/kubeconfig/merge-kubeconfig.ts';
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 type Hosts = Pick<Session, 'cluster' | 'connect' | 'signal'>;

@@ -15,7 +15,7 @@ import { listed, plural } from '../../model/text.ts';
 import { decidePastRestore, restorePast } from '../../operations/past/decide.ts';
 import { momentFlag } from '../backup/with-storage.ts';
 import type { RunOptions } from '../change-cluster.ts';
-import { findControlPlaneNode } from '../find-control-plane-node.ts';
+import { findControlPlaneNode } from '../../operations/kubeconfig/find-control-plane-node.ts';
 import { isForPrograms, printResult, printWarning } from '../print-result.ts';
 import { confirm } from '../prompt.ts';
 import { type Session, withCluster } from '../with-cluster.ts';

@@ -1,5 +1,7 @@
 /** Implements trivet reboot. */
 
+import { type RunWatch } from '../../model/operation.ts';
+import { type ClientOptions, readBudgets, watchClients } from '../../drill/monitor/client-watch.ts';
 import { randomBytes } from 'node:crypto';
 import { type Monitored, startMonitor } from '../../drill/monitor/monitor.ts';
 import { batchingFactReader } from '../../engine/fact-reader.ts';
@@ -10,7 +12,7 @@ import { plural } from '../../model/text.ts';
 import { decideReboot, type RebootOutcome } from '../../operations/maintenance/decide.ts';
 import { surveyHosts } from '../../operations/maintenance/survey-hosts.ts';
 import { changeCluster, type Watch } from '../change-cluster.ts';
-import { budgetFailure, type ClientOptions, monitorContext, readBudgets } from '../upgrade/upgrade-clients.ts';
+import { monitorContext } from '../upgrade/upgrade-clients.ts';
 import { clientsJson, clientsText, lostWritesFailure } from '../upgrade/upgrade-report.ts';
 import type { Session } from '../with-cluster.ts';
 import type { LeaveOptions } from './maintenance.ts';
@@ -37,20 +39,13 @@ export async function reboot(hosts: readonly string[], options: RebootOptions): 
   const given = readBudgets(options);
   let monitored: Monitored | undefined;
 
-  const watch = async (session: Session, { order, downtime }: RebootOutcome): Promise<Watch> => {
+  const watch = async (session: Session, { order, downtime }: RebootOutcome): Promise<RunWatch> => {
     const budgets = new Map([...(downtime ? [] : ['new-connections', 'writes']).map((name) => [name, 10_000] as const), ...given]);
-    const monitor = await startMonitor(monitorContext(session), {
-      id: randomBytes(4).toString('hex'),
-      title: 'reboot',
-      budgets,
-      stopping: order,
-    });
-    return {
-      lost: monitor.exceeded.then((found) => budgetFailure(found, 'REBOOT_BUDGET', 'the reboot', 'trivet maintenance end HOST')),
-      release: async () => {
-        monitored = await monitor.stop();
-      },
+    const stops = { code: 'REBOOT_BUDGET', back: 'trivet maintenance end HOST' } as const;
+    const measured = (result: Monitored) => {
+      monitored = result;
     };
+    return watchClients(monitorContext(session), { title: 'reboot', budgets, stopping: order, stops, measured });
   };
 
   await changeCluster(options, {

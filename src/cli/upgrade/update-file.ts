@@ -1,5 +1,6 @@
 /** The version and its bundle in the cluster file. */
 
+import { clusterFileOf } from '../cluster-options.ts';
 import { readFile } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { parseDocument } from 'yaml';
@@ -8,7 +9,7 @@ import { decodeText } from '../../model/text.ts';
 import { withVersion } from '../../spec/edit-version.ts';
 import { parseClusterFile } from '../../spec/parse-cluster-file.ts';
 import type { RunOptions } from '../change-cluster.ts';
-import { clusterFileOf, planFileChange, writeFileChange } from '../edit-cluster-file.ts';
+import { planFileChange, writeFileChange } from '../../operations/local-files/edit-cluster-file.ts';
 import { readStandardInput } from '../standard-input.ts';
 
 /** Whether the file or a flag names a version, which is otherwise trivet's default. */

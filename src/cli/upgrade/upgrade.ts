@@ -1,5 +1,6 @@
 /** Implements trivet upgrade: one run for each version on the way. The operator has agreed to all of them. */
 
+import { type ClientOptions, readBudgets } from '../../drill/monitor/client-watch.ts';
 import { managesEtcdVersion } from '../../components/upgrade/upgraded-files.ts';
 import { type Cluster, masters, workers } from '../../model/cluster.ts';
 import { Failure } from '../../model/failure.ts';
@@ -10,7 +11,7 @@ import { changeCluster, type RunOptions } from '../change-cluster.ts';
 import { readClusterSpec } from '../cluster-options.ts';
 import { keepOnThisComputer } from '../kept-clusters.ts';
 import { statesVersion, updateFile } from './update-file.ts';
-import { type ClientOptions, readBudgets, removeLeftClients, withClients } from './upgrade-clients.ts';
+import { removeLeftClients, withClients } from './upgrade-clients.ts';
 import { type CompletedRun, type UpgradeReport, withReport } from './upgrade-report.ts';
 
 export interface UpgradeOptions extends RunOptions, ClientOptions {

@@ -1,5 +1,6 @@
 /** Watches during a move that the nodes can open connections to the API, and reports those that cannot. */
 
+import { type RunWatch } from '../../model/operation.ts';
 import { shellProgram } from '../../components/shell-program.ts';
 import type { Connect, Held } from '../../model/connection.ts';
 import { Failure, isUnreachable } from '../../model/failure.ts';
@@ -14,18 +15,12 @@ export interface WatchInput {
   readonly signal: AbortSignal;
 }
 
-export interface ClientWatch {
-  /** Settles if a node is not served. */
-  readonly lost: Promise<Failure>;
-  readonly release: () => Promise<void>;
-}
-
 /** Longer than a kubelet's resolver keeps an address, and than a virtual IP needs to move. */
 const usualBudgetSeconds = 20;
 /** Each is a process on the operator's computer. More nodes find the same faults. */
 const atMost = 10;
 
-export async function watchClients({ hosts, budgetSeconds = usualBudgetSeconds, connect, signal }: WatchInput): Promise<ClientWatch> {
+export async function watchClients({ hosts, budgetSeconds = usualBudgetSeconds, connect, signal }: WatchInput): Promise<RunWatch> {
   const lost = Promise.withResolvers<Failure>();
   const control = hosts.filter(({ roles }) => roles.includes('master'));
   const workers = hosts.filter((host) => host.roles.includes('worker') && !control.includes(host));

@@ -1,9 +1,10 @@
 /** The storage as a source of a restore. */
 
+import { Failure } from '../../model/failure.ts';
 import { routineMs } from '../../archive/segment.ts';
 import { copyFile, mkdir, rename } from 'node:fs/promises';
 import { basename, join } from 'node:path';
-import { fetchBackup, type OpenArchive } from '../../archive/open-archive.ts';
+import { fetchBackup, type OpenArchive, refuseEmpty } from '../../archive/open-archive.ts';
 import { rebuildBackup } from '../../archive/rebuild.ts';
 import type { SealedFile } from '../../archive/storage/sealed-files.ts';
 import { listSealed } from '../../archive/storage/sealed-files.ts';
@@ -24,6 +25,19 @@ export interface StorageWish {
   readonly listedAt: number;
   /** By name. A restore decides twice, and must find the same. */
   readonly fetched: Map<string, LocalBackup>;
+}
+
+/** For an archive that has just been opened. `name`: of the backup that the user wants. */
+export function storageWish(archive: OpenArchive, name: string | undefined, at: number | undefined): StorageWish {
+  if (name === undefined) refuseEmpty(archive, '; to restore from disks and backups: --without-storage');
+  return { archive, at, listedAt: performance.now(), fetched: new Map() };
+}
+
+/** A storage that cannot be opened may have the newest state, so only a backup that is named can do without it. */
+export function refuseWithoutStorage(why: Failure, name: string | undefined, at: number | undefined): void {
+  if (at !== undefined) throw why;
+  const remedy = `${why.remedy}. To restore from disks and backups, which may be older: --without-storage`;
+  if (name === undefined) throw new Failure(why.code, why.message, { remedy });
 }
 
 /** Of the backup that is made for a moment. */

@@ -4,7 +4,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { planEndpointChange } from '../../../src/cli/endpoint/endpoint-settings.ts';
+import { planEndpointChange } from '../../../src/operations/endpoint-move/endpoint-settings.ts';
 import { factReader } from '../../../src/engine/fact-reader.ts';
 import type { Bundle } from '../../../src/model/bundle.ts';
 import type { Cluster } from '../../../src/model/cluster.ts';

@@ -4,7 +4,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { printedJoin } from '../../../src/cli/join-command.ts';
+import { printedJoin } from '../../../src/operations/members/join-command.ts';
 import type { Bundle } from '../../../src/model/bundle.ts';
 import type { Host } from '../../../src/model/host.ts';
 import { remove } from '../../../src/operations/remove.ts';

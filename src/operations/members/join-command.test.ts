@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { caCertificate } from '../../test/fake-host/fake-cluster.ts';
+import { caCertificate } from '../../../test/fake-host/fake-cluster.ts';
 import { caHash, joinCommand } from './join-command.ts';
 
 test('joinCommand: a command that kubeadm accepts, for both roles', () => {

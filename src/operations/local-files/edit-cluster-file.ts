@@ -2,12 +2,12 @@
 
 import { readFile, realpath, stat } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
-import { editableText } from '../local/editable-text.ts';
-import { replaceFile } from '../local/replace-file.ts';
-import { Failure } from '../model/failure.ts';
-import { parseClusterFile } from '../spec/parse-cluster-file.ts';
-import { formatProblem } from '../spec/problem.ts';
-import type { ClusterOptions } from './cluster-options.ts';
+import { editableText } from '../../local/editable-text.ts';
+import { replaceFile } from '../../local/replace-file.ts';
+import { Failure } from '../../model/failure.ts';
+import { parseClusterFile } from '../../spec/parse-cluster-file.ts';
+import { formatProblem } from '../../spec/problem.ts';
+import type { ClusterOptions } from '../../cli/cluster-options.ts';
 
 /** A change that is valid, but not written yet. */
 export interface FileChange {
@@ -15,16 +15,6 @@ export interface FileChange {
   readonly path: string;
   readonly before: string;
   readonly after: string;
-}
-
-/** undefined: the cluster is given by flags. Throws USAGE for standard input. */
-export function clusterFileOf({ file, master, node }: ClusterOptions): string | undefined {
-  if (file === '-') {
-    throw new Failure('USAGE', 'this command changes the cluster file, so it cannot read it from standard input', {
-      remedy: 'save the cluster file, and name it with -f FILE',
-    });
-  }
-  return master === undefined && node === undefined ? (file ?? 'cluster.yaml') : undefined;
 }
 
 /**

@@ -1,10 +1,10 @@
 /** Finds a control-plane node through which the cluster can be reached. */
 
-import { kubernetesState } from '../components/kubeadm/kubernetes-state.ts';
-import { type ClusterSpec, masters } from '../model/cluster.ts';
-import type { Connect } from '../model/connection.ts';
-import { Failure } from '../model/failure.ts';
-import type { Host } from '../model/host.ts';
+import { kubernetesState } from '../../components/kubeadm/kubernetes-state.ts';
+import { type ClusterSpec, masters } from '../../model/cluster.ts';
+import type { Connect } from '../../model/connection.ts';
+import { Failure } from '../../model/failure.ts';
+import type { Host } from '../../model/host.ts';
 
 /** Returns the first reachable control-plane node with a complete installation. Throws KUBERNETES_UNREACHABLE if there is none. */
 export async function findControlPlaneNode(cluster: ClusterSpec, connect: Connect): Promise<Host> {

@@ -1,10 +1,10 @@
 /** Reads the credentials and certificates of the cluster file's registries. */
 
 import { readFile } from 'node:fs/promises';
-import type { ClusterSpec, Registry, RegistryOptions } from '../model/cluster.ts';
-import { Failure } from '../model/failure.ts';
-import { fileProblem } from '../model/file-problem.ts';
-import { Secret } from '../model/secret.ts';
+import type { ClusterSpec, Registry, RegistryOptions } from '../../model/cluster.ts';
+import { Failure } from '../../model/failure.ts';
+import { fileProblem } from '../../model/file-problem.ts';
+import { Secret } from '../../model/secret.ts';
 
 /** Throws CLUSTER_FILE if a file cannot be read, and PASSWORD_MISSING without a password. */
 export async function readRegistries({ registryOptions = [] }: ClusterSpec): Promise<readonly Registry[]> {

@@ -2,11 +2,11 @@
 
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
-import type { EtcdOptions, ForeignEtcd } from '../model/cluster.ts';
-import type { EtcdCertificates } from '../model/etcd-topology.ts';
-import { Failure } from '../model/failure.ts';
-import { fileProblem } from '../model/file-problem.ts';
-import { Secret } from '../model/secret.ts';
+import type { EtcdOptions, ForeignEtcd } from '../../model/cluster.ts';
+import type { EtcdCertificates } from '../../model/etcd-topology.ts';
+import { Failure } from '../../model/failure.ts';
+import { fileProblem } from '../../model/file-problem.ts';
+import { Secret } from '../../model/secret.ts';
 
 /** Returns undefined if trivet manages etcd itself. Throws CLUSTER_FILE if a file cannot be read or used. */
 export async function readEtcdCertificates(options: EtcdOptions, now: number = Date.now()): Promise<EtcdCertificates | undefined> {

@@ -3,7 +3,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { caCertificate } from '../../test/fake-host/fake-cluster.ts';
+import { caCertificate } from '../../../test/fake-host/fake-cluster.ts';
 import { readEtcdCertificates } from './etcd-certificates.ts';
 
 let directory = '';

@@ -1,12 +1,12 @@
 /** trivet join --print: the kubeadm command that joins a host by hand, and what else the host needs. */
 
 import { createHash, X509Certificate } from 'node:crypto';
-import { certificateKey, clusterCa, joinToken } from '../components/kubeadm/join-secrets.ts';
-import { uploadCertsDocuments } from '../components/kubeadm/kubeadm-config.ts';
-import { type Cluster, isNodeLocal } from '../model/cluster.ts';
-import type { ReadFact } from '../model/fact.ts';
-import { Failure } from '../model/failure.ts';
-import type { Host } from '../model/host.ts';
+import { certificateKey, clusterCa, joinToken } from '../../components/kubeadm/join-secrets.ts';
+import { uploadCertsDocuments } from '../../components/kubeadm/kubeadm-config.ts';
+import { type Cluster, isNodeLocal } from '../../model/cluster.ts';
+import type { ReadFact } from '../../model/fact.ts';
+import { Failure } from '../../model/failure.ts';
+import type { Host } from '../../model/host.ts';
 
 export interface PrintedJoin {
   /** With secrets that are valid for an hour. */

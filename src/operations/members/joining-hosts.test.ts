@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { clusterFile, specOf } from '../../test/fake-host/rehearsal.ts';
-import { withNewHosts } from '../spec/edit-hosts.ts';
+import { clusterFile, specOf } from '../../../test/fake-host/rehearsal.ts';
+import { withNewHosts } from '../../spec/edit-hosts.ts';
 import { joiningHosts } from './joining-hosts.ts';
 
 const file = clusterFile({ masters: 3, workers: 1 });

@@ -2,10 +2,10 @@
 
 import { createHash } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
-import type { ClusterSpec, ControlPlaneFile } from '../model/cluster.ts';
-import { Failure } from '../model/failure.ts';
-import { fileProblem } from '../model/file-problem.ts';
-import { Secret } from '../model/secret.ts';
+import type { ClusterSpec, ControlPlaneFile } from '../../model/cluster.ts';
+import { Failure } from '../../model/failure.ts';
+import { fileProblem } from '../../model/file-problem.ts';
+import { Secret } from '../../model/secret.ts';
 
 /** Throws CLUSTER_FILE if one cannot be read. */
 export async function readControlPlaneFiles({ kubernetes: { files } }: ClusterSpec): Promise<readonly ControlPlaneFile[]> {

@@ -1,9 +1,9 @@
 /** The hosts that `trivet join` and `trivet endpoint move` add to the cluster file. */
 
-import { Failure } from '../model/failure.ts';
-import type { Host } from '../model/host.ts';
-import type { NewHost } from '../spec/edit-hosts.ts';
-import { hostAddresses } from '../spec/host-addresses.ts';
+import { Failure } from '../../model/failure.ts';
+import type { Host } from '../../model/host.ts';
+import type { NewHost } from '../../spec/edit-hosts.ts';
+import { hostAddresses } from '../../spec/host-addresses.ts';
 
 /** As in the flags: addresses, ranges, NAME=ADDRESS, USER@ADDRESS:PORT. */
 export interface GivenHosts {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { wantedDrills } from './drill-run.ts';
+import { wantedDrills } from './wanted-drills.ts';
 
 test('wantedDrills: the suite has the loads only on request', () => {
   const groupsOf = (...groups: string[]) => [...new Set(wantedDrills({ kind: 'suite', groups }).map(({ group }) => group))];
