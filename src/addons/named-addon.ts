@@ -52,6 +52,8 @@ export interface AddonInput {
   /** A control-plane node with access to the API; undefined in a new cluster. */
   readonly master: Host | undefined;
   readonly read: ReadFact;
+  /** Asks the apiserver of `master`, as the endpoint may be down. */
+  readonly direct?: true;
 }
 
 export function addonProblem(severity: Problem['severity'], addon: string, message: string, remedy: string): Problem {

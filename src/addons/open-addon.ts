@@ -38,9 +38,12 @@ export interface Rendered {
   /** What its definitions add to the API. */
   readonly apis: readonly string[];
   readonly chart?: {
- readonly path: string; readonly archive: Buffer; readonly values: string;
- /** Of its folder crds. */
- readonly definitions: readonly KubeObject[] };
+    readonly path: string;
+    readonly archive: Buffer;
+    readonly values: string;
+    /** Of its folder crds. */
+    readonly definitions: readonly KubeObject[];
+  };
 }
 
 type Source = Pick<OpenAddon, 'render'> & { readonly inputs: unknown };
@@ -117,12 +120,13 @@ async function chart(addon: Addon, namespace: string, helm: FindHelm): Promise<S
         kubernetesVersion,
         ...[...apis, ...(addon.apiVersions ?? [])].flatMap((api) => ['--api-versions', api]),
       ];
-      const template = (...more: readonly string[]) => runHelm(helm, {
-        args: ['template', name, path, '--namespace', namespace, '--skip-tests', '--values', '-', ...cluster, ...more],
-        stdin: values,
-        failure: 'the chart does not render',
-        remedy: `correct the chart or its values; helm template --debug ${path} shows more`,
-      });
+      const template = (...more: readonly string[]) =>
+        runHelm(helm, {
+          args: ['template', name, path, '--namespace', namespace, '--skip-tests', '--values', '-', ...cluster, ...more],
+          stdin: values,
+          failure: 'the chart does not render',
+          remedy: `correct the chart or its values; helm template --debug ${path} shows more`,
+        });
       const documents = readDocuments(await template(), 'the rendered chart');
       const lasting = documents.filter(({ value }) => !('helm.sh/hook' in fieldsOf(fieldsOf(fieldsOf(value).metadata).annotations)));
       const objects = lasting.flatMap(({ place, value }) => objectsIn(value, place, namespace));

@@ -10,10 +10,10 @@ import { Failure } from '../model/failure.ts';
 import { fileProblem } from '../model/file-problem.ts';
 import { Secret } from '../model/secret.ts';
 import type { LocalFiles } from '../operations/decision.ts';
-import { schemeOf } from '../schemes/schemes.ts';
 import { readControlPlaneFiles } from '../operations/local-files/control-plane-files.ts';
 import { readEtcdCertificates } from '../operations/local-files/etcd-certificates.ts';
 import { readRegistries } from '../operations/local-files/read-registries.ts';
+import { schemeOf } from '../schemes/schemes.ts';
 
 export interface BindOptions {
   /** Steps will be planned: also finds the executable that the scheme installs, and the files for the control plane. Default false. */

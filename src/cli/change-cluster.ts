@@ -1,12 +1,12 @@
 /** Runs an operation that changes a cluster: check, show the plan, ask, lock, check again, run. */
 
-import { type RunWatch } from '../model/operation.ts';
 import { hostname, userInfo } from 'node:os';
 import { lockHosts } from '../engine/lock.ts';
 import { patiently } from '../engine/patience.ts';
 import { type RunOperationInput, type RunOperationResult, runOperation } from '../engine/run-operation.ts';
 import { masters } from '../model/cluster.ts';
 import { Failure } from '../model/failure.ts';
+import type { RunWatch } from '../model/operation.ts';
 import type { Decision } from '../operations/decision.ts';
 import { changedSince } from '../operations/preflight/run-preflight.ts';
 import type { ClusterOptions } from './cluster-options.ts';

@@ -241,4 +241,3 @@ export function clusterFileOf({ file, master, node }: ClusterOptions): string | 
   }
   return master === undefined && node === undefined ? (file ?? 'cluster.yaml') : undefined;
 }
-

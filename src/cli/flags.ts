@@ -50,7 +50,12 @@ function addDrainTimeout(command: Command, description: string): Command {
 }
 
 function addWorkloadTimeout(command: Command): Command {
-  return command.option('--workload-timeout <seconds>', 'how long your workloads may take to be ready again; 0 does not wait', seconds, 600);
+  return command.option(
+    '--workload-timeout <seconds>',
+    'how long your workloads may take to be ready again; 0 does not wait',
+    seconds,
+    600,
+  );
 }
 
 /** `more`: formats that only some commands have. */

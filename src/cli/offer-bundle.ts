@@ -1,6 +1,5 @@
 /** Offers a bundle for a new cluster whose hosts have no Kubernetes: the one that is there, or a new one from official releases. */
 
-import { clusterFileOf } from './cluster-options.ts';
 import { defaultBundlePath, defaultRelease, hostArchitecture } from '../bundle/bundle-paths.ts';
 import { createBundle } from '../bundle/create-bundle.ts';
 import { createdBundle } from '../bundle/find-bundle.ts';
@@ -9,10 +8,11 @@ import { type HostIdentity, hostIdentity } from '../components/host/identity.ts'
 import { batchingFactReader } from '../engine/fact-reader.ts';
 import { type ClusterSpec, nodes } from '../model/cluster.ts';
 import { Failure } from '../model/failure.ts';
+import { type FileChange, planFileChange, writeFileChange } from '../operations/local-files/edit-cluster-file.ts';
 import { withKey } from '../spec/edit-endpoint.ts';
 import { minorOf, versionsToBuild } from '../versions/versions.ts';
 import type { RunOptions } from './change-cluster.ts';
-import { type FileChange, planFileChange, writeFileChange } from '../operations/local-files/edit-cluster-file.ts';
+import { clusterFileOf } from './cluster-options.ts';
 import { interruptible } from './interruptible.ts';
 import { printProgress } from './print-progress.ts';
 import { confirm } from './prompt.ts';

@@ -1,10 +1,10 @@
 /** Offers to accept control groups of version 1, if nothing else stops `up`. */
 
-import { clusterFileOf } from './cluster-options.ts';
 import type { Failure } from '../model/failure.ts';
+import { planFileChange, writeFileChange } from '../operations/local-files/edit-cluster-file.ts';
 import { withKubernetesKey } from '../spec/edit-version.ts';
 import type { RunOptions } from './change-cluster.ts';
-import { planFileChange, writeFileChange } from '../operations/local-files/edit-cluster-file.ts';
+import { clusterFileOf } from './cluster-options.ts';
 import { fitTerminal } from './fit-terminal.ts';
 import { confirm } from './prompt.ts';
 

@@ -1,9 +1,9 @@
 /** The cluster file after `remove` and `replace`. They edit the operator's file last, so its copies cannot be made from that. */
 
-import { clusterFileOf } from './cluster-options.ts';
 import { type Cluster, isNodeLocal } from '../model/cluster.ts';
 import type { Host } from '../model/host.ts';
 import type { ClusterOptions } from './cluster-options.ts';
+import { clusterFileOf } from './cluster-options.ts';
 import { keepOnThisComputer, keepOrigin } from './kept-clusters.ts';
 
 /** Updates the copy on this computer. */

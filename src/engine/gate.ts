@@ -69,7 +69,8 @@ export async function passWatch(run: Run, { check, steadySeconds, seconds = 300 
           host: host.name,
         });
       }
-      if (reported !== first.message) run.emit({ kind: 'progress', task: 'gate', message: `waiting for ${host.name}, at most ${seconds} s: ${first.message}` });
+      if (reported !== first.message)
+        run.emit({ kind: 'progress', task: 'gate', message: `waiting for ${host.name}, at most ${seconds} s: ${first.message}` });
       reported = first.message;
     }
     await run.clock.sleep(2 * everyMs, run.signal);

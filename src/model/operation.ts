@@ -1,9 +1,9 @@
 /** An operation on a cluster: the hosts that it needs, and its phases, stage by stage. */
 
-import { type Failure } from './failure.ts';
 import type { Check } from './check.ts';
 import { type Cluster, workers } from './cluster.ts';
 import type { ReadFact } from './fact.ts';
+import type { Failure } from './failure.ts';
 import type { Phase } from './phase.ts';
 
 /** An operation with arguments is a function that returns an Operation: `renew(hosts)`. */

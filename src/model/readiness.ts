@@ -3,7 +3,11 @@
 import { fieldsOf, recordsOf } from './json.ts';
 
 const explained = ({ reason, message }: Readonly<Record<string, unknown>>): string =>
-  [reason, message].filter(Boolean).join(': ').replace(/[\s\p{Cc}]+/gu, ' ').slice(0, 300);
+  [reason, message]
+    .filter(Boolean)
+    .join(': ')
+    .replace(/[\s\p{Cc}]+/gu, ' ')
+    .slice(0, 300);
 
 /** From the status of a pod that is not ready. */
 export function podTrouble(given: unknown): string {

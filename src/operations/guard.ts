@@ -17,6 +17,7 @@ import { refuseLivingNodes } from './guard/dead-hosts.ts';
 import { warnOfEndedCopies } from './guard/ended-copies.ts';
 import { type FileCheck, fileChecks, fileProblems, refuseOtherCluster } from './guard/file-fits.ts';
 import { refuseAbsentHosts } from './guard/out-of-service.ts';
+import { ownedByNodes } from './guard/owned-by-nodes.ts';
 import { withUnlistedAddons } from './guard/unlisted-addons.ts';
 import { refuse, warn } from './preflight/run-preflight.ts';
 
@@ -78,18 +79,24 @@ export function guarded<Request, Outcome>(
     // 3. Will the cluster let us finish? 4. What is destroyed?
     const joinedBefore = leavingNext.length === 0 ? [] : await joiningNodes(cluster, read);
     const needsWrites = !('writes' in exempt) && proposal.operation !== undefined;
-    const [alarms, writes, drain, labels, taints, whole] = await Promise.all([
+    const [alarms, writes, drain, labels, owned, taints, whole] = await Promise.all([
       // A dry run never reaches etcd.
       needsWrites && !('alarms' in exempt) ? etcdAlarms.run({ cluster, hosts: [], read }) : [],
       needsWrites ? writeProblems(cluster, leaving, read) : [],
       removalEffects(cluster, leaving, read, joinedBefore),
       lostLabels(cluster, leaving, read),
+      ownedByNodes(cluster, leaving, read),
       withEvictions(cluster, proposal.operation, read),
       withUnlistedAddons(cluster, read, site.emit, removedAddons),
       warnOfEndedCopies(cluster, proposal.operation, read, site.emit),
     ]);
     report(site, [...alarms, ...writes, ...drain.problems], 'the cluster would not let this operation finish');
-    return { ...proposal, operation: taints.operation, cluster: whole, destroys: [...destroys, ...drain.destroys, ...labels, ...taints.destroys] };
+    return {
+      ...proposal,
+      operation: taints.operation,
+      cluster: whole,
+      destroys: [...destroys, ...drain.destroys, ...labels, ...owned, ...taints.destroys],
+    };
   };
 }
 

@@ -13,6 +13,7 @@ const unschedulable = 'node.kubernetes.io/unschedulable:NoSchedule';
 
 export function drainAnswers(cluster: FakeCluster): Answer {
   return ([, , script = '', name, first = '', ...words], machine) => {
+    if (words.some((word) => word.startsWith('namespaces,persistentvolumeclaims'))) return {};
     if (name !== 'cluster-objects' && name !== 'drain') return undefined;
     const answers = machine.files.has('/etc/kubernetes/admin.conf') && serves(cluster);
     if (name === 'drain') return answers ? drain(cluster, script, first, words) : { code: 1, stderr: 'connection refused\n' };
@@ -26,7 +27,10 @@ export function listAnswer(path: string, all: readonly object[]): string {
   const fieldOf = ({ metadata, spec }: Partial<PodObject & KubeNode>) =>
     field === 'metadata.name' ? metadata?.name : field === 'spec.unschedulable' ? `${spec?.unschedulable}` : (spec?.nodeName ?? '');
   const [, namespace] = /namespaces\/([^/]+)\/pods/.exec(path) ?? [];
-  const items = all.filter((item: Partial<PodObject>) => (field === undefined || fieldOf(item) === value) && (namespace === undefined || item.metadata?.namespace === namespace));
+  const items = all.filter(
+    (item: Partial<PodObject>) =>
+      (field === undefined || fieldOf(item) === value) && (namespace === undefined || item.metadata?.namespace === namespace),
+  );
   return [JSON.stringify({ items }), '==list listed'].map((line) => `${gzipSync(`${line}\n`).toString('base64')}\n`).join('');
 }
 
@@ -63,7 +67,11 @@ function nodeOf(cluster: FakeCluster, name: string): KubeNode {
   const { labels = {}, annotations, taints = [] } = cluster.nodes.get(name) ?? {};
   const capacity = { cpu: '2', memory: '4Gi', pods: '110' };
   return {
-    metadata: { name, labels, annotations: { ...annotations, ...(cluster.cordoned.get(name) === true && { 'trivet.dev/upgrade': 'cordoned' }) } },
+    metadata: {
+      name,
+      labels,
+      annotations: { ...annotations, ...(cluster.cordoned.get(name) === true && { 'trivet.dev/upgrade': 'cordoned' }) },
+    },
     spec: { unschedulable: cluster.cordoned.has(name) || taints.includes(unschedulable) },
     status: {
       ...{ capacity, allocatable: capacity, nodeInfo: { kubeletVersion: cluster.kubelets.get(name) ?? 'v1.34.4' } },

@@ -3,7 +3,6 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { controlPlaneFile } from '../../src/operations/local-files/control-plane-files.ts';
 import { etcdOf } from '../../src/components/etcd/topologies.ts';
 import type { Clock } from '../../src/engine/clock.ts';
 import { type RunOperationInput, type RunOperationResult, runOperation } from '../../src/engine/run-operation.ts';
@@ -13,6 +12,7 @@ import type { Connection } from '../../src/model/connection.ts';
 import type { EventBody } from '../../src/model/event.ts';
 import type { Operation } from '../../src/model/operation.ts';
 import { Secret } from '../../src/model/secret.ts';
+import { controlPlaneFile } from '../../src/operations/local-files/control-plane-files.ts';
 import { schemeOf } from '../../src/schemes/schemes.ts';
 import { parseClusterFile } from '../../src/spec/parse-cluster-file.ts';
 import { formatProblem } from '../../src/spec/problem.ts';

@@ -2,9 +2,9 @@
 
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { median } from '../../bench/parts/figures.ts';
+import { outcomesSchema } from '../../bench/parts/outcomes-result.ts';
 import { readDeletedWith } from '../../src/addons/install/deleted-with.ts';
 import type { AddonInput } from '../../src/addons/named-addon.ts';
-import { outcomesSchema } from '../../bench/parts/outcomes-result.ts';
 import { healthyStatus, outputOf, trivet } from '../lab/on-lab.ts';
 import { addonOutcomes } from '../lab/parts/addon-outcomes.ts';
 import { fill } from '../lab/parts/in-use.ts';
@@ -15,7 +15,7 @@ import { workloadOutcomes } from '../lab/parts/workload-outcomes.ts';
 
 const name = process.env.TRIVET_LAB_NAME ?? 'outcomes';
 const figures = measuredLab(name, outcomesSchema, { nodeFailover: 'fast' }, 'outcomes');
-const { file, run, given } = outcomeLab(name);
+const { file, run, given, kubectl } = outcomeLab(name);
 
 test('doctor names an aggregated API that is down, and a node with another MTU', async () => {
   await fill(name);
@@ -32,17 +32,32 @@ test('doctor notices a network that drops only large packets of pods', async () 
   const chain = 'chain large { type filter hook forward priority -10; meta length > 1300 drop; }';
   await outputOf(name, 'w1', `nft 'table ip small { ${chain}; }'`);
   onTestFinished(async () => void (await outputOf(name, 'w1', 'nft delete table ip small')));
-  expect(await trivet(['doctor', '-f', file, '-o', 'json'])).toMatchObject({ code: 1, stdout: expect.stringContaining('only small packets') });
+  expect(await trivet(['doctor', '-f', file, '-o', 'json'])).toMatchObject({
+    code: 1,
+    stdout: expect.stringContaining('only small packets'),
+  });
 });
 
 test('all that goes with a deletion is found among 50,000 objects', async () => {
   const measure = async (count: number) => {
     // Each namespace has a claim, and owns the next one.
     const rows = Array.from({ length: count / 2 }, (_, index) => [
-      ['v1', 'Namespace', '', `n${index}`, `n${index}`, '', '', index === 0 ? '' : JSON.stringify([{ kind: 'Namespace', uid: `n${index - 1}` }])],
+      [
+        'v1',
+        'Namespace',
+        '',
+        `n${index}`,
+        `n${index}`,
+        '',
+        '',
+        index === 0 ? '' : JSON.stringify([{ kind: 'Namespace', uid: `n${index - 1}` }]),
+      ],
       ['v1', 'PersistentVolumeClaim', `n${index}`, 'data', `c${index}`],
     ]);
-    const stdout = rows.flat().map((row) => row.join('\t')).join('\n');
+    const stdout = rows
+      .flat()
+      .map((row) => row.join('\t'))
+      .join('\n');
     const times: number[] = [];
     for (let round = 0; round < 9; round++) {
       const start = performance.now();
@@ -54,6 +69,13 @@ test('all that goes with a deletion is found among 50,000 objects', async () => 
     return median(times);
   };
   figures.deletedWithMs = { large: await measure(50_000), small: await measure(5000) };
+});
+
+test('remove names a volume that Kubernetes deletes with its node', async () => {
+  const owner = { apiVersion: 'v1', kind: 'Node', name: 'w1', uid: await kubectl("get node w1 -o 'jsonpath={.metadata.uid}'") };
+  const spec = { accessModes: ['ReadWriteOnce'], capacity: { storage: '1Mi' }, hostPath: { path: '/run/owned' } };
+  await given({ apiVersion: 'v1', kind: 'PersistentVolume', metadata: { name: 'owned', ownerReferences: [owner] }, spec });
+  expect(JSON.parse(await run('remove', 'w1', '--dry-run', '-o', 'json')).destroys).toContain('Node w1, with PersistentVolume owned');
 });
 
 describe('workloads', () => workloadOutcomes(name, figures));

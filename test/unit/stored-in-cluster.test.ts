@@ -22,7 +22,11 @@ const appliedManifest = 'kind: ConfigMap\n---\n# The agent.\nkind: DaemonSet\n';
 function inputWith(record: object, podNetworkManifest = appliedManifest) {
   const spec = specOf(clusterFile({ masters: 1, workers: 1 }));
   const read = async (host: Host, fact: Fact<unknown>) =>
-    fact === kubernetesState ? { completed: host.name === 'm1' } : fact === hostCapacity ? { processors: 4, memoryBytes: 2048, disks: [{ totalBytes: 99 }] } : { kind: 'listed', items: [record] };
+    fact === kubernetesState
+      ? { completed: host.name === 'm1' }
+      : fact === hostCapacity
+        ? { processors: 4, memoryBytes: 2048, disks: [{ totalBytes: 99 }] }
+        : { kind: 'listed', items: [record] };
   return { cluster: { ...spec, podNetworkManifest }, host: spec.hosts[0], read } as unknown as PlanInput;
 }
 
@@ -31,8 +35,15 @@ test('a kept node is registered as it was recorded, with room for its static pod
   if (step?.action.kind !== 'command') return expect.fail('nothing restores the node');
   const kubectl = `admin_kubectl() { case "$*" in *'/${keptNode.metadata.name} -o jsonpath={.data.node}') printenv KEPT ;; *' create '*) cat ;; *--subresource=status*) for last do :; done; echo "$last" ;; esac; }`;
   const args = step.action.argv.slice(1).map((word) => word.replace(/^admin_kubectl\(\).*/m, kubectl));
-  const created = execFileSync('sh', args, { env: { ...process.env, KEPT: keptNode.data.node }, encoding: 'utf8', input: String(step.action.stdin) });
-  const [node, patch] = created.trim().split('\n').map((line) => JSON.parse(line));
+  const created = execFileSync('sh', args, {
+    env: { ...process.env, KEPT: keptNode.data.node },
+    encoding: 'utf8',
+    input: String(step.action.stdin),
+  });
+  const [node, patch] = created
+    .trim()
+    .split('\n')
+    .map((line) => JSON.parse(line));
   expect(node).toEqual(JSON.parse(keptNode.data.node));
   expect(patch.status.allocatable).toEqual({ cpu: '4', memory: '2048', 'ephemeral-storage': '99', pods: '110' });
 });

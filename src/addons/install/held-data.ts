@@ -1,7 +1,8 @@
-/** Finds the data that would be deleted together with an object. */
+/** Finds the data and addresses that Kubernetes takes away when objects are deleted or changed. */
 
 import { fieldsOf, recordsOf } from '../../model/json.ts';
-import { listed } from '../../model/text.ts';
+import { balancerAddresses } from '../../model/readiness.ts';
+import { listed, plural } from '../../model/text.ts';
 import type { AddonInput } from '../named-addon.ts';
 import { isDefinition, isSame, type KubeObject, titleOf } from '../objects.ts';
 import { readDeletedWith } from './deleted-with.ts';
@@ -10,9 +11,24 @@ import { getObjects } from './live-objects.ts';
 /** On a definition whose objects only report a state. */
 export const statusOnly = 'trivet.dev/status-only';
 
-/** For each of the objects that are deleted and have data, a text that names them. */
-export async function heldData(input: AddonInput, own: readonly KubeObject[]): Promise<ReadonlyMap<KubeObject, string>> {
+interface Change {
+  /** As the cluster has them. */
+  readonly deleted: readonly KubeObject[];
+  /** The objects that stay, before and after. */
+  readonly live?: readonly KubeObject[];
+  readonly wanted?: readonly KubeObject[];
+}
+
+/** For each object with which something is lost, a text that names both. */
+export async function goesWith(
+  input: AddonInput,
+  { deleted: own, live: staying = [], wanted = [] }: Change,
+): Promise<ReadonlyMap<KubeObject, string>> {
   const held = new Map<KubeObject, string>();
+  for (const live of staying) {
+    const lost = lostByChange(live, fieldsOf(wanted.find((one) => isSame(one, live))?.spec));
+    if (lost.length > 0) held.set(live, `of the ${titleOf(live)}: ${lost.join(', ')}`);
+  }
   if (own.length === 0) return held;
   const deletedWith = await readDeletedWith(input);
   for (const live of own) {
@@ -29,6 +45,25 @@ export async function heldData(input: AddonInput, own: readonly KubeObject[]): P
     else if (names.length > 0) held.set(live, text);
   }
   return held;
+}
+
+function lostByChange(live: KubeObject, next: Readonly<Record<string, unknown>>): readonly string[] {
+  const now = fieldsOf(live.spec);
+  if (live.kind === 'StatefulSet') {
+    const isDeleted =
+      fieldsOf(next.persistentVolumeClaimRetentionPolicy ?? now.persistentVolumeClaimRetentionPolicy).whenScaled === 'Delete';
+    const fewer = Number(now.replicas) - Number(next.replicas);
+    return isDeleted && fewer > 0 ? [`the claims and data of the last ${plural(fewer, 'replica')}`] : [];
+  }
+  if (live.kind !== 'Service' || live.apiVersion !== 'v1') return [];
+  const { type = now.type, loadBalancerIP: asked } = next;
+  const addresses = balancerAddresses(live).filter((address) => type !== 'LoadBalancer' || (asked && asked !== address));
+  const ports = /^(NodePort|LoadBalancer)$/.test(String(type)) ? recordsOf(next.ports) : [];
+  const closed = recordsOf(now.ports).filter(
+    ({ name, port, nodePort }) =>
+      nodePort && !ports.some((one) => (one.nodePort ? one.nodePort === nodePort : one.name === name || one.port === port)),
+  );
+  return [...addresses.map((address) => `the address ${address}`), ...closed.map(({ nodePort }) => `the node port ${nodePort}`)];
 }
 
 export function isKeptByHelm({ metadata }: KubeObject): boolean {

@@ -13,7 +13,7 @@ import type { AddonRecord } from '../records.ts';
 
 /** In a new cluster, every answer is empty. */
 export async function askKubectl(
-  { master, read }: AddonInput,
+  { master, read, direct }: AddonInput,
   args: readonly string[],
   objects: readonly KubeObject[] = [],
 ): Promise<RunResult> {
@@ -22,7 +22,7 @@ export async function askKubectl(
   const name = `kubectl ${args.join(' ')} ${hash('sha256', stdin)}`;
   return read(master, {
     name,
-    argv: [...kubectlArgv, ...args],
+    argv: [...kubectlArgv, ...args, ...(direct ? [`--server=https://${master.internalAddress}:6443`, '--tls-server-name=kubernetes'] : [])],
     stdin: new Secret(stdin),
     secret: true,
     timeoutSeconds: 180,

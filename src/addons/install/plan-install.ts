@@ -16,7 +16,7 @@ import { definitionOf } from '../named-addons.ts';
 import { isSame, type KubeObject, ownerKey, referenceTo, titleOf } from '../objects.ts';
 import { openAddon, unlistedImages } from '../open-addon.ts';
 import type { AddonRecord } from '../records.ts';
-import { heldData, isKeptByHelm } from './held-data.ts';
+import { goesWith, isKeptByHelm } from './held-data.ts';
 import { bundledImages, imageProblems } from './image-problems.ts';
 import { outdatedDefinitions, revokedKeys } from './left-behind.ts';
 import { belongsTo, liveObjects, releasedObjects, servedApis } from './live-objects.ts';
@@ -122,11 +122,27 @@ async function addTo(plan: InstallPlan, input: PlanningInput, { addon, former, i
     ...twice.map((object) => addonProblem('error', name, `${titleOf(object)} is defined twice`, 'keep one of them')),
   );
   await noteDropped(plan, input, record, dropped);
+  plan.destroys.push(...(await goesWith(input, { deleted: [], live, wanted: objects })).values());
   const revoked = revokedKeys(objects, before, live);
-  plan.destroys.push(...revoked.map(({ secret, keys }) => `${keys.join(', ')} in the ${titleOf(secret)}: the add-on ${name} no longer has that`));
+  plan.destroys.push(
+    ...revoked.map(({ secret, keys }) => `${keys.join(', ')} in the ${titleOf(secret)}: the add-on ${name} no longer has that`),
+  );
   const definitions = chart === undefined ? [] : await newDefinitions(plan, input, { addon, former }, chart);
   const summary = former === undefined ? plural(objects.length, 'object') : changesSince(former, record, live, definitions);
-  plan.installations.push({ record, digest, objects, chart, summary, former, live, repeated, revoked, definitions, apis, seconds: addon.timeoutSeconds ?? 300 });
+  plan.installations.push({
+    record,
+    digest,
+    objects,
+    chart,
+    summary,
+    former,
+    live,
+    repeated,
+    revoked,
+    definitions,
+    apis,
+    seconds: addon.timeoutSeconds ?? 300,
+  });
 }
 
 /** Returns those of the folder crds that trivet applies, and names the others. */
@@ -163,14 +179,21 @@ function recorded(object: KubeObject): KubeObject {
   return { ...referenceTo(object), digest: hash('sha256', JSON.stringify(object)).slice(0, object.kind === 'Secret' ? 2 : 8) };
 }
 
-function changesSince(former: AddonRecord, { objects }: AddonRecord, live: readonly KubeObject[], definitions: readonly KubeObject[]): string {
+function changesSince(
+  former: AddonRecord,
+  { objects }: AddonRecord,
+  live: readonly KubeObject[],
+  definitions: readonly KubeObject[],
+): string {
   const changes = objects.flatMap((object) => {
     if (object.dropped) return [];
     const title = `${object.kind} ${object.metadata.name}`;
     if (!among(live, object)) return [`create ${title}`];
     return former.objects.find((other) => isSame(object, other))?.digest === object.digest ? [] : [`change ${title}`];
   });
-  return listed([...definitions.map(({ metadata }) => `extend the definition ${metadata.name}`), ...changes], 6) || 'apply its objects again';
+  return (
+    listed([...definitions.map(({ metadata }) => `extend the definition ${metadata.name}`), ...changes], 6) || 'apply its objects again'
+  );
 }
 
 /** Helm deletes what a chart no longer has; trivet does not. */
@@ -180,7 +203,7 @@ async function noteDropped(
   { name, kind }: AddonRecord,
   dropped: readonly KubeObject[],
 ): Promise<void> {
-  const data = await heldData(input, kind === 'chart' ? dropped.filter((object) => !isKeptByHelm(object)) : []);
+  const data = await goesWith(input, { deleted: kind === 'chart' ? dropped.filter((object) => !isKeptByHelm(object)) : [] });
   for (const object of dropped) {
     const stays = `${titleOf(object)} is no longer in its files, and stays until you delete it with kubectl`;
     if (kind !== 'chart' || isKeptByHelm(object)) plan.problems.push(addonProblem('warning', name, stays, ''));

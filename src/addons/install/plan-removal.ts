@@ -1,12 +1,12 @@
 /** Decides what the removal of an add-on deletes, and what stays. Changes nothing. */
 
 import { Failure } from '../../model/failure.ts';
+import { listed } from '../../model/text.ts';
 import type { AddonInput } from '../named-addon.ts';
 import { definitionOf } from '../named-addons.ts';
 import { type KubeObject, titleOf } from '../objects.ts';
 import type { AddonRecord } from '../records.ts';
-import { heldData, isForData, isKeptByHelm, lastingClaims } from './held-data.ts';
-import { listed } from '../../model/text.ts';
+import { goesWith, isForData, isKeptByHelm, lastingClaims } from './held-data.ts';
 import { belongsTo, isForeignRelease, liveObjects, releasedObjects } from './live-objects.ts';
 import type { Removal } from './steps.ts';
 
@@ -36,7 +36,7 @@ export async function planRemoval(input: AddonInput, record: AddonRecord, delete
   ).filter((object) => kind === 'chart' || belongsTo(record, object));
   const claims = (await Promise.all(found.map((object) => lastingClaims(input, object)))).flat();
   const own = [...claims, ...found];
-  const data = await heldData(input, own);
+  const data = await goesWith(input, { deleted: own });
   const canStay = (object: KubeObject) => (kind === 'chart' ? claims.includes(object) : isForData(object));
   const lost = [...data].filter(([object]) => deleteData || !canStay(object)).map(([, held]) => held);
   if (lost.length > 0 && !deleteData) {

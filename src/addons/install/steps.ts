@@ -73,7 +73,9 @@ export function installStep(installation: Installation): ClusterStep {
     repeated: references(repeated),
     awaited: references(objects.filter(isAwaited)),
     custom: references(objects.filter((object) => isCustom(object) && !broken.some((other) => isSame(object, other)))),
-    jobs: objects.flatMap((object) => (!chart && object.kind === 'Job' && groupOf(object) === 'batch' ? `${placeOf(object)}\n` : [])).join(''),
+    jobs: objects
+      .flatMap((object) => (!chart && object.kind === 'Job' && groupOf(object) === 'batch' ? `${placeOf(object)}\n` : []))
+      .join(''),
     revoked: revoked.map(({ secret, keys }) => `${placeOf(secret)} ${without(keys)}\n`).join(''),
     hooks: record.worked ? '' : references(objects.filter(isHook)),
   };

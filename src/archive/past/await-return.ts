@@ -20,7 +20,11 @@ interface Wait {
   readonly waitsFor: (what: string) => void;
 }
 
-export async function awaitReturn(client: KubernetesClient, past: readonly ApiObject[], { namespace, seconds, signal, waitsFor }: Wait): Promise<Returned> {
+export async function awaitReturn(
+  client: KubernetesClient,
+  past: readonly ApiObject[],
+  { namespace, seconds, signal, waitsFor }: Wait,
+): Promise<Returned> {
   const awaited = past.filter(({ body }) => whyUnready(body) === undefined);
   const resources = [...new Set(awaited.map(({ resource }) => resource))];
   const due = performance.now() + seconds * 1000;
@@ -37,7 +41,9 @@ export async function awaitReturn(client: KubernetesClient, past: readonly ApiOb
       return {
         running: states.flatMap(({ name, why }) => (why === undefined ? name : [])),
         unready: first === undefined ? [] : [...new Set([...unready, ...(await unreadyPods(client, namespace))])],
-        warnings: states.flatMap(({ name, before, after }) => (after && after !== before ? `${name} has the address ${after}, and had ${before}` : [])),
+        warnings: states.flatMap(({ name, before, after }) =>
+          after && after !== before ? `${name} has the address ${after}, and had ${before}` : [],
+        ),
       };
     }
     if (first !== reported) waitsFor(first);

@@ -78,7 +78,8 @@ test('objectChange hides the values of a Secret, also in its annotations, unless
 });
 
 test('planReturn mixes no former revision into a release that was installed anew', () => {
-  const revision = (name: string, release: string) => object('Secret', { data: { release } }, { name, labels: { owner: 'helm', name: 'shop' } });
+  const revision = (name: string, release: string) =>
+    object('Secret', { data: { release } }, { name, labels: { owner: 'helm', name: 'shop' } });
   const past = [revision('v1', 'a'), revision('v2', 'b')];
   expect(['new', 'a'].map((release) => planReturn(past, [revision('v1', release)]).create.length)).toEqual([0, 1]);
 });

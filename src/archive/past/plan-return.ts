@@ -97,7 +97,9 @@ function strayedClaim(past: ApiObject, living: ReadonlyMap<string, ApiObject>): 
 
 /** Once they are gone, a StatefulSet or an operator that has come back would make empty ones. */
 function refuseEndingClaims(past: readonly ApiObject[], living: ReadonlyMap<string, ApiObject>): void {
-  const claims = past.filter((one) => one.resource.kind === 'PersistentVolumeClaim' && !one.body.metadata.deletionTimestamp && !isEphemeral(one));
+  const claims = past.filter(
+    (one) => one.resource.kind === 'PersistentVolumeClaim' && !one.body.metadata.deletionTimestamp && !isEphemeral(one),
+  );
   const ending = claims.map(objectName).filter((name) => living.get(name)?.body.metadata.deletionTimestamp);
   if (ending.length === 0) return;
   throw new Failure('KUBERNETES', 'claims are still being deleted, and would be replaced by empty ones; nothing was changed', {
@@ -166,7 +168,11 @@ function returned(past: ApiObject, living: ReadonlyMap<string, ApiObject>): Retu
       }
       drop(spec, /^volumeName$/);
       if (volume && isOwn && !volume.body.metadata.deletionTimestamp) {
-        return { past, body, note: `WITHOUT ITS DATA, although the volume ${former} still exists. To get them back, first: ${retain(former)}` };
+        return {
+          past,
+          body,
+          note: `WITHOUT ITS DATA, although the volume ${former} still exists. To get them back, first: ${retain(former)}`,
+        };
       }
       if (former !== undefined) return { past, body, note: `WITHOUT ITS DATA: the volume ${former} is deleted, or has another claim` };
     }

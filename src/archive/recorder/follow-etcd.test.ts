@@ -27,7 +27,11 @@ function following() {
 
 test('a revision that spans fragments is stored in one piece', async () => {
   const send = following();
-  expect([await send({ a: 2, b: 3 }, true), await send({ c: 3 }, true), await send({ d: 3, e: 4 })]).toEqual([['a'], [], ['b', 'c', 'd', 'e']]);
+  expect([await send({ a: 2, b: 3 }, true), await send({ c: 3 }, true), await send({ d: 3, e: 4 })]).toEqual([
+    ['a'],
+    [],
+    ['b', 'c', 'd', 'e'],
+  ]);
 });
 
 test('heartbeats wait for the next change of anything else', async () => {

@@ -1,6 +1,5 @@
 /** Implements trivet addon: list, and add and remove, which edit the cluster file and run `up`. */
 
-import { clusterFileOf } from '../cluster-options.ts';
 import { dirname, isAbsolute, relative, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { namedAddons } from '../../addons/named-addons.ts';
@@ -9,11 +8,11 @@ import { addonStates } from '../../health/addon-status.ts';
 import { type Addon, withPaths } from '../../model/addon.ts';
 import { Failure } from '../../model/failure.ts';
 import { alignColumns } from '../../model/text.ts';
+import { planFileChange, withFileChange } from '../../operations/local-files/edit-cluster-file.ts';
 import type { AddonRequest } from '../../operations/up/addons.ts';
 import { withAddon, withoutAddon } from '../../spec/edit-addons.ts';
 import type { RunOptions } from '../change-cluster.ts';
-import { readClusterSpec } from '../cluster-options.ts';
-import { planFileChange, withFileChange } from '../../operations/local-files/edit-cluster-file.ts';
+import { clusterFileOf, readClusterSpec } from '../cluster-options.ts';
 import { fitTerminal } from '../fit-terminal.ts';
 import { printResult } from '../print-result.ts';
 import { withCluster } from '../with-cluster.ts';

@@ -7,11 +7,11 @@ import { missingFileProblems } from '../../components/certificates/needed-files.
 import { validitySeconds } from '../../components/certificates/renewal-schedule.ts';
 import { decideRenewal, isOurs } from '../../operations/certificates/decide.ts';
 import { readCertificates } from '../../operations/certificates/read-certificates.ts';
+import { kubeconfigPath } from '../../operations/kubeconfig/kubeconfig-file.ts';
 import { certificatesText, timeLeft } from '../certificates/certificates-text.ts';
 import { renewedCertificates } from '../certificates/renewed-certificates.ts';
 import { changeCluster, type RunOptions } from '../change-cluster.ts';
 import type { ClusterOptions } from '../cluster-options.ts';
-import { kubeconfigPath } from '../../operations/kubeconfig/kubeconfig-file.ts';
 import { type OwnAccess, ownAccess } from '../kubeconfig/own-access.ts';
 import { type OutputFormat, printResult } from '../print-result.ts';
 import { problemLines } from '../status-text.ts';

@@ -1,16 +1,15 @@
 /** Implements trivet join: adds hosts to the cluster file and runs `up`; --print: a command for kubeadm instead. */
 
-import { clusterFileOf } from '../cluster-options.ts';
 import { factReader } from '../../engine/fact-reader.ts';
 import { Failure } from '../../model/failure.ts';
 import { refuseOtherCluster } from '../../operations/guard/file-fits.ts';
-import { withNewHosts } from '../../spec/edit-hosts.ts';
-import type { RunOptions } from '../change-cluster.ts';
-import { readClusterSpec } from '../cluster-options.ts';
-import { planFileChange, withFileChange } from '../../operations/local-files/edit-cluster-file.ts';
 import { findControlPlaneNode } from '../../operations/kubeconfig/find-control-plane-node.ts';
+import { planFileChange, withFileChange } from '../../operations/local-files/edit-cluster-file.ts';
 import { printedJoin } from '../../operations/members/join-command.ts';
 import { joiningHosts } from '../../operations/members/joining-hosts.ts';
+import { withNewHosts } from '../../spec/edit-hosts.ts';
+import type { RunOptions } from '../change-cluster.ts';
+import { clusterFileOf, readClusterSpec } from '../cluster-options.ts';
 import { printResult } from '../print-result.ts';
 import { withCluster } from '../with-cluster.ts';
 import { up } from './up.ts';

@@ -3,13 +3,13 @@
 import { stringify } from 'yaml';
 import { Failure, messageOf } from '../../model/failure.ts';
 import { yamlStyle } from '../../model/yaml-style.ts';
-import type { ClusterOptions } from '../cluster-options.ts';
-import { findControlPlaneNode } from '../../operations/kubeconfig/find-control-plane-node.ts';
-import { fitTerminal } from '../fit-terminal.ts';
 import { adminKubeconfig } from '../../operations/kubeconfig/admin-kubeconfig.ts';
-import { type Access, adminConfPath, clusterAccess } from '../kubeconfig/cluster-access.ts';
+import { findControlPlaneNode } from '../../operations/kubeconfig/find-control-plane-node.ts';
 import { changeKubeconfig, kubeconfigPath, kubeconfigPaths, readKubeconfigFile } from '../../operations/kubeconfig/kubeconfig-file.ts';
 import { freeContextName, kubeconfigContents, mergeKubeconfig } from '../../operations/kubeconfig/merge-kubeconfig.ts';
+import type { ClusterOptions } from '../cluster-options.ts';
+import { fitTerminal } from '../fit-terminal.ts';
+import { type Access, adminConfPath, clusterAccess } from '../kubeconfig/cluster-access.ts';
 import { ownRedirection } from '../own-redirection.ts';
 import { isForPrograms } from '../print-result.ts';
 import { withCluster } from '../with-cluster.ts';

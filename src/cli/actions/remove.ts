@@ -1,13 +1,13 @@
 /** Implements trivet remove: shows what it means for the quorum, asks, removes the hosts, and deletes their lines from the cluster file. */
 
-import { clusterFileOf } from '../cluster-options.ts';
 import { backupDirectory } from '../../components/backup/backup-paths.ts';
 import type { Cluster, LeavingHost } from '../../model/cluster.ts';
 import type { Host } from '../../model/host.ts';
+import { planFileChange, writeFileChange } from '../../operations/local-files/edit-cluster-file.ts';
 import { decideRemove } from '../../operations/members/decide-remove.ts';
 import { withoutHosts } from '../../spec/edit-hosts.ts';
 import { changeCluster, type RunOptions } from '../change-cluster.ts';
-import { planFileChange, writeFileChange } from '../../operations/local-files/edit-cluster-file.ts';
+import { clusterFileOf } from '../cluster-options.ts';
 import { quorumText } from '../quorum-text.ts';
 import { keepRemainingHosts, kubectlNote } from '../remaining-hosts.ts';
 

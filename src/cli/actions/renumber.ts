@@ -1,12 +1,11 @@
 /** Implements trivet renumber: changes the address of a host in the cluster file and runs `up`, which lets the host join again with it. */
 
-import { clusterFileOf } from '../cluster-options.ts';
 import { Failure } from '../../model/failure.ts';
 import { unknownHost } from '../../model/unknown-host.ts';
+import { planFileChange, withFileChange } from '../../operations/local-files/edit-cluster-file.ts';
 import { withAddress, withoutAdopted } from '../../spec/edit-hosts.ts';
 import { parseIpv4 } from '../../spec/ipv4.ts';
-import { readClusterSpec } from '../cluster-options.ts';
-import { planFileChange, withFileChange } from '../../operations/local-files/edit-cluster-file.ts';
+import { clusterFileOf, readClusterSpec } from '../cluster-options.ts';
 import type { RemoveOptions } from './remove.ts';
 import { renumberOthers, up, upOnce } from './up.ts';
 

@@ -1,13 +1,13 @@
 /** Implements trivet replace: another host, or the same one after a reinstallation, takes the place of one that leaves. */
 
-import { clusterFileOf } from '../cluster-options.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import type { Decision } from '../../operations/decision.ts';
+import { type FileChange, planFileChange, writeFileChange } from '../../operations/local-files/edit-cluster-file.ts';
 import { decideReplace, type ReplaceOutcome } from '../../operations/members/decide-replace.ts';
 import { refuseWithoutLine } from '../../operations/members/replacing-host.ts';
 import { withCopiedHost, withoutAdopted, withoutHosts, withReplacedHost } from '../../spec/edit-hosts.ts';
 import { changeCluster, type Presentation } from '../change-cluster.ts';
-import { type FileChange, planFileChange, writeFileChange } from '../../operations/local-files/edit-cluster-file.ts';
+import { clusterFileOf } from '../cluster-options.ts';
 import { quorumText } from '../quorum-text.ts';
 import { keepRemainingHosts, kubectlNote } from '../remaining-hosts.ts';
 import { leavingLine, type RemoveOptions, remove } from './remove.ts';

@@ -1,6 +1,5 @@
 /** Implements trivet up and trivet plan: preflight, plan, confirmation, run. */
 
-import { clusterFileOf } from '../cluster-options.ts';
 import { phaseNames, type RunOperationResult, refuseUnknownPhases } from '../../engine/run-operation.ts';
 import { type Cluster, isNodeLocal, reachableHosts } from '../../model/cluster.ts';
 import { Failure } from '../../model/failure.ts';
@@ -9,6 +8,7 @@ import type { AddonRequest } from '../../operations/up/addons.ts';
 import { decideUp, type UpOutcome } from '../../operations/up/decide.ts';
 import { up as operation } from '../../operations/up.ts';
 import { changeCluster, type Presentation, type Report, type RunOptions } from '../change-cluster.ts';
+import { clusterFileOf } from '../cluster-options.ts';
 import { continueMove, presentMove, reportMove } from '../endpoint/run-move.ts';
 import { directEndpoints, endpointLines } from '../endpoint-lines.ts';
 import { keepOnThisComputer, keepOrigin } from '../kept-clusters.ts';

@@ -8,10 +8,10 @@ import { enteredVariable } from '../../lab/run-in-lab.ts';
 import { type ClusterSpec, masters } from '../../model/cluster.ts';
 import { Failure } from '../../model/failure.ts';
 import { describe, layoutOf } from '../../operations/endpoint-move/plan-move.ts';
+import { findControlPlaneNode } from '../../operations/kubeconfig/find-control-plane-node.ts';
 import { parseClusterFile } from '../../spec/parse-cluster-file.ts';
 import { problemsFailure } from '../../spec/problem.ts';
 import { type ClusterOptions, connectionFlags } from '../cluster-options.ts';
-import { findControlPlaneNode } from '../../operations/kubeconfig/find-control-plane-node.ts';
 import type { Session } from '../with-cluster.ts';
 import { bundleHere } from './adopted-cluster.ts';
 

@@ -1,26 +1,15 @@
 /** Implements trivet backup verify: rehearses the restore of a backup on a control-plane node. */
 
-import { verifyBackup } from '../../operations/restore/verify-backup.ts';
 import { existsSync } from 'node:fs';
 import { fetchBackup } from '../../archive/open-archive.ts';
 import { rebuildBackup } from '../../archive/rebuild.ts';
 import { chainTo, wholeBackups } from '../../archive/timeline.ts';
-import type { BackupManifest } from '../../components/backup/backup-manifest.ts';
-import { backupDirectory, backupSuffix, snapshotDirectory } from '../../components/backup/backup-paths.ts';
-import { backupArgv } from '../../components/backup/backup-program.ts';
-import { readBackup } from '../../components/backup/read-backup.ts';
-import { storedBackups } from '../../components/backup/stored-backups.ts';
-import { clusterTraces } from '../../components/host/cluster-traces.ts';
-import type { Connection } from '../../model/connection.ts';
 import { Failure } from '../../model/failure.ts';
-import type { Host } from '../../model/host.ts';
-import { refuseUserEtcd } from '../../operations/backup.ts';
-import { chooseBackup, knownBackups, localBackupDirectory } from '../../operations/restore/known-backups.ts';
-import { fromControlPlane } from '../../operations/restore/reachable.ts';
 import { momentName } from '../../operations/restore/stored-source.ts';
+import { verifyBackup } from '../../operations/restore/verify-backup.ts';
 import { pastSpec, withPast } from '../past/past.ts';
 import { type OutputFormat, printResult } from '../print-result.ts';
-import { type Session, withCluster } from '../with-cluster.ts';
+import { withCluster } from '../with-cluster.ts';
 import { withDecrypted } from './decrypted-copy.ts';
 import type { StorageFlags } from './with-storage.ts';
 

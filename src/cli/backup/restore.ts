@@ -1,7 +1,6 @@
 /** Implements trivet restore: shows the backup and what is lost, asks, and rebuilds etcd on all control-plane nodes. */
 
 import { existsSync } from 'node:fs';
-import { refuseEmpty } from '../../archive/open-archive.ts';
 import { Failure } from '../../model/failure.ts';
 import type { Decision } from '../../operations/decision.ts';
 import { decideDeleteOldData, decideRestore, type RestoreOutcome } from '../../operations/restore/decide.ts';

@@ -60,7 +60,8 @@ export async function withStorage<T>(
   const given = options.storage === undefined || options.storage.includes(':') ? options.storage : resolve(options.storage);
   const url = given ?? own?.url ?? '';
   // Credentials go only to their own server.
-  const server = (text: string) => JSON.stringify(placeOf(text), (key, value) => (key === 'path' || key === 'version_at' ? undefined : value));
+  const server = (text: string) =>
+    JSON.stringify(placeOf(text), (key, value) => (key === 'path' || key === 'version_at' ? undefined : value));
   const access = await storageAccess(
     url,
     options.credentials ?? (server(url) === server(own?.url ?? '') ? own?.credentialsFile : undefined),

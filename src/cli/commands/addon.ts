@@ -22,7 +22,11 @@ const add: Subcommand = {
   examples: ['trivet addon add metrics-server local-path', 'trivet addon add shop --chart ./shop --values prod.yaml --namespace shop'],
   define: (command, flags) =>
     flags
-      .workloads(flags.run(flags.kept(command.argument('<name...>', 'named add-ons, as in trivet addon list; or a name for your own').option(...file))))
+      .workloads(
+        flags.run(
+          flags.kept(command.argument('<name...>', 'named add-ons, as in trivet addon list; or a name for your own').option(...file)),
+        ),
+      )
       .option('--manifest <path>', 'a file or directory with manifests (repeatable)', flags.list)
       .option('--chart <chart>', 'a Helm chart: a directory or a .tgz file')
       .option('--values <file>', 'values of the chart, or receivers of monitoring (repeatable)', flags.list)

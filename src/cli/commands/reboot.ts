@@ -63,8 +63,8 @@ export const maintenance: Subcommand = {
       summary: 'put hosts back in service, also after a reboot that failed',
       examples: ['trivet maintenance end w1', 'trivet maintenance end w1 m2'],
       define: (command, flags) =>
-        returns(flags.workloads(changes(command.argument('<host...>', 'names or addresses'), flags)), flags).action(async (hosts, options) =>
-          (await actions()).maintenanceEnd(hosts, options),
+        returns(flags.workloads(changes(command.argument('<host...>', 'names or addresses'), flags)), flags).action(
+          async (hosts, options) => (await actions()).maintenanceEnd(hosts, options),
         ),
     },
   ],

@@ -1,10 +1,9 @@
 /** `trivet drill run` and `suite`: checks the cluster, shows the plan, asks, runs one drill after another, and reports. */
 
-import { type Wanted, wantedDrills } from '../../drill/drills/wanted-drills.ts';
 import { randomBytes } from 'node:crypto';
 import { clientGoTimeouts } from '../../components/kubelet/client-go-timeouts.ts';
 import type { Drill } from '../../drill/drills/drill.ts';
-import { drills as allDrills, drillNamed } from '../../drill/drills/drills.ts';
+import { type Wanted, wantedDrills } from '../../drill/drills/wanted-drills.ts';
 import { readBudget } from '../../drill/judge/budgets.ts';
 import { clientGoDefaults } from '../../drill/probes/api-session.ts';
 import { type DrillPlan, type PlanOptions, planDrill, refusalReason, unhealthyRemedy } from '../../drill/run/plan-drill.ts';

@@ -1,22 +1,18 @@
 /** Implements trivet endpoint move, rollback and retire. */
 
-import { clusterFileOf } from '../cluster-options.ts';
-import { formerFile, noMove, wayBack } from '../../operations/endpoint-move/way-back.ts';
-import type { EndpointLayout } from '../../components/endpoint-move/endpoint-move.ts';
-import { endsOf, type MoveRecord, recordedMove } from '../../components/endpoint-move/move-record.ts';
+import { recordedMove } from '../../components/endpoint-move/move-record.ts';
 import { batchingFactReader } from '../../engine/fact-reader.ts';
 import { type ClusterSpec, isAdopted } from '../../model/cluster.ts';
 import { Failure } from '../../model/failure.ts';
 import type { MoveRequest } from '../../operations/endpoint-move/decide.ts';
-import { formerCluster } from '../../operations/endpoint-move/former-cluster.ts';
-import { layoutOf, sameLayout } from '../../operations/endpoint-move/plan-move.ts';
-import { schemeOf, schemes } from '../../schemes/schemes.ts';
-import { serviceSubnetOf } from '../../spec/scheme-options.ts';
-import type { RunOptions } from '../change-cluster.ts';
-import { readClusterSpec } from '../cluster-options.ts';
+import { planEndpointChange } from '../../operations/endpoint-move/endpoint-settings.ts';
+import { sameLayout } from '../../operations/endpoint-move/plan-move.ts';
+import { formerFile, noMove, wayBack } from '../../operations/endpoint-move/way-back.ts';
 import { withFileChange } from '../../operations/local-files/edit-cluster-file.ts';
-import { type Session, withCluster } from '../with-cluster.ts';
-import { balancerNames, firstValid, planEndpointChange, roleOf } from '../../operations/endpoint-move/endpoint-settings.ts';
+import { schemeOf } from '../../schemes/schemes.ts';
+import type { RunOptions } from '../change-cluster.ts';
+import { clusterFileOf, readClusterSpec } from '../cluster-options.ts';
+import { withCluster } from '../with-cluster.ts';
 import { freeEndpointName } from './free-endpoint-name.ts';
 import { type MoveFlags, runMove } from './run-move.ts';
 

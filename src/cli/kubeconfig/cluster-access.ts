@@ -2,8 +2,8 @@
 
 import { readKubeconfig } from '../../kubernetes/kubeconfig.ts';
 import { type Cluster, isNodeLocal, masters, tlsServerName } from '../../model/cluster.ts';
-import { findApiserver } from '../find-apiserver.ts';
 import type { AdminKubeconfigInput } from '../../operations/kubeconfig/admin-kubeconfig.ts';
+import { findApiserver } from '../find-apiserver.ts';
 
 export const adminConfPath = '/etc/kubernetes/admin.conf';
 

@@ -8,8 +8,8 @@ import { readKubeconfig } from '../../kubernetes/kubeconfig.ts';
 import type { Connect } from '../../model/connection.ts';
 import { Failure } from '../../model/failure.ts';
 import { adminKubeconfig } from '../../operations/kubeconfig/admin-kubeconfig.ts';
-import { addAccess } from './kubectl-access.ts';
 import { mergeKubeconfig } from '../../operations/kubeconfig/merge-kubeconfig.ts';
+import { addAccess } from './kubectl-access.ts';
 import { ownContexts, removeAccess } from './remove-access.ts';
 
 const adminConf = `clusters: [{cluster: {certificate-authority-data: Y2E=}}]

@@ -5,11 +5,11 @@ import { delimiter, join } from 'node:path';
 import { formatSshCommand } from '../../connection/ssh-argv.ts';
 import { isAdopted, masters, reachableHosts } from '../../model/cluster.ts';
 import { Failure, messageOf } from '../../model/failure.ts';
-import type { Session } from '../with-cluster.ts';
 import { adminKubeconfig, authorityOf, type Kubeconfig } from '../../operations/kubeconfig/admin-kubeconfig.ts';
-import { adminConfPath, clusterAccess } from './cluster-access.ts';
 import { changeKubeconfig, kubeconfigPath, kubeconfigPaths, readKubeconfigFile } from '../../operations/kubeconfig/kubeconfig-file.ts';
 import { kubeconfigContents, mergeKubeconfig } from '../../operations/kubeconfig/merge-kubeconfig.ts';
+import type { Session } from '../with-cluster.ts';
+import { adminConfPath, clusterAccess } from './cluster-access.ts';
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 type Hosts = Pick<Session, 'cluster' | 'connect' | 'signal'>;

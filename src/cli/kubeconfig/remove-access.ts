@@ -2,11 +2,11 @@
 
 import { isAdopted, masters } from '../../model/cluster.ts';
 import { messageOf } from '../../model/failure.ts';
-import type { Session } from '../with-cluster.ts';
 import { authorityOf } from '../../operations/kubeconfig/admin-kubeconfig.ts';
 import { changeKubeconfig, kubeconfigPaths, readKubeconfigFile } from '../../operations/kubeconfig/kubeconfig-file.ts';
-import { type Environment, readAdminConf } from './kubectl-access.ts';
 import { kubeconfigContents, withoutContexts } from '../../operations/kubeconfig/merge-kubeconfig.ts';
+import type { Session } from '../with-cluster.ts';
+import { type Environment, readAdminConf } from './kubectl-access.ts';
 
 export interface OwnContext {
   readonly path: string;

@@ -1,17 +1,16 @@
 /** Implements trivet reboot. */
 
-import { type RunWatch } from '../../model/operation.ts';
 import { type ClientOptions, readBudgets, watchClients } from '../../drill/monitor/client-watch.ts';
-import { randomBytes } from 'node:crypto';
-import { type Monitored, startMonitor } from '../../drill/monitor/monitor.ts';
+import type { Monitored } from '../../drill/monitor/monitor.ts';
 import { batchingFactReader } from '../../engine/fact-reader.ts';
 import { Failure } from '../../model/failure.ts';
 import type { Host } from '../../model/host.ts';
+import type { RunWatch } from '../../model/operation.ts';
 import { Secret } from '../../model/secret.ts';
 import { plural } from '../../model/text.ts';
 import { decideReboot, type RebootOutcome } from '../../operations/maintenance/decide.ts';
 import { surveyHosts } from '../../operations/maintenance/survey-hosts.ts';
-import { changeCluster, type Watch } from '../change-cluster.ts';
+import { changeCluster } from '../change-cluster.ts';
 import { monitorContext } from '../upgrade/upgrade-clients.ts';
 import { clientsJson, clientsText, lostWritesFailure } from '../upgrade/upgrade-report.ts';
 import type { Session } from '../with-cluster.ts';

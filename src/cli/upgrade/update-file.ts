@@ -1,15 +1,15 @@
 /** The version and its bundle in the cluster file. */
 
-import { clusterFileOf } from '../cluster-options.ts';
 import { readFile } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { parseDocument } from 'yaml';
 import { Failure } from '../../model/failure.ts';
 import { decodeText } from '../../model/text.ts';
+import { planFileChange, writeFileChange } from '../../operations/local-files/edit-cluster-file.ts';
 import { withVersion } from '../../spec/edit-version.ts';
 import { parseClusterFile } from '../../spec/parse-cluster-file.ts';
 import type { RunOptions } from '../change-cluster.ts';
-import { planFileChange, writeFileChange } from '../../operations/local-files/edit-cluster-file.ts';
+import { clusterFileOf } from '../cluster-options.ts';
 import { readStandardInput } from '../standard-input.ts';
 
 /** Whether the file or a flag names a version, which is otherwise trivet's default. */

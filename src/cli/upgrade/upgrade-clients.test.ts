@@ -1,9 +1,9 @@
 import { rmSync } from 'node:fs';
-import { type ClientOptions } from '../../drill/monitor/client-watch.ts';
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { type FakeOptions, fakeCluster, fakeDrill } from '../../../test/fake-drill/fake-drill.ts';
 import { fakeMachine } from '../../../test/fake-host/fake-machine.ts';
 import { siteOf } from '../../../test/fake-host/site.ts';
+import type { ClientOptions } from '../../drill/monitor/client-watch.ts';
 import type { MonitorContext } from '../../drill/monitor/monitor-places.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import type { Failure } from '../../model/failure.ts';

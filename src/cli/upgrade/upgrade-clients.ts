@@ -1,24 +1,15 @@
 /** Runs the clients of drills during an upgrade, and stops it when they exceed a budget. */
 
-import { type RunWatch } from '../../model/operation.ts';
-import { budgetsOf, type ClientOptions, watchClients } from '../../drill/monitor/client-watch.ts';
-import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
 import { careExecutable } from '../../bundle/care-executable.ts';
-import { readBudget } from '../../drill/judge/budgets.ts';
-import { seconds } from '../../drill/judge/reason.ts';
-import type { Exceeded } from '../../drill/monitor/live-budgets.ts';
-import { startMonitor } from '../../drill/monitor/monitor.ts';
-import { clientNode, type MonitorContext } from '../../drill/monitor/monitor-places.ts';
+import { budgetsOf, type ClientOptions, watchClients } from '../../drill/monitor/client-watch.ts';
+import type { MonitorContext } from '../../drill/monitor/monitor-places.ts';
 import { removeLeftovers } from '../../drill/run/namespace.ts';
-import { outside } from '../../drill/run/places.ts';
 import { drillTools } from '../../drill/run/real-tools.ts';
 import { stateDirectory } from '../../local/directories.ts';
-import { type Cluster, masters } from '../../model/cluster.ts';
-import { countsFailures } from '../../model/drill-budgets.ts';
-import { Failure } from '../../model/failure.ts';
-import type { FailureCode } from '../../model/failure-codes.ts';
-import type { Presentation, Watch } from '../change-cluster.ts';
+import type { Cluster } from '../../model/cluster.ts';
+import type { RunWatch } from '../../model/operation.ts';
+import type { Presentation } from '../change-cluster.ts';
 import { adminAccess } from '../drill/drill-session.ts';
 import { version as trivet } from '../version.ts';
 import type { Session } from '../with-cluster.ts';
@@ -38,7 +29,12 @@ export function withClients(
   const stops = options.rollback ? undefined : ({ code: 'UPGRADE_BUDGET', back: 'trivet upgrade --rollback' } as const);
   return {
     watch: (session) =>
-      watchClients(contextOf({ ...session, cluster }), { title, budgets, stops, measured: (monitored, exceeded) => report.measured({ ...monitored, version, exceeded }) }),
+      watchClients(contextOf({ ...session, cluster }), {
+        title,
+        budgets,
+        stops,
+        measured: (monitored, exceeded) => report.measured({ ...monitored, version, exceeded }),
+      }),
   };
 }
 

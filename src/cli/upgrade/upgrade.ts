@@ -1,7 +1,7 @@
 /** Implements trivet upgrade: one run for each version on the way. The operator has agreed to all of them. */
 
-import { type ClientOptions, readBudgets } from '../../drill/monitor/client-watch.ts';
 import { managesEtcdVersion } from '../../components/upgrade/upgraded-files.ts';
+import { type ClientOptions, readBudgets } from '../../drill/monitor/client-watch.ts';
 import { type Cluster, masters, workers } from '../../model/cluster.ts';
 import { Failure } from '../../model/failure.ts';
 import { decideRollback, decideUpgrade, type UpgradeOutcome } from '../../operations/upgrade/decide.ts';

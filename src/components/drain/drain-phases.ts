@@ -84,7 +84,10 @@ export function cordonPhase(name: string, rules: DrainRules): Phase {
   const about = { name, summary: 'keep new pods off the nodes', usualSeconds: 1 };
   return nodePhase(about, rules, async (turn) => {
     if (!rules.concerns(turn.node)) return [];
-    return [...(await noteWorkloads(turn, rules.leaves)), ...(rules.mark !== undefined || !turn.node.spec?.unschedulable ? cordon(turn) : [])];
+    return [
+      ...(await noteWorkloads(turn, rules.leaves)),
+      ...(rules.mark !== undefined || !turn.node.spec?.unschedulable ? cordon(turn) : []),
+    ];
   });
 }
 
@@ -137,7 +140,8 @@ export function drainPhase(name: string, rules: DrainRules): Phase {
     );
     // A successor cannot start elsewhere while another pod keeps their volume attached to this node.
     const sharesVolume = (pod: Pod) =>
-      node.status?.volumesAttached !== undefined && pods.some((other) => other !== pod && other.claims.some((one) => pod.claims.includes(one)));
+      node.status?.volumesAttached !== undefined &&
+      pods.some((other) => other !== pod && other.claims.some((one) => pod.claims.includes(one)));
     const isReplica = (pod: Pod) => notes.some(({ ready }) => (ready[pod.workload] ?? 0) > 1) && !sharesVolume(pod);
     const word = (pod: Pod) => `${pod.id}/${pod.uid}${isReplica(pod) ? `@${pod.controller?.uid}` : ''}`;
     const hint = `${rules.remedy(host)}. With --workload-timeout 0, a drain waits for no replica and no Job`;
@@ -153,7 +157,10 @@ export function drainPhase(name: string, rules: DrainRules): Phase {
     });
     // First: they may need the other pods.
     const title = `wait for the end of ${plural(jobs.length, 'pod')} of Jobs on ${host.name}`;
-    return [...(jobs.length === 0 ? [] : [request({ id: '/jobs', title, goal: 'evicted', words: jobs.map(word), seconds, hint })]), ...evictions];
+    return [
+      ...(jobs.length === 0 ? [] : [request({ id: '/jobs', title, goal: 'evicted', words: jobs.map(word), seconds, hint })]),
+      ...evictions,
+    ];
   });
   return { ...phase, watch: (input) => webhooksReturn(input, rules.leaves) };
 }

@@ -4,7 +4,12 @@ import { expect, test } from 'vitest';
 import { runProgram } from '../../../test/fake-host/run-program.ts';
 import { shellProgram } from '../shell-program.ts';
 
-const program = shellProgram('components/drain/drain.sh', { node: 'w1', address: '192.0.2.12', mark: 'upgrade', lock: import.meta.dirname });
+const program = shellProgram('components/drain/drain.sh', {
+  node: 'w1',
+  address: '192.0.2.12',
+  mark: 'upgrade',
+  lock: import.meta.dirname,
+});
 const refusal =
   '{"kind":"Status","message":"Cannot evict pod.","details":{"causes":[{"message":"The disruption budget web needs 2"}]},"code":429}';
 

@@ -26,7 +26,9 @@ export async function lastAttempts(api: Api, evicted: readonly Pod[]): Promise<r
   const each = [...Map.groupBy(evicted.filter(isOfJob), ({ workload }) => workload)].map(async ([name, pods]) => {
     const jobs = await list<Job>(api, `/apis/batch/v1/namespaces/${pods[0]?.namespace}/jobs`);
     const { spec = {}, status = {} } = jobs.find(({ metadata }) => name.endsWith(`/${metadata.name}`)) ?? {};
-    const rule = spec.podFailurePolicy?.rules.find(({ onPodConditions }) => onPodConditions?.some(({ type }) => type === 'DisruptionTarget'));
+    const rule = spec.podFailurePolicy?.rules.find(({ onPodConditions }) =>
+      onPodConditions?.some(({ type }) => type === 'DisruptionTarget'),
+    );
     const isSpent = spec.backoffLimitPerIndex === 0 || (status.failed ?? 0) + pods.length > (spec.backoffLimit ?? 6);
     // One that has not started may never end.
     return rule?.action !== 'Ignore' && (isSpent || rule?.action.startsWith('Fail')) ? pods.filter(({ running }) => running) : [];

@@ -30,7 +30,10 @@ export function nodeTurns({ change, concerns, drainSeconds, gate, atOnce }: Node
     remedy: ({ name }) =>
       `${name} stays cordoned. Correct what keeps these pods (kubectl get pdb -A), and run trivet upgrade again; with --drain-timeout 0, pods stay while the kubelets restart`,
   };
-  const stage = rolling([cordonPhase('cordon-nodes', rules), drainPhase('drain-nodes', rules), change, uncordonPhase(rules), workloadsPhase(rules, false)], gate);
+  const stage = rolling(
+    [cordonPhase('cordon-nodes', rules), drainPhase('drain-nodes', rules), change, uncordonPhase(rules), workloadsPhase(rules, false)],
+    gate,
+  );
   const unfinished: RollingStage['unfinished'] = async (cluster, read) => {
     const [host] = change.hosts(cluster);
     const all = host === undefined ? [] : await list<KubeNode>(await apiFor({ cluster, host, read }), '/api/v1/nodes');

@@ -85,6 +85,7 @@ export interface PodObject {
     readonly volumes?: readonly {
       readonly name: string;
       readonly emptyDir?: object;
+      readonly ephemeral?: object;
       readonly persistentVolumeClaim?: { readonly claimName: string };
     }[];
     readonly affinity?: {
@@ -135,7 +136,7 @@ function podOf({ metadata, spec, status = {} }: PodObject) {
     unschedulable: status.conditions?.some(({ reason }) => reason === 'Unschedulable') === true,
     /** Why the kubelet has rejected or evicted it. A pod whose own program failed has no reason. */
     rejection: status.phase === 'Failed' && status.reason !== undefined ? `${status.reason}: ${status.message ?? ''}`.trim() : undefined,
-    emptyDirs: volumes.flatMap((volume) => (volume.emptyDir === undefined ? [] : [volume.name])),
+    emptyDirs: volumes.flatMap((volume) => (volume.emptyDir ? volume.name : volume.ephemeral ? `${volume.name} (an ephemeral claim)` : [])),
     claims: volumes.flatMap(({ persistentVolumeClaim: claim }) => (claim === undefined ? [] : [`${namespace}/${claim.claimName}`])),
     requests: requestsOf(spec),
     priority: spec.priority ?? 0,

@@ -11,16 +11,22 @@ const cluster = bind(specOf(clusterFile({ masters: 1, workers: 2 })), undefined)
 type Objects = Readonly<Record<string, readonly object[]>>;
 const apiOf = (objects: Objects): Api => ({
   master: chosenHost(cluster, 'm1'),
-  read: async (_, { argv: [, , , , path = ''], parse }) => parse({ code: 0, stdout: listAnswer(path, objects[resourceOf(path)] ?? []), stderr: '' }),
+  read: async (_, { argv: [, , , , path = ''], parse }) =>
+    parse({ code: 0, stdout: listAnswer(path, objects[resourceOf(path)] ?? []), stderr: '' }),
 });
 const owned = (kind: string, name: string) => ({ ownerReferences: [{ apiVersion: 'apps/v1', kind, name, uid: name, controller: true }] });
 const web = (name: string, node: string, status = {}, hash = 'a') =>
   fakePod(name, node, { status, metadata: { ...owned('ReplicaSet', `web-${hash}`), labels: { 'pod-template-hash': hash } } });
 const deployment = (replicas: number, status = {}) => [{ metadata: { name: 'web' }, spec: { replicas }, status }];
-const failing = { conditions: [], containerStatuses: [{ state: { waiting: { reason: 'ErrImageNeverPull' } } }] };
+const failing: object = { conditions: [], containerStatuses: [{ state: { waiting: { reason: 'ErrImageNeverPull' } } }] };
 const homeless = { conditions: [{ type: 'PodScheduled', status: 'False', reason: 'Unschedulable' }] };
 const other = web('b', 'w2');
-const before = [web('a', 'w1'), other, fakePod('broken', 'w1', { status: failing }), fakePod('task', 'w1', { spec: { restartPolicy: 'Never' } })];
+const before = [
+  web('a', 'w1'),
+  other,
+  fakePod('broken', 'w1', { status: failing }),
+  fakePod('task', 'w1', { spec: { restartPolicy: 'Never' } }),
+];
 const note = await takeNote(apiOf({ pods: before }), 'w1', false);
 const cordoned = [{ metadata: { name: 'w1', annotations: { [noteKey]: JSON.stringify(note) } }, spec: { unschedulable: true } }];
 
@@ -37,7 +43,11 @@ test('a note counts the ready pods on all nodes, and leaves out tasks and what i
 test.each([
   ['a successor of a new revision', { pods: [other, web('c', 'w2', {}, 'new')] }, ''],
   ['a successor without its image', { pods: [other, web('c', 'w2', failing)] }, '(c on w2: ErrImageNeverPull)'],
-  ['no successor', { pods: [other], deployments: deployment(2, { conditions: [{ type: 'ReplicaFailure', message: 'quota' }] }) }, '(quota)'],
+  [
+    'no successor',
+    { pods: [other], deployments: deployment(2, { conditions: [{ type: 'ReplicaFailure', message: 'quota' }] }) },
+    '(quota)',
+  ],
   ['fewer replicas', { pods: [other], deployments: deployment(1) }, ''],
   ['a deletion', { pods: [], deployments: [] }, ''],
   ['a pod that waits for a node that is out of service', { pods: [other, web('c', '', homeless)], nodes: cordoned }, ''],
@@ -48,7 +58,10 @@ test.each([
 
 test('the status of a pod from before its host was stopped does not count', async () => {
   const started = { containerStatuses: [{ state: { running: { startedAt: '2027-01-01T00:00:00Z' } } }] };
-  expect([await found({ pods: before }, true), await found({ pods: [other, web('a', 'w1', started)] }, true)]).toEqual(['(a on w1: it is starting)', '']);
+  expect([await found({ pods: before }, true), await found({ pods: [other, web('a', 'w1', started)] }, true)]).toEqual([
+    '(a on w1: it is starting)',
+    '',
+  ]);
 });
 
 const onDisruption = (action: string) => ({ podFailurePolicy: { rules: [{ action, onPodConditions: [{ type: 'DisruptionTarget' }] }] } });
@@ -60,6 +73,9 @@ test.each([
   [{ backoffLimit: 0, ...onDisruption('Ignore') }, 0, 0],
   [onDisruption('FailJob'), 0, 1],
 ])('a Job with %j and %i failures has %i pods that a drain waits for', async (spec, failed, count) => {
-  const api = apiOf({ pods: [fakePod('a', 'w1', { metadata: owned('Job', 'a') })], jobs: [{ metadata: { name: 'a' }, spec, status: { failed } }] });
+  const api = apiOf({
+    pods: [fakePod('a', 'w1', { metadata: owned('Job', 'a') })],
+    jobs: [{ metadata: { name: 'a' }, spec, status: { failed } }],
+  });
   expect(await lastAttempts(api, await podsOn(api, ['w1']))).toHaveLength(count);
 });

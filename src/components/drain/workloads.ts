@@ -31,7 +31,11 @@ export async function takeNote(api: Api, node: string, leaves: boolean): Promise
   const pods = await podsOf(api, names, node);
   return {
     formatVersion: 1,
-    started: own.reduce((last, { startedAt }) => (startedAt > last ? startedAt : last), ''),
+    started:
+      own
+        .map(({ startedAt }) => startedAt)
+        .sort()
+        .at(-1) ?? '',
     ready: Object.fromEntries(names.map((name) => [name, pods.get(name)?.filter(serves).length ?? 0])),
   };
 }

@@ -4,7 +4,15 @@ import { nodes } from '../../model/cluster.ts';
 import type { Host } from '../../model/host.ts';
 import { dueLater, type Phase } from '../../model/phase.ts';
 import type { Secret } from '../../model/secret.ts';
-import { cordonPhase, type DrainRules, drainPhase, nodePhase, notedWorkloads, noteWorkloads, workloadsPhase } from '../drain/drain-phases.ts';
+import {
+  cordonPhase,
+  type DrainRules,
+  drainPhase,
+  nodePhase,
+  notedWorkloads,
+  noteWorkloads,
+  workloadsPhase,
+} from '../drain/drain-phases.ts';
 import { type Pod, podsOn } from '../drain/pods.ts';
 import { maintenanceMark } from '../host/maintenance-record.ts';
 import { packageManagerStep } from '../packages/packages.ts';
@@ -60,7 +68,8 @@ export function leavePhases({ hosts, undrained, drainSeconds }: Turns, run = '')
     },
   );
   // A host that only reboots is back sooner than many a pod.
-  const awaits: Phase['awaits'] = async (input) => (run === '' && undrained.includes(input.host) ? notedWorkloads(input, false) : undefined);
+  const awaits: Phase['awaits'] = async (input) =>
+    run === '' && undrained.includes(input.host) ? notedWorkloads(input, false) : undefined;
   return [cordonPhase('cordon-nodes', rules), drainPhase('drain-nodes', rules), { ...handOver, awaits }];
 }
 
@@ -125,7 +134,14 @@ export function rebootPhases(turns: Turns, { run, command, ifRequired, daemons }
   const isAwaited = ({ uid, controller }: Pod, host: Host) =>
     daemons.has(uid) || (controller?.kind === 'DaemonSet' && !turns.undrained.includes(host));
   // Another host may fail while the command runs.
-  return [...leavePhases(turns, run), work, { ...reboot, gated: true }, ...returnPhases(turns, isAwaited).map(dueLater), done, awaitPhase(hosts)];
+  return [
+    ...leavePhases(turns, run),
+    work,
+    { ...reboot, gated: true },
+    ...returnPhases(turns, isAwaited).map(dueLater),
+    done,
+    awaitPhase(hosts),
+  ];
 }
 
 export function servePhase(hosts: readonly Host[], seconds: number): Phase {

@@ -152,15 +152,15 @@ export function wantedPackages(files: readonly BundleFile[], release: string, na
 
 export function packageManagerStep(host: Host, id: string): Step {
   return {
-      id,
-      host: host.name,
-      title: 'wait until no other program installs packages',
-      action: {
-        kind: 'wait',
-        argv: ['sh', '-c', shellProgram('components/packages/package-manager.sh', {})],
-        everySeconds: 1,
-        deadlineSeconds: 900,
-        hint: 'on that host: systemctl status unattended-upgrades cloud-final; ps ax | grep -E "apt|dpkg"',
-      },
-    };
+    id,
+    host: host.name,
+    title: 'wait until no other program installs packages',
+    action: {
+      kind: 'wait',
+      argv: ['sh', '-c', shellProgram('components/packages/package-manager.sh', {})],
+      everySeconds: 1,
+      deadlineSeconds: 900,
+      hint: 'on that host: systemctl status unattended-upgrades cloud-final; ps ax | grep -E "apt|dpkg"',
+    },
+  };
 }

@@ -14,7 +14,14 @@ export const listLimit: Phase = {
   plan: async ({ cluster, host, read }) => {
     if (host !== ((await completedMaster(cluster, read)) ?? reachableHosts(cluster, masters(cluster))[0])) return [];
     const verb = cluster.controlPlaneFirst === false ? 'unset' : 'set';
-    const run = (word: string) => ['sh', '-c', shellProgram('components/priority/list-limit.sh', {}), 'list-limit', word, host.internalAddress];
+    const run = (word: string) => [
+      'sh',
+      '-c',
+      shellProgram('components/priority/list-limit.sh', {}),
+      'list-limit',
+      word,
+      host.internalAddress,
+    ];
     const hint = 'kubectl get flowschemas,prioritylevelconfigurations shows whether the API answers';
     return [
       {

@@ -31,14 +31,22 @@ export async function withEvictions(
   const master = await completedMaster(cluster, read);
   const api = master && (await unlessUnreadable(apiFor({ cluster, host: master, read })));
   if (api === undefined) return same;
-  const [known, pods] = await Promise.all([list<KubeNode>(api, '/api/v1/nodes'), podsOn(api, tainted.map(({ name }) => name))]);
+  const [known, pods] = await Promise.all([
+    list<KubeNode>(api, '/api/v1/nodes'),
+    podsOn(
+      api,
+      tainted.map(({ name }) => name),
+    ),
+  ]);
   const leaving = (host: Host) => pods.filter((pod) => pod.node === host.name && isEvicted(pod, true) && !spares(pod, host));
   const marked = known.flatMap(({ metadata }) => (metadata.annotations?.[mark] === undefined ? [] : metadata.name));
   const hosts = reachableHosts(cluster, tainted).filter((host) => leaving(host).length > 0 || marked.includes(host.name));
   const stages = operation.stages.flatMap((stage) => (setsTaints(stage) && hosts.length > 0 ? around(stage, hosts) : [stage]));
   const destroys = tainted.flatMap((host) => {
     const names = leaving(host).map(({ id, controller }) => (controller === undefined ? `${id} (nothing starts it again)` : id));
-    return names.length === 0 ? [] : `the pods on ${host.name} that do not tolerate its NoExecute taint, with their emptyDir data: ${listed(names, 200)}`;
+    return names.length === 0
+      ? []
+      : `the pods on ${host.name} that do not tolerate its NoExecute taint, with their emptyDir data: ${listed(names, 200)}`;
   });
   return { operation: { ...operation, stages }, destroys };
 }

@@ -1,28 +1,8 @@
 /** The drills that names or groups stand for. */
 
-import { randomBytes } from 'node:crypto';
-import { clientGoTimeouts } from '../../components/kubelet/client-go-timeouts.ts';
+import { Failure } from '../../model/failure.ts';
 import type { Drill } from './drill.ts';
 import { drills as allDrills, drillNamed } from './drills.ts';
-import { readBudget } from '../judge/budgets.ts';
-import { clientGoDefaults } from '../probes/api-session.ts';
-import { type DrillPlan, type PlanOptions, planDrill, refusalReason, unhealthyRemedy } from '../run/plan-drill.ts';
-import { drillTools } from '../run/real-tools.ts';
-import type { ClusterStatus } from '../../health/cluster-status.ts';
-import { Failure } from '../../model/failure.ts';
-import { operator } from '../../cli/change-cluster.ts';
-import type { ClusterOptions } from '../../cli/cluster-options.ts';
-import { describeFailure } from '../../cli/print-error.ts';
-import { confirm } from '../../cli/prompt.ts';
-import { settledStatus, settledWithinSeconds } from '../../cli/settled-status.ts';
-import { type EventScreen, showEvents } from '../../cli/show-events.ts';
-import { type Session, withCluster } from '../../cli/with-cluster.ts';
-import { lockForDrill } from '../../cli/drill/drill-lock.ts';
-import { drillLoop, type LoopResult } from '../../cli/drill/drill-loop.ts';
-import { type OutcomeForms, writeOutcomes } from '../../cli/drill/drill-outcomes.ts';
-import { drillPlanText } from '../../cli/drill/drill-plan-text.ts';
-import { drillContext, drillEnvironment } from '../../cli/drill/drill-session.ts';
-import { type DrillOutcome, exitStatus, summaryRow, summaryText } from '../../cli/drill/drill-summary.ts';
 
 export type Wanted =
   | { readonly kind: 'named'; readonly names: readonly string[] }
@@ -47,4 +27,3 @@ function named(name: string): Drill {
     remedy: `${near.length === 0 ? '' : `${near.slice(0, 5).join(', ')}? `}trivet drill list shows all`,
   });
 }
-

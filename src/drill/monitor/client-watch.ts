@@ -1,27 +1,17 @@
 /** Watches clients during an upgrade or a reboot: their budgets, and the failure that ends the run. */
 
-import { type RunWatch } from '../../model/operation.ts';
 import { randomBytes } from 'node:crypto';
-import { join } from 'node:path';
-import { careExecutable } from '../../bundle/care-executable.ts';
-import { readBudget } from '../judge/budgets.ts';
-import { seconds } from '../judge/reason.ts';
-import type { Exceeded } from './live-budgets.ts';
-import { type Monitored, type MonitorOptions, startMonitor } from './monitor.ts';
-import { clientNode, type MonitorContext } from './monitor-places.ts';
-import { removeLeftovers } from '../run/namespace.ts';
-import { outside } from '../run/places.ts';
-import { drillTools } from '../run/real-tools.ts';
-import { stateDirectory } from '../../local/directories.ts';
 import { type Cluster, masters } from '../../model/cluster.ts';
 import { countsFailures } from '../../model/drill-budgets.ts';
 import { Failure } from '../../model/failure.ts';
 import type { FailureCode } from '../../model/failure-codes.ts';
-import type { Presentation, Watch } from '../../cli/change-cluster.ts';
-import { adminAccess } from '../../cli/drill/drill-session.ts';
-import { version as trivet } from '../../cli/version.ts';
-import type { Session } from '../../cli/with-cluster.ts';
-import type { UpgradeReport } from '../../cli/upgrade/upgrade-report.ts';
+import type { RunWatch } from '../../model/operation.ts';
+import { readBudget } from '../judge/budgets.ts';
+import { seconds } from '../judge/reason.ts';
+import { outside } from '../run/places.ts';
+import type { Exceeded } from './live-budgets.ts';
+import { type Monitored, type MonitorOptions, startMonitor } from './monitor.ts';
+import { clientNode, type MonitorContext } from './monitor-places.ts';
 
 export interface ClientOptions {
   readonly clients: boolean;
@@ -105,4 +95,3 @@ function budgetFailure(
     remedy: `check with trivet status that clients are served. Then run the same command to continue, add --budget ${budget}=${larger} to allow more, or go back: ${back}`,
   });
 }
-

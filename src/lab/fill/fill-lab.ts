@@ -27,6 +27,8 @@ export async function fillLab(lab: string, { emit, signal }: { readonly emit: Em
   progress('writing files of other programs, and starting applications', 15);
   const hostFiles = hostScript('lab/fill/host-files.sh');
   await Promise.all(nodes.map((host) => cluster.run(host, ['sh', '-c', hostFiles, 'host-files', 'write', host.role])));
+  const tag = ['ctr', '-n', 'k8s.io', 'images', 'tag', '--force', 'trivet.dev/hello:v1', 'example.com/by-hand:v1'];
+  for (const host of nodes) if (host.name === first) await cluster.run(host, tag);
   const review = JSON.stringify(hostScript('lab/fill/review.sh'));
   await apply(cluster, manifest('apps', { NODE: first, VOLUMES: String(withVolume.length), REVIEW: review }));
   // A pod is refused until the controllers have created this account.

@@ -5,12 +5,12 @@ import type { ClusterSpec } from '../../model/cluster.ts';
 import { Failure } from '../../model/failure.ts';
 import type { Scheme } from '../../model/scheme.ts';
 import { decodeText } from '../../model/text.ts';
-import { spareLocalAddresses } from './find-route.ts';
 import { schemeOf, schemeOfShortForm, schemes, shortFormsOf } from '../../schemes/schemes.ts';
 import { type EndpointSettings, withEndpoint } from '../../spec/edit-endpoint.ts';
 import { serviceSubnetOf } from '../../spec/scheme-options.ts';
 import { type FileChange, planFileChange } from '../local-files/edit-cluster-file.ts';
 import { joiningHosts } from '../members/joining-hosts.ts';
+import { spareLocalAddresses } from './find-route.ts';
 
 export interface MoveTarget {
   /** As for `trivet up --scheme`. */

@@ -1,10 +1,10 @@
 /** Watches during a move that the nodes can open connections to the API, and reports those that cannot. */
 
-import { type RunWatch } from '../../model/operation.ts';
 import { shellProgram } from '../../components/shell-program.ts';
 import type { Connect, Held } from '../../model/connection.ts';
 import { Failure, isUnreachable } from '../../model/failure.ts';
 import type { Host } from '../../model/host.ts';
+import type { RunWatch } from '../../model/operation.ts';
 
 export interface WatchInput {
   /** Those that have joined. */

@@ -1,25 +1,17 @@
 /** Finds the endpoint that a rollback returns to, and the cluster file that describes it. */
 
-import { clusterFileOf } from '../../cli/cluster-options.ts';
 import type { EndpointLayout } from '../../components/endpoint-move/endpoint-move.ts';
 import { endsOf, type MoveRecord, recordedMove } from '../../components/endpoint-move/move-record.ts';
 import { batchingFactReader } from '../../engine/fact-reader.ts';
-import { type ClusterSpec, isAdopted } from '../../model/cluster.ts';
+import type { ClusterSpec } from '../../model/cluster.ts';
 import { Failure } from '../../model/failure.ts';
-import type { MoveRequest } from './decide.ts';
+import { schemes } from '../../schemes/schemes.ts';
+import { serviceSubnetOf } from '../../spec/scheme-options.ts';
+import type { Site } from '../decision.ts';
+import type { FileChange } from '../local-files/edit-cluster-file.ts';
+import { balancerNames, firstValid, roleOf } from './endpoint-settings.ts';
 import { formerCluster } from './former-cluster.ts';
 import { layoutOf, sameLayout } from './plan-move.ts';
-import { schemeOf, schemes } from '../../schemes/schemes.ts';
-import { serviceSubnetOf } from '../../spec/scheme-options.ts';
-import type { RunOptions } from '../../cli/change-cluster.ts';
-import { readClusterSpec } from '../../cli/cluster-options.ts';
-import { withFileChange } from '../local-files/edit-cluster-file.ts';
-import { type Session, withCluster } from '../../cli/with-cluster.ts';
-import { balancerNames, firstValid, planEndpointChange, roleOf } from './endpoint-settings.ts';
-import { freeEndpointName } from '../../cli/endpoint/free-endpoint-name.ts';
-import { type MoveFlags, runMove } from '../../cli/endpoint/run-move.ts';
-import type { FileChange } from '../local-files/edit-cluster-file.ts';
-import type { Site } from '../decision.ts';
 
 interface WayBack {
   readonly target: EndpointLayout;

@@ -1,9 +1,9 @@
 import { chmodSync, mkdtempSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
-import { clusterFileOf } from '../../cli/cluster-options.ts';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { clusterFile } from '../../../test/fake-host/rehearsal.ts';
+import { clusterFileOf } from '../../cli/cluster-options.ts';
 import { withoutHosts } from '../../spec/edit-hosts.ts';
 import { planFileChange, withFileChange, writeFileChange } from './edit-cluster-file.ts';
 

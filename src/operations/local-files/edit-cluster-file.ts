@@ -7,7 +7,6 @@ import { replaceFile } from '../../local/replace-file.ts';
 import { Failure } from '../../model/failure.ts';
 import { parseClusterFile } from '../../spec/parse-cluster-file.ts';
 import { formatProblem } from '../../spec/problem.ts';
-import type { ClusterOptions } from '../../cli/cluster-options.ts';
 
 /** A change that is valid, but not written yet. */
 export interface FileChange {

@@ -30,20 +30,20 @@ export const decidePastRestore = guarded(
   async ({ cluster, emit }, request: PastRequest): Promise<Guarded<PastOutcome>> => {
     const { namespace, wanted, past, unread } = request;
     const only = wanted === undefined ? undefined : kindAndName(wanted);
-      const resource = only && findResource(past.resources, only.kind);
-      if (only && resource === undefined) throw unknownKind(only.kind);
-      const named = past.objects.find((one) => one.resource === resource && one.body.metadata.name === only?.name);
-      const own = past.objects.find((one) => !one.resource.namespaced);
-      if (own === undefined || own.body.metadata.deletionTimestamp || (only && named === undefined)) {
-        const what = only && own ? `${wanted} in ${namespace}` : `the namespace ${namespace}`;
-        throw new Failure('ARCHIVE', `at that time, ${what} did not exist, or was being deleted`, {
-          findings: unread,
-          remedy: `check the name, or find an earlier time: trivet past log ${quote(wanted ? [wanted, '-n', namespace] : [`namespace/${namespace}`])}`,
-        });
-      }
-      const present = await presentObjects(request, emit);
-      const whole = named === undefined || named === own;
-      const plan = planReturn(whole ? past.objects : [own, named, ...claimsOf(named, past.objects)], present, named);
+    const resource = only && findResource(past.resources, only.kind);
+    if (only && resource === undefined) throw unknownKind(only.kind);
+    const named = past.objects.find((one) => one.resource === resource && one.body.metadata.name === only?.name);
+    const own = past.objects.find((one) => !one.resource.namespaced);
+    if (own === undefined || own.body.metadata.deletionTimestamp || (only && named === undefined)) {
+      const what = only && own ? `${wanted} in ${namespace}` : `the namespace ${namespace}`;
+      throw new Failure('ARCHIVE', `at that time, ${what} did not exist, or was being deleted`, {
+        findings: unread,
+        remedy: `check the name, or find an earlier time: trivet past log ${quote(wanted ? [wanted, '-n', namespace] : [`namespace/${namespace}`])}`,
+      });
+    }
+    const present = await presentObjects(request, emit);
+    const whole = named === undefined || named === own;
+    const plan = planReturn(whole ? past.objects : [own, named, ...claimsOf(named, past.objects)], present, named);
     const outcome = { ...request, plan, present, unread: whole ? unread : [] };
     for (const message of outcome.unread) emit({ kind: 'warning', message });
     return { cluster, operation: undefined, outcome, exempt: everyCheck('it changes no host') };
@@ -57,15 +57,24 @@ export async function restorePast(
   { outcome: { client, namespace, plan, present, unread } }: Decision<PastOutcome>,
   seconds: number,
 ): Promise<{ readonly created: readonly string[]; readonly running: readonly string[] }> {
-  const failure = (message: string, findings: readonly string[], remedy: string) => new Failure('KUBERNETES', message, { findings, remedy });
+  const failure = (message: string, findings: readonly string[], remedy: string) =>
+    new Failure('KUBERNETES', message, { findings, remedy });
   const { created, warnings, failures } = await bringBack(client, plan, present, signal);
   for (const message of warnings) emit({ kind: 'warning', message });
   if (failures.length > 0 || (created.length > 0 && unread.length > 0)) {
     const remedy = 'fix that, and run the same command again; or bring back single objects by KIND/NAME';
-    throw failure(`${namespace} is incomplete: ${created.length} of ${plan.create.length} objects are back`, [...failures, ...unread], remedy);
+    throw failure(
+      `${namespace} is incomplete: ${created.length} of ${plan.create.length} objects are back`,
+      [...failures, ...unread],
+      remedy,
+    );
   }
   if (plan.strayed.length > 0)
-    throw failure(`${namespace} does not have its former data`, plan.strayed, 'do that, run the same command again, and scale the workload up');
+    throw failure(
+      `${namespace} does not have its former data`,
+      plan.strayed,
+      'do that, run the same command again, and scale the workload up',
+    );
   const waitsFor = (what: string) => emit({ kind: 'progress', task: 'workloads', message: `waiting at most ${seconds} s for ${what}` });
   const { running, unready, warnings: moved } = await awaitReturn(client, plan.awaited, { namespace, seconds, signal, waitsFor });
   for (const message of moved) emit({ kind: 'warning', message });
@@ -75,7 +84,10 @@ export async function restorePast(
 }
 
 /** Of the kinds that the namespace had, and all volumes. Throws KUBERNETES while the namespace is being deleted. */
-async function presentObjects({ client, namespace, past: { resources, objects: past } }: PastRequest, emit: Emit): Promise<readonly ApiObject[]> {
+async function presentObjects(
+  { client, namespace, past: { resources, objects: past } }: PastRequest,
+  emit: Emit,
+): Promise<readonly ApiObject[]> {
   const unreadable = ({ name, group }: Resource, why: string): void => {
     if (!why.includes('status 404')) throw new Failure('KUBERNETES', why, { remedy: 'trivet status' });
     emit({ kind: 'warning', message: `the cluster no longer has the kind ${name}.${group}: install its definition first` });

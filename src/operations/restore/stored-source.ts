@@ -1,17 +1,17 @@
 /** The storage as a source of a restore. */
 
-import { Failure } from '../../model/failure.ts';
-import { routineMs } from '../../archive/segment.ts';
 import { copyFile, mkdir, rename } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { fetchBackup, type OpenArchive, refuseEmpty } from '../../archive/open-archive.ts';
 import { rebuildBackup } from '../../archive/rebuild.ts';
+import { routineMs } from '../../archive/segment.ts';
 import type { SealedFile } from '../../archive/storage/sealed-files.ts';
 import { listSealed } from '../../archive/storage/sealed-files.ts';
 import { chainTo } from '../../archive/timeline.ts';
 import type { BackupManifest } from '../../components/backup/backup-manifest.ts';
 import { timeStamp } from '../../components/backup/backup-paths.ts';
 import { type LocalBackup, readBackup } from '../../components/backup/read-backup.ts';
+import { Failure } from '../../model/failure.ts';
 import type { Site } from '../decision.ts';
 import { localBackupDirectory } from './known-backups.ts';
 import type { Source } from './restore-request.ts';

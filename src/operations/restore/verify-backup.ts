@@ -1,9 +1,6 @@
 /** Rehearses the restore of a backup on a control-plane node. */
 
 import { existsSync } from 'node:fs';
-import { fetchBackup } from '../../archive/open-archive.ts';
-import { rebuildBackup } from '../../archive/rebuild.ts';
-import { chainTo, wholeBackups } from '../../archive/timeline.ts';
 import type { BackupManifest } from '../../components/backup/backup-manifest.ts';
 import { backupDirectory, backupSuffix, snapshotDirectory } from '../../components/backup/backup-paths.ts';
 import { backupArgv } from '../../components/backup/backup-program.ts';
@@ -14,15 +11,9 @@ import type { Connection } from '../../model/connection.ts';
 import { Failure } from '../../model/failure.ts';
 import type { Host } from '../../model/host.ts';
 import { refuseUserEtcd } from '../backup.ts';
+import type { Site } from '../decision.ts';
 import { chooseBackup, knownBackups, localBackupDirectory } from './known-backups.ts';
 import { fromControlPlane } from './reachable.ts';
-import { momentName } from './stored-source.ts';
-import { pastSpec, withPast } from '../../cli/past/past.ts';
-import { type OutputFormat, printResult } from '../../cli/print-result.ts';
-import { type Session, withCluster } from '../../cli/with-cluster.ts';
-import { withDecrypted } from '../../cli/backup/decrypted-copy.ts';
-import type { StorageFlags } from '../../cli/backup/with-storage.ts';
-import type { Site } from '../decision.ts';
 
 interface Verified {
   readonly manifest: BackupManifest;
@@ -33,28 +24,28 @@ interface Verified {
 
 /** `name`: of a backup, or the path of its file; undefined: the newest one. Throws BACKUP. */
 export async function verifyBackup(site: Site, name: string | undefined): Promise<Verified> {
-    refuseUserEtcd(site.cluster.etcd.name);
-    const [onHosts, traces] = await Promise.all([fromControlPlane(site, storedBackups), fromControlPlane(site, clusterTraces)]);
-    // The same choice as that of a restore: backups of an earlier cluster with this name may have higher revisions.
-    const authorities = new Set([...traces.values()].flatMap(({ caSha256 }) => caSha256 ?? []));
-    const start = performance.now();
-    const chosen =
-      name !== undefined && existsSync(name)
-        ? undefined
-        : chooseBackup(await knownBackups(onHosts, localBackupDirectory(site.cluster.name)), name, authorities);
-    const host = chosen?.hosts[0] ?? [...onHosts.keys()][0];
-    if (host === undefined) throw new Failure('BACKUP', 'there is no control-plane node to rehearse on', { remedy: 'trivet status' });
-    const path = chosen?.path ?? name;
-    const { manifest, keys } =
-      chosen !== undefined && chosen.hosts.length > 0
-        ? { manifest: chosen.manifest, keys: await rehearse(site, host, `${snapshotDirectory}/${chosen.name}${backupSuffix}`) }
-        : await rehearseLocal(site, host, path ?? '');
-    const seconds = Math.round((performance.now() - start) / 100) / 10;
-    if (keys !== manifest.keys) {
-      throw new Failure('BACKUP', `${manifest.name} has ${keys} objects, and ${manifest.keys} when it was made`, {
-        remedy: 'trivet backup now',
-      });
-    }
+  refuseUserEtcd(site.cluster.etcd.name);
+  const [onHosts, traces] = await Promise.all([fromControlPlane(site, storedBackups), fromControlPlane(site, clusterTraces)]);
+  // The same choice as that of a restore: backups of an earlier cluster with this name may have higher revisions.
+  const authorities = new Set([...traces.values()].flatMap(({ caSha256 }) => caSha256 ?? []));
+  const start = performance.now();
+  const chosen =
+    name !== undefined && existsSync(name)
+      ? undefined
+      : chooseBackup(await knownBackups(onHosts, localBackupDirectory(site.cluster.name)), name, authorities);
+  const host = chosen?.hosts[0] ?? [...onHosts.keys()][0];
+  if (host === undefined) throw new Failure('BACKUP', 'there is no control-plane node to rehearse on', { remedy: 'trivet status' });
+  const path = chosen?.path ?? name;
+  const { manifest, keys } =
+    chosen !== undefined && chosen.hosts.length > 0
+      ? { manifest: chosen.manifest, keys: await rehearse(site, host, `${snapshotDirectory}/${chosen.name}${backupSuffix}`) }
+      : await rehearseLocal(site, host, path ?? '');
+  const seconds = Math.round((performance.now() - start) / 100) / 10;
+  if (keys !== manifest.keys) {
+    throw new Failure('BACKUP', `${manifest.name} has ${keys} objects, and ${manifest.keys} when it was made`, {
+      remedy: 'trivet backup now',
+    });
+  }
   return { manifest, host, keys, seconds };
 }
 

@@ -1,7 +1,6 @@
 /** Checks that the add-ons go on with the new version. */
 
 import { findHelm } from '../../addons/helm.ts';
-import { listed } from '../../model/text.ts';
 import { bundledImages } from '../../addons/install/image-problems.ts';
 import { servedApis } from '../../addons/install/live-objects.ts';
 import { addonProblem } from '../../addons/named-addon.ts';
@@ -13,6 +12,7 @@ import type { Problem } from '../../model/check.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import type { ReadFact } from '../../model/fact.ts';
 import { messageOf } from '../../model/failure.ts';
+import { listed } from '../../model/text.ts';
 
 /** `goal`: the last bundle. Images that it lacks would be unpinned, and nodes that join later would not get them. */
 export async function addonProblems(cluster: Cluster, goal: Bundle | undefined, read: ReadFact): Promise<readonly Problem[]> {

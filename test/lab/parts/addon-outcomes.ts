@@ -6,7 +6,8 @@ import { expect, onTestFinished, test } from 'vitest';
 import { definition, job, object, outcomeLab, report } from './outcome-lab.ts';
 
 const text = (...objects: readonly object[]) => objects.map((one) => JSON.stringify(one)).join('\n---\n');
-const secret = (...keys: readonly string[]) => object('v1', 'Secret', 'users', { stringData: Object.fromEntries(keys.map((key) => [key, 'x'])) });
+const secret = (...keys: readonly string[]) =>
+  object('v1', 'Secret', 'users', { stringData: Object.fromEntries(keys.map((key) => [key, 'x'])) });
 
 export function addonOutcomes(name: string): void {
   const { file, set, run, kubectl, write, refusal, bundle } = outcomeLab(name);
@@ -24,7 +25,9 @@ export function addonOutcomes(name: string): void {
     expect(JSON.parse(await run('up', '-o', 'json')).destroys).toEqual([expect.stringContaining('bob in the Secret default/users')]);
     expect(await keys()).toEqual(['ann']);
     write('own.yaml', text(secret('ann'), definition('Queue'), object('example.org/v1', 'Queue', 'a')));
-    const operator = expect.poll(() => kubectl(report('queue a', 'False', 'no disk')), { timeout: 90_000, interval: 500 }).toContain('patched');
+    const operator = expect
+      .poll(() => kubectl(report('queue a', 'False', 'no disk')), { timeout: 90_000, interval: 500 })
+      .toContain('patched');
     expect((await Promise.all([refusal('up'), operator]))[0]).toContain('Queue a is not ready: no disk');
     await run('up', '--workload-timeout', '0');
   });

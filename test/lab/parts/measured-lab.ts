@@ -12,7 +12,12 @@ import { endLabAfterAll, keptLab } from './end-lab.ts';
 import { twoPatches } from './two-patches.ts';
 
 /** `settings`: keys below spec. Returns the figures, which are stored as `result` once they are complete. */
-export function measuredLab(name: string, schema: z.ZodObject, settings: Readonly<Record<string, unknown>> = {}, result = name): Record<string, unknown> {
+export function measuredLab(
+  name: string,
+  schema: z.ZodObject,
+  settings: Readonly<Record<string, unknown>> = {},
+  result = name,
+): Record<string, unknown> {
   const { file, set, run } = addonLab(name);
   const figures = {};
   beforeAll(async () => {

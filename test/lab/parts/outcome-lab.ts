@@ -20,7 +20,12 @@ export function outcomeLab(name: string) {
   };
 }
 
-export const object = (apiVersion: string, kind: string, name: string, rest: object = {}) => ({ apiVersion, kind, metadata: { name }, ...rest });
+export const object = (apiVersion: string, kind: string, name: string, rest: object = {}) => ({
+  apiVersion,
+  kind,
+  metadata: { name },
+  ...rest,
+});
 
 export const hello = { name: 'hello', image: 'trivet.dev/hello:v1' };
 
@@ -29,7 +34,10 @@ export function pods(app: string, spec: object = {}) {
   const preference = { matchExpressions: [{ key: 'kubernetes.io/hostname', operator: 'In', values: ['w1'] }] };
   const affinity = { nodeAffinity: { preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 100, preference }] } };
   const tolerations = [{ key: 'node-role.kubernetes.io/control-plane', operator: 'Exists' }];
-  return { selector: { matchLabels: { app } }, template: { metadata: { labels: { app } }, spec: { containers: [hello], affinity, tolerations, ...spec } } };
+  return {
+    selector: { matchLabels: { app } },
+    template: { metadata: { labels: { app } }, spec: { containers: [hello], affinity, tolerations, ...spec } },
+  };
 }
 
 /** With one attempt. The image has no shell, so it borrows its host's. */
@@ -48,7 +56,9 @@ export function definition(kind: string, fields: readonly string[] = []) {
   const plural = `${kind.toLowerCase()}s`;
   const spec = { type: 'object', properties: Object.fromEntries(fields.map((field) => [field, { type: 'string' }])) };
   const properties = { spec, status: { type: 'object', 'x-kubernetes-preserve-unknown-fields': true } };
-  const versions = [{ name: 'v1', served: true, storage: true, subresources: { status: {} }, schema: { openAPIV3Schema: { type: 'object', properties } } }];
+  const versions = [
+    { name: 'v1', served: true, storage: true, subresources: { status: {} }, schema: { openAPIV3Schema: { type: 'object', properties } } },
+  ];
   return object('apiextensions.k8s.io/v1', 'CustomResourceDefinition', `${plural}.example.org`, {
     spec: { group: 'example.org', scope: 'Namespaced', names: { kind, plural }, versions },
   });

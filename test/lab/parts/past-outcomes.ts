@@ -44,14 +44,19 @@ export function pastOutcomes(name: string, figures: Record<string, unknown>): vo
     const volume = (kind: string, id: string) =>
       object('v1', 'PersistentVolume', id, { spec: { ...disk(kind), capacity: { storage: '1Mi' }, hostPath: { path: `/run/${id}` } } });
     const containers = [{ ...hello, volumeMounts: [{ name: 'data', mountPath: '/data' }] }];
-    const service = (id: string) => object('v1', 'Service', id, { spec: { type: 'LoadBalancer', selector: { app: 'db' }, ports: [{ port: 8080 }] } });
+    const service = (id: string) =>
+      object('v1', 'Service', id, { spec: { type: 'LoadBalancer', selector: { app: 'db' }, ports: [{ port: 8080 }] } });
     const volumes = ['data', 'scratch'].flatMap((kind) => [1, 2].map((index) => volume(kind, `${namespace}-${kind}-${index}`)));
     // The first Service takes the address that MetalLB would choose later.
     await given(object('v1', 'Namespace', namespace), definition('Database'), service('first'), ...volumes);
     await kubectl("wait service first '--for=jsonpath={.status.loadBalancer.ingress}'");
     const own = [
-      object('apps/v1', 'StatefulSet', 'db', { spec: { ...pods('db', { containers }), volumeClaimTemplates: [{ metadata: { name: 'data' }, spec: claim('data') }] } }),
-      object('v1', 'Pod', 'scratch', { spec: { containers, volumes: [{ name: 'data', ephemeral: { volumeClaimTemplate: { spec: claim('scratch') } } }] } }),
+      object('apps/v1', 'StatefulSet', 'db', {
+        spec: { ...pods('db', { containers }), volumeClaimTemplates: [{ metadata: { name: 'data' }, spec: claim('data') }] },
+      }),
+      object('v1', 'Pod', 'scratch', {
+        spec: { containers, volumes: [{ name: 'data', ephemeral: { volumeClaimTemplate: { spec: claim('scratch') } } }] },
+      }),
       object('example.org/v1', 'Database', 'db'),
       service('db'),
     ];
@@ -65,7 +70,9 @@ export function pastOutcomes(name: string, figures: Record<string, unknown>): vo
     await kubectl(`delete service/first namespace/${namespace} --wait=false`);
     await until('the namespace is empty', 90, async () => (await inside('get all,pvc,cm,sa,databases -o name')) === '');
     // The API that is down keeps every namespace from ending.
-    await kubectl(`replace --raw /api/v1/namespaces/${namespace}/finalize -f - << END || true\n${JSON.stringify(object('v1', 'Namespace', namespace))}\nEND`);
+    await kubectl(
+      `replace --raw /api/v1/namespaces/${namespace}/finalize -f - << END || true\n${JSON.stringify(object('v1', 'Namespace', namespace))}\nEND`,
+    );
     expect(await refusal(...restore, '--workload-timeout', '3')).toContain('database.example.org/db: its controller has not reported');
     await inside(report('database db', 'True'));
     const { running } = JSON.parse(await run(...restore, '-o', 'json'));
@@ -77,7 +84,8 @@ export function pastOutcomes(name: string, figures: Record<string, unknown>): vo
     await inside('delete pvc data-db-0');
     await inside('scale statefulset db --replicas=1');
     await inside('rollout status statefulset/db --timeout=90s');
-    const [, commands] = /has the volume \S+ now, and its former data are in the volume .* then: (.*)/.exec(await refusal(...restore)) ?? [];
+    const [, commands] =
+      /has the volume \S+ now, and its former data are in the volume .* then: (.*)/.exec(await refusal(...restore)) ?? [];
     await inside('scale statefulset db --replicas=0');
     await follow(commands);
     await run(...restore);

@@ -16,9 +16,10 @@ export function workloadOutcomes(name: string, figures: Record<string, unknown>)
   const onAll = (script: string) => Promise.all(hosts.map((host) => outputOf(name, host, script)));
 
   test('a reboot waits for a Job and for dpkg, and stops at a workload that does not return, but not at one that was broken', async () => {
-    const image = `example.org/only:${Date.now()}`;
+    const image = 'example.com/by-hand:v1';
     const tag = `ctr -n k8s.io images tag --force ${hello.image} ${image}`;
-    await outputOf(name, 'w1', tag);
+    await onAll(`ctr -n k8s.io images rm ${image}`);
+    await fill(name);
     await given(deployment('lonely', image), deployment('broken', 'example.org/none:1'));
     await kubectl('rollout status deployment/lonely --timeout=60s');
     await given(job('once', '/usr/bin/sleep 25'));
@@ -87,8 +88,13 @@ rm -f /opt/user.log; systemctl enable --now asking`);
     }, 300_000);
     set('hosts.3.taints', [{ key: 'example.org/away', effect: 'NoExecute' }]);
     await harmingNothing(name, async () =>
-      expect(await trivet(['up', '-y', '-f', file])).toMatchObject({ code: 0, stderr: expect.stringContaining('debug-w1 (nothing starts it again)') }),
+      expect(await trivet(['up', '-y', '-f', file])).toMatchObject({
+        code: 0,
+        stderr: expect.stringContaining('debug-w1 (nothing starts it again)'),
+      }),
     );
-    expect(await kubectl("get node w1 -o 'jsonpath={.spec.unschedulable}{..taints[?(@.effect==\"NoExecute\")].key}'")).toBe('example.org/away');
+    expect(await kubectl('get node w1 -o \'jsonpath={.spec.unschedulable}{..taints[?(@.effect=="NoExecute")].key}\'')).toBe(
+      'example.org/away',
+    );
   });
 }

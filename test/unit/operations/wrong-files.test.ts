@@ -191,7 +191,10 @@ test('up names the pods that a new taint would delete, and evicts them before', 
     return decision;
   };
   expect([await verdict(up, tainted('NoExecute')), await verdict(up, tainted('NoSchedule'))]).toEqual(['runs', 'runs']);
-  expect(seen).toEqual([expect.stringMatching(/shop\/app-.*drain-tainted.*finish.*uncordon-tainted/), expect.not.stringContaining('tainted')]);
+  expect(seen).toEqual([
+    expect.stringMatching(/shop\/app-.*drain-tainted.*finish.*uncordon-tainted/),
+    expect.not.stringContaining('tainted'),
+  ]);
 });
 
 test('the table has every decision', async () => {
