@@ -17,7 +17,7 @@ const leavesNothing: readonly (readonly [pattern: RegExp, why: string])[] = [
   [/^endpoint\/balancer-servers$/, 'changes a running load balancer'],
   [/^(etcd-access\/note|fencing\/joined)$/, 'a marker in /var/lib/trivet'],
   [/^join-(masters|workers)\//, 'the first step of a join undoes all of it'],
-  [/^(addons|finish|publish-settings|pod-network\/apply)\b/, 'changes objects in the cluster, which are deleted with it'],
+  [/^(addons|finish|list-limit|publish-settings|pod-network\/apply)\b/, 'changes objects in the cluster, which are deleted with it'],
 ];
 
 test.each(['vip-haproxy', 'etcd-machines', 'etcd-own', 'external-pair-lvs', 'local-care', 'user-cni'])('examples/%s.yaml', async (name) => {

@@ -10,9 +10,9 @@ export function admissionAnswers(cluster: FakeCluster): Answer {
     const [first = ''] = args;
     if (name === 'kept-labels') return keptLabels(cluster, first, /^node=(.*)$/m.exec(script)?.[1] ?? '', stdin);
     if (name === 'list-limit') {
-      if (first === 'set') cluster.applied.add(name);
-      if (first === 'unset') cluster.applied.delete(name);
-      return { code: cluster.applied.has(name) === first.endsWith('unset') ? 1 : 0 };
+      if (first === 'set') cluster.objects.set('flowschemas', []);
+      if (first === 'unset') cluster.objects.delete('flowschemas');
+      return { code: cluster.objects.has('flowschemas') === first.endsWith('unset') ? 1 : 0 };
     }
     if (name !== 'api-list') return undefined;
     const [, only] = /metadata\.name%3D(.*)/.exec(first) ?? [];

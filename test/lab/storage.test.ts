@@ -104,7 +104,8 @@ async function bucket(denied: RegExp) {
   const server = createServer(async (request, response) => {
     const { pathname, searchParams } = new URL(request.url ?? '', 'http://bucket');
     const [path, body] = [pathname.slice('/backups/'.length), await buffer(request)];
-    if (denied.test(`${request.method} ${request.url}`))
+    // As with Object Lock, an upload needs its checksum.
+    if (denied.test(`${request.method} ${request.url}`) || (request.method === 'PUT' && !request.headers['content-md5']))
       return void response.writeHead(403).end('<Error><Code>AccessDenied</Code></Error>');
     if (request.method === 'PUT') files.set(path, body);
     if (request.method === 'DELETE') files.delete(path);

@@ -5,11 +5,13 @@
 # A DaemonSet cannot have pods on nodes that are off, and they hold back its update.
 check_workloads() {
   [ -s awaited ] || return 0
+  [ -n "${off:-}" ] ||
+    off=$(admin_kubectl get nodes -l kubernetes.io/os -o 'jsonpath={.items[*].status.conditions[?(@.type=="Ready")].status}' | tr ' ' '\n' | grep -c Unknown)
   columns=K:.kind,S:.metadata.namespace,N:.metadata.name,G:.metadata.generation,W:.spec.replicas,T:.spec.updateStrategy.type
   for field in observedGeneration updatedReplicas availableReplicas replicas desiredNumberScheduled updatedNumberScheduled numberAvailable \
     phase 'conditions[?(@.status=="True")].type'; do columns="$columns,C:.status.$field"; done
   admin_kubectl get -f awaited --ignore-not-found --no-headers -o "custom-columns=$columns,P:.spec.updateStrategy.rollingUpdate.partition" > states || return 1
-  awk -v off="${off:?}" '
+  awk -v off="$off" '
     { wanted = 1; ready = 0; current = 1; by_hand = $6 == "OnDelete" || $16 + 0 > 0 }
     $1 == "Deployment" || $1 == "StatefulSet" { wanted = $5; ready = $9; current = $4 == $7 && (by_hand || $8 + 0 >= $10 + 0) }
     $1 == "DaemonSet" { wanted = $11 + 0 > off ? $11 - off : $11 + 0 > 0; ready = $13; current = $4 == $7 && (by_hand || off > 0 || $12 + 0 >= wanted) }
@@ -32,7 +34,7 @@ check_jobs() {
       Job*) echo "Job $place $job has not ended" ;;
       *) echo "Job $place $job is gone, and nothing shows that it has succeeded" ;;
     esac
-  done < jobs
+  done < ./jobs
 }
 
 # Many kinds never have a condition. So operators get only a few seconds to write the first one, once all else is ready.

@@ -31,7 +31,7 @@ install_chart() {
   quiet_helm "$@" && quiet_helm get manifest "$name" || return 1
   # The name of a Job often has the release's revision.
   admin_kubectl label --local --overwrite -f output a=b -o 'jsonpath={.apiVersion} {.kind} {.metadata.name} {.metadata.namespace}{"\n"}' 2> /dev/null |
-    awk -v place="$namespace" '$1 == "batch/v1" && $2 == "Job" { print (NF > 3 ? $4 : place), $3 }' > jobs
+    awk -v place="$namespace" '$1 == "batch/v1" && $2 == "Job" { print (NF > 3 ? $4 : place), $3 }' > ./jobs
 }
 
 # The notes of a chart and the patch of a Secret may have passwords.
@@ -55,7 +55,6 @@ explain() {
 [ $# = 0 ] || : > custom
 apply pending 30 && revoke || exit 1
 [ ! -s repeated ] || admin_kubectl delete -f repeated --ignore-not-found --request-timeout=0 --timeout=60s > /dev/null || exit 1
-off=$(admin_kubectl get nodes -l kubernetes.io/os -o 'jsonpath={.items[*].status.conditions[?(@.type=="Ready")].status}' | tr ' ' '\n' | grep -c Unknown)
 if apply first 30 && apply second "$seconds" && install_chart && retry "$seconds" 1.5 has_result && [ ! -s unready ]; then
   apply ready 30
   exit

@@ -41,7 +41,8 @@ export function withRclone<T>(program: string, access: StorageAccess, work: (sto
     const env = Object.fromEntries(
       Object.entries(process.env).map(([name, value]) => [name, /^(RCLONE|AWS)_/.test(name) ? undefined : value]),
     );
-    const argv = [program, 'serve', 'restic', '--stdio', '--cache-objects=false', ...flags, `storage:${path}`];
+    // Only a list finds the former version of a file.
+    const argv = [program, 'serve', 'restic', '--stdio', `--cache-objects=${'version_at' in access.settings}`, ...flags, `storage:${path}`];
     // One real socket for both directions: over two pipes, Node's HTTP/2 hangs or crashes when rclone ends early.
     const child = spawn('sh', ['-c', 'exec "$0" "$@" <&3 >&3', ...argv], { env, stdio: ['ignore', 'ignore', 'pipe', 'pipe'] });
     let log = '';

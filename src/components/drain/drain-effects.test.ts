@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { fakePod, listAnswer, resourceOf } from '../../../test/fake-host/drain-answers.ts';
 import { bind, clusterFile, specOf } from '../../../test/fake-host/rehearsal.ts';
+import type { Problem } from '../../model/check.ts';
 import { type LeavingHost, workers } from '../../model/cluster.ts';
 import type { ReadFact } from '../../model/fact.ts';
 import { removalEffects, turnEffects } from './drain-effects.ts';
@@ -47,8 +48,10 @@ const leaving = (more: Partial<LeavingHost>) =>
     .map((host): LeavingHost => ({ host, state: 'serving', drainSeconds: 300, ...more }));
 const removal = (objects: Objects, more: Partial<LeavingHost> = {}) => removalEffects(cluster, leaving(more), reading(objects));
 const upgrade = (objects: Objects, seconds = 300) => turnEffects(cluster, () => true, seconds, reading(objects));
+/** The warnings about interruptions have a test of their own. */
+const others = (problems: readonly Problem[]) => problems.filter(({ check }) => check !== 'drain-workloads');
 const found = async (objects: Objects, effects: (objects: Objects) => ReturnType<typeof upgrade> = removal) =>
-  (await effects(objects)).problems.map(({ severity, message, remedy }) => `${severity}: ${message}; ${remedy}`);
+  others((await effects(objects)).problems).map(({ severity, message, remedy }) => `${severity}: ${message}; ${remedy}`);
 const one = (pattern: RegExp) => [expect.stringMatching(pattern)];
 
 describe('what is destroyed', () => {
@@ -75,7 +78,7 @@ describe('what is destroyed', () => {
   ];
 
   test('removalEffects names bare pods, emptyDir data and local volumes, also of a node that is dead or deleted', async () => {
-    expect(await removal(objects)).toEqual({ destroys: lines, problems: [] });
+    expect(await removal(objects)).toEqual({ destroys: lines, problems: [expect.objectContaining({ check: 'drain-workloads' })] });
     for (const nodes of [
       [m1, node('w1', {}, 'Unknown'), node('w2')],
       [m1, node('w2')],
@@ -206,10 +209,12 @@ describe('what blocks a drain', () => {
       severity: 'error',
       message: expect.stringMatching(/successor of the pod shop\/web-1: the webhook policy.example.org/),
     };
-    expect((await removalEffects(cluster, leaving({}), down)).problems).toMatchObject([refusal]);
+    expect(others((await removalEffects(cluster, leaving({}), down)).problems)).toMatchObject([refusal]);
     await expect(removalEffects(cluster, leaving({}), answering('timeout', '504'))).rejects.toMatchObject({ code: 'KUBERNETES_BUSY' });
-    expect((await turnEffects(cluster, () => true, 300, down)).problems).toMatchObject([refusal]);
-    expect((await removalEffects(cluster, leaving({}), answering('admission webhook "a" denied the request'))).problems).toEqual([]);
+    expect(others((await turnEffects(cluster, () => true, 300, down)).problems)).toMatchObject([refusal]);
+    expect(others((await removalEffects(cluster, leaving({}), answering('admission webhook "a" denied the request'))).problems)).toEqual(
+      [],
+    );
   });
 
   test('a budget that never allows an eviction names the replicas that help, if any do', async () => {
@@ -247,5 +252,13 @@ test('milli reads the quantities of Kubernetes', () => {
     2 ** 30 * 1000,
     1,
     0,
+  ]);
+});
+
+test('single replicas are named, and pods that no other node can run', async () => {
+  const pods = [fakePod('web-1', 'w1', { spec: { nodeSelector: { [hostname]: 'w1' } } }), fakePod('web-2', 'w2'), fakePod('db-0', 'w1')];
+  expect((await removal({ pods })).problems.map(({ message }) => message)).toEqual([
+    'the pod shop/web-1 stays down: it selects no other node',
+    'down until the only replica has started again: ReplicaSet shop/db',
   ]);
 });

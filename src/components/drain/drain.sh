@@ -57,7 +57,7 @@ shift
 case $verb in
   cordon) cordon ;;
   cordoned) is_cordoned ;;
-  note) api annotate --overwrite node "$node" "trivet.dev/workloads$([ -n "$1" ] && printf =%s "$1" || printf -- -)" ;;
+  note) value=${1:+=$1} && api annotate --overwrite node "$node" "trivet.dev/workloads${value:--}" ;;
   noted) note=$(api get node "$node" -o 'jsonpath={.metadata.annotations.trivet\.dev/workloads}') && [ "$note" = "$1" ] ;;
   evict | evicted)
     [ "$verb" = evicted ] || cordon || exit 1

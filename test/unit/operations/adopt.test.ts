@@ -126,7 +126,14 @@ describe('remove', () => {
     const { fake, leave } = adoption({ controlPlaneEndpoint: '192.0.2.11:6443', networking });
     const { error, steps } = await leave('w2');
     expect(error).toBeUndefined();
-    expect(steps('changed')).toEqual(['m1 cordon/w2', 'm1 drain/w2', 'w2 kubeadm-reset/reset', 'm1 delete-nodes/w2']);
+    expect(steps('changed')).toEqual([
+      'm1 cordon/w2/workloads',
+      'm1 cordon/w2',
+      'm1 drain/w2',
+      'm1 await-workloads/w2/workloads',
+      'w2 kubeadm-reset/reset',
+      'm1 delete-nodes/w2',
+    ]);
     expect([...fake.nodes.keys()]).toEqual(['m1', 'w1']);
     expect(fake.machines.get('w2')?.packages.has('containerd')).toBe(true);
   });

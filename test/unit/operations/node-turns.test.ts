@@ -182,7 +182,7 @@ test('drainsOf refuses a new upgrade for a budget; one that has begun goes on, e
   expect(await drains(false, 'v1.34.4')).toEqual([]);
   expect([await drains(true), site.warnings]).toEqual([
     ['the emptyDir data of the pod shop/db-0 on w2: cache'],
-    [expect.stringContaining('shop/db')],
+    ['only replica', 'budget shop/db', 'only replica'].map((text) => expect.stringContaining(text)),
   ]);
   powerOff('m1');
   expect(await drains(true)).toEqual([expect.stringContaining('still to be evicted')]);

@@ -398,7 +398,7 @@ describe('withBackup', () => {
       'directories',
       'backup,packages,binaries',
       'cordon,runtime,kernel-state',
-      'drain,detach-volumes',
+      'drain,detach-volumes,await-workloads',
       'accepts-writes,keep-labels',
       'release-vip,clear-leftovers',
       'leave-etcd,images',

@@ -5,6 +5,7 @@ import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { apiObject } from '../../../src/archive/past/resources.ts';
 import { storedBackups } from '../../../src/components/backup/stored-backups.ts';
 import { clusterFilePath } from '../../../src/components/cluster-file/cluster-file.ts';
 import { moveRecordPath } from '../../../src/components/host/endpoint-as-built.ts';
@@ -23,6 +24,7 @@ import { decideMaintenance, decideReboot, decideReturn } from '../../../src/oper
 import { decideStart, decideStop } from '../../../src/operations/maintenance/decide-power.ts';
 import { decideRemove } from '../../../src/operations/members/decide-remove.ts';
 import { decideReplace } from '../../../src/operations/members/decide-replace.ts';
+import { decidePastRestore } from '../../../src/operations/past/decide.ts';
 import { decideReset } from '../../../src/operations/reset/decide.ts';
 import { decideDeleteOldData, decideRestore } from '../../../src/operations/restore/decide.ts';
 import { decideUp } from '../../../src/operations/up/decide.ts';
@@ -92,6 +94,11 @@ const commands: Record<string, (site: Site) => Promise<unknown>> = {
   start: (site) => decideStart(site, { ...leave, without: [] }),
   'etcd defrag': (site) => decideDefrag(site, undefined),
   reset: (site) => decideReset(site, { deleteBackups: false }),
+  'past restore': (site) => {
+    const resource = { name: 'namespaces', kind: 'Namespace', namespaced: false, apiVersion: 'v1', group: '', verbs: [], shortNames: [] };
+    const past = { resources: [resource], objects: [apiObject(resource, { metadata: { name: 'shop' } })] };
+    return decidePastRestore(site, { client: Object({ list: async () => [] }), namespace: 'shop', wanted: undefined, past, unread: [] });
+  },
 };
 
 const files = {
