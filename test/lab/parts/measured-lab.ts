@@ -1,5 +1,7 @@
 /** A cluster of three control-plane nodes and a worker for a file of the matrix that stores figures for bench/. */
 
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { afterAll, beforeAll } from 'vitest';
 import type { z } from 'zod';
 import { saveResult } from '../../../bench/parts/results.ts';
@@ -20,6 +22,8 @@ export function measuredLab(
 ): Record<string, unknown> {
   const { file, set, run } = addonLab(name);
   const figures = {};
+  // For the tests that are repeated on a kept lab.
+  const kept = join(dirname(file), 'figures.json');
   beforeAll(async () => {
     if ((await keptLab(name)) !== undefined) return;
     await labDown(name, { emit });
@@ -30,7 +34,9 @@ export function measuredLab(
   endLabAfterAll(name, file);
   afterAll(async () => {
     console.log(JSON.stringify(figures));
-    const { data } = schema.safeParse({ ...figures, on: await surroundings() });
+    const all = { ...(existsSync(kept) && JSON.parse(readFileSync(kept, 'utf8'))), ...figures };
+    if (existsSync(file)) writeFileSync(kept, JSON.stringify(all));
+    const { data } = schema.safeParse({ ...all, on: await surroundings() });
     if (data !== undefined) await saveResult(result, data);
   });
   return figures;
