@@ -99,7 +99,7 @@ describe.for<Variant & { name: string }>([
     outputOf(
       name,
       'm1',
-      'cd /sys/fs/cgroup/cpu && cat system.slice/cpu.shares kubepods.slice/*/*/cpu.shares | sort -n | tail -n 4 | xargs',
+      'cd /sys/fs/cgroup/cpu && cat system.slice/cpu.shares kubepods.slice/*burstable*/*/cpu.shares | sort -n | tail -n 4 | xargs',
     );
   const first = /^131072 262144 262144 262144$/;
 

@@ -9,9 +9,9 @@ set -u
 : "${node:?}" "${logs:?of pods}" "${services:?}" "${control_plane?yes or empty}" "${state:?directory on a tmpfs}"
 cgroups=${cgroups:-/sys/fs/cgroup}
 if [ -e "$cgroups/cgroup.controllers" ]; then
-  cpu=$cgroups file=cpu.weight threads=cgroup.threads usual=100 core=39 most=10000
+  cpu=$cgroups file=cpu.weight threads=cgroup.threads usual=100 core=39 most=10000 second=1000000
 else
-  cpu=$cgroups/cpu file=cpu.shares threads=tasks usual=1024 core=1024 most=262144
+  cpu=$cgroups/cpu file=cpu.shares threads=tasks usual=1024 core=1024 most=262144 second=1000000000
 fi
 
 # look GROUP: sets $weight, $given to the weight that it has from the kubelet or systemd, and $ours to the last one of this program.
@@ -124,8 +124,28 @@ keep_pages() {
   fi
 }
 
+# kube-proxy requests nothing, and while it waits, Services lead to pods that have ended. It comes first in its class. That weighs as much as
+# a core, except for a minute after the others in it have taken a second of CPU time in five.
+serve_proxy() {
+  for log in "$logs"/kube-system_kube-proxy-*; do
+    uid=${log##*_}
+    for group in "$pods"/*besteffort*/*pod"${uid%%-*}"*; do
+      [ -d "$group" ] || continue
+      keep "$group" $most
+      usage "$group"
+      others=$((-used))
+      usage "${group%/*}"
+      others=$((others + used))
+      barred=$((others - ${had_others:-$others} > second ? 12 : ${barred:-0} - 1)) had_others=$others
+      if look "${group%/*}"; then weigh "${group%/*}" $((barred > 0 ? 0 : core)); fi
+      return
+    done
+  done
+}
+
 # What changes rarely.
 slow_round() {
+  serve_proxy
   keep_pages yes
   for service in $services; do keep "$cpu/system.slice/$service.service" $((usual * 10)); done
   find_etcd

@@ -86,6 +86,22 @@ describe.for([
     expect(weights()).toEqual(given);
   });
 
+  test('kube-proxy comes first in its class, whose other pods cannot use that weight for long', () => {
+    node();
+    const idle = burstable.replace('burstable', 'besteffort');
+    const files = [idle, podOf(uids.user).replaceAll('burstable', 'besteffort')].map((group) => join(root, cpu, group, file));
+    const used = usagePath('burstable').replace('burstable', 'besteffort');
+    const read = () => files.map((at) => Number(readFileSync(at, 'utf8')));
+    for (const at of [...files, used]) write(at, '2');
+    mkdirSync(join(root, 'logs', `kube-system_kube-proxy-abcde_${uids.user}`));
+    run('watch', { seconds: 7 });
+    expect(read()).toEqual([version === 2 ? 39 : 1024, most]);
+    run('watch', { seconds: 7, meanwhile: `echo ${version === 2 ? 'usage_usec $((now * 300000))' : '$((now * 300000000))'} > ${used}` });
+    expect(read()).toEqual([2, most]);
+    run('restore');
+    expect(read()).toEqual([2, 2]);
+  });
+
   test('the class outweighs Guaranteed pods while the control plane is its main user, also after the kubelet has written its weight', () => {
     node();
     run('watch', { seconds: 8, etcd: 100, user: 50, meanwhile: `echo ${usual + 1} > ${path('burstable')}` });
