@@ -45,7 +45,7 @@ export async function trivet(args: readonly string[], options: TrivetOptions = {
   return new Promise((resolve, reject) => {
     child.once('error', reject);
     child.once('close', (code, signal) => {
-      printedByTrivet.push(output.stderr);
+      printedByTrivet.push(output.stderr + (/"destroys": ?\[.*/s.exec(output.stdout)?.[0] ?? ''));
       resolve({ code: code ?? (signal === 'SIGKILL' ? 137 : 143), ...output });
     });
   });

@@ -80,7 +80,6 @@ test('remove names a volume that Kubernetes deletes with its node', async () => 
 
 describe('workloads', () => workloadOutcomes(name, figures));
 describe('add-ons', () => addonOutcomes(name));
-describe('the past', () => pastOutcomes(name, figures));
 
 test('restore finishes although the backup has a dead webhook for Leases', async () => {
   const rules = [{ apiGroups: ['coordination.k8s.io'], apiVersions: ['v1'], operations: ['DELETE'], resources: ['leases'] }];
@@ -95,3 +94,6 @@ test('restore finishes although the backup has a dead webhook for Leases', async
   expect(await run('restore', backup, '--discard-changes', '--without-storage')).toContain('restored from');
   await healthyStatus(file);
 });
+
+// Last: a restore asks again if the recorder makes a backup while it decides.
+describe('the past', () => pastOutcomes(name, figures));

@@ -11,34 +11,37 @@ export type DeletedWith = (live: KubeObject) => readonly KubeObject[];
 
 /** Climbs from the data to their owners: that takes a request for each generation, whereas dependents can be of any kind. Throws KUBERNETES. */
 export async function readDeletedWith(input: AddonInput): Promise<DeletedWith> {
-  const known = new Map<unknown, KubeObject>();
+  const known = new Set<unknown>();
+  const [byOwner, byNamespace, byKind] = [index(), index(), index()];
   for (let found = await dataHolders(input); found.length > 0; ) {
-    for (const object of found) known.set(object.metadata.uid, object);
-    // The claim of a pod is ephemeral.
-    const owners = found.flatMap(ownersOf).filter(({ kind, metadata }) => kind !== 'Pod' && !known.has(metadata.uid));
-    const distinct = new Map(owners.map((owner) => [owner.metadata.uid, owner]));
-    found = (await liveObjects(input, [...distinct.values()])).filter(({ metadata }) => distinct.has(metadata.uid));
+    for (const { metadata } of found) known.add(metadata.uid);
+    const unknown = new Map<unknown, KubeObject>();
+    for (const object of found) {
+      byNamespace.add(object.metadata.namespace, object);
+      byKind.add(object.kind, object);
+      for (const owner of ownersOf(object)) {
+        byOwner.add(owner.metadata.uid, object);
+        // The claim of a pod is ephemeral.
+        if (owner.kind !== 'Pod' && !known.has(owner.metadata.uid)) unknown.set(owner.metadata.uid, owner);
+      }
+    }
+    found = (await liveObjects(input, [...unknown.values()])).filter(({ metadata }) => unknown.has(metadata.uid));
   }
-  const links = [...known.values()].flatMap((object) => needs(object).map((key) => ({ key, object })));
-  const dependents = Map.groupBy(links, ({ key }) => key);
+  const contents = (object: KubeObject): readonly KubeObject[] => {
+    if (!isDefinition(object)) return object.kind === 'Namespace' ? byNamespace.get(object.metadata.name) : [];
+    const { group, names } = fieldsOf(object.spec);
+    return byKind.get(fieldsOf(names).kind).filter((one) => groupOf(one) === group);
+  };
   return (live) => {
-    const reached = new Map([[live.metadata.uid, live]]);
-    for (const one of reached.values())
-      for (const { object } of provides(one).flatMap((key) => dependents.get(key) ?? [])) reached.set(object.metadata.uid, object);
-    return [...reached.values()].slice(1);
+    const reached = new Set([live]);
+    for (const one of reached) for (const object of byOwner.get(one.metadata.uid).concat(contents(one))) reached.add(object);
+    return [...reached].filter(({ metadata }) => metadata.uid !== live.metadata.uid);
   };
 }
 
-function needs(object: KubeObject): readonly unknown[] {
-  const owners = ownersOf(object).map(({ metadata }) => metadata.uid);
-  return [...owners, `namespace ${object.metadata.namespace ?? ''}`, `kind ${groupOf(object)}/${object.kind}`];
-}
-
-function provides(object: KubeObject): readonly unknown[] {
-  const { uid, name } = object.metadata;
-  const { group, names } = fieldsOf(object.spec);
-  if (isDefinition(object)) return [uid, `kind ${group}/${fieldsOf(names).kind}`];
-  return object.kind === 'Namespace' ? [uid, `namespace ${name}`] : [uid];
+function index(): { readonly add: (key: unknown, object: KubeObject) => void; readonly get: (key: unknown) => readonly KubeObject[] } {
+  const lists = new Map<unknown, KubeObject[]>();
+  return { add: (key, object) => void (lists.get(key)?.push(object) ?? lists.set(key, [object])), get: (key) => lists.get(key) ?? [] };
 }
 
 function ownersOf({ metadata: { ownerReferences, namespace } }: KubeObject): readonly KubeObject[] {
@@ -58,7 +61,7 @@ async function dataHolders(input: AddonInput): Promise<readonly KubeObject[]> {
   if (code !== 0) throw new Failure('KUBERNETES', `namespaces and volumes cannot be listed: ${stderr.trim()}`, { remedy: 'trivet status' });
   return (stdout.match(/[^\n]+/g) ?? []).map((line) => {
     const [apiVersion = '', kind = '', namespace, name = '', uid, group, defined, owners] = line.split('\t');
-    const metadata = { name, namespace, uid, ownerReferences: JSON.parse(owners || '[]') };
-    return { apiVersion, kind, metadata, spec: { group, names: { kind: defined } } };
+    const metadata = { name, namespace, uid, ownerReferences: owners && JSON.parse(owners) };
+    return { apiVersion, kind, metadata, spec: group && { group, names: { kind: defined } } };
   });
 }

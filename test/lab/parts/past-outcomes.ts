@@ -4,6 +4,7 @@ import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { expect, test } from 'vitest';
+import { etcdctl } from '../../../bench/parts/cluster-state.ts';
 import { outputOf, trivetOk, until } from '../on-lab.ts';
 import { metallb } from './load-balancer.ts';
 import { definition, hello, object, outcomeLab, pods, report } from './outcome-lab.ts';
@@ -92,5 +93,24 @@ export function pastOutcomes(name: string, figures: Record<string, unknown>): vo
     await inside('scale statefulset db --replicas=1');
     await inside('rollout status statefulset/db --timeout=90s');
     expect(await state()).toBe(before);
+  });
+
+  test('the recorder catches up with 200 MB of changes within the memory of its unit', async () => {
+    const onMasters = (script: string) => Promise.all(['m1', 'm2', 'm3'].map((host) => outputOf(name, host, script)));
+    const periods = async () => JSON.parse(await trivetOk('backup', 'list', '-f', file, '-o', 'json')).archive.length;
+    await archivedNow(file);
+    const before = await periods();
+    await onMasters('systemctl stop trivet-recorder');
+    const write = `for _ in $(seq 50); do yes | head -c 1000000 | ${etcdctl} put /large || exit; done`;
+    for (const _ of [1, 2, 3, 4]) await outputOf(name, 'm1', write);
+    await onMasters('systemctl start trivet-recorder');
+    const revision = Number(/"revision":(\d+)/.exec(await outputOf(name, 'm1', `${etcdctl} del /large -w json`))?.[1]);
+    await until('all is stored', 120, async () =>
+      [...(await outputOf(name, 'w1', 'ls /srv/copies/recent')).matchAll(/_\d+-(\d+)_/g)].some(([, last]) => Number(last) >= revision),
+    );
+    const peaks = await onMasters("awk '/VmHWM/ { print $2 / 1024 }' /proc/$(systemctl show -P MainPID trivet-recorder)/status");
+    console.log(`peak memory of the recorders: ${peaks.join(', ')} MB`);
+    expect(Math.max(...peaks.map(Number))).toBeLessThan(500);
+    expect([await periods(), await onMasters('systemctl show -P NRestarts trivet-recorder')]).toEqual([before, ['0', '0', '0']]);
   });
 }
