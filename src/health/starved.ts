@@ -116,7 +116,7 @@ function floods(text: string): readonly Finding[] {
           {
             message: `its apiserver is flooded: ${user} has ${length} list requests open`,
             remedy:
-              'stop that client, or let it watch instead: kubectl get --raw "/debug/api_priority_and_fairness/dump_requests?includeRequestDetails=1"',
+              'stop that client, or let it watch instead. To see its requests: kubectl get --raw "/debug/api_priority_and_fairness/dump_requests?includeRequestDetails=1"',
           },
         ],
   );

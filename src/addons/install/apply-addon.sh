@@ -14,6 +14,9 @@ apply() {
   [ -n "$applied" ] || { sed 's/, got &.*//' errors | tail -n 4 && false; }
 }
 
+# each_object FORMAT: prints the objects on standard input, without the API.
+each_object() { admin_kubectl label --local --overwrite -f - a=b -o "$1" 2> /dev/null; }
+
 install_chart() {
   [ -s chart.tgz ] || return 0
   # Applied by the server, the definitions in a chart's folder crds would overwrite those of others.
@@ -22,23 +25,33 @@ install_chart() {
     --timeout "${seconds}s" ${as_helm_3:+"$as_helm_3=false"}
   # After a power cut, Helm would wait for its former run for ever.
   [ -z "$resumes" ] || admin_kubectl -n "$namespace" delete secrets -l "trivet.dev/addon=$name,status in (pending-install,pending-upgrade)" > /dev/null
-  # With lookup or .Release.IsInstall, a chart may render less here than in the plan.
-  if [ "$holders" -gt 0 ]; then
+  # With lookup or .Release.IsInstall, a chart may render less or more here than in the plan.
+  if [ "$holders" -gt 0 ] || [ -s revoked ]; then
     quiet_helm "$@" --dry-run=server || return 1
     found=$(sed -n '/^MANIFEST:/,$p' output | grep -cE "kind\"?: *[\"']?(PersistentVolume|CustomResourceDefinition|Namespace)")
     [ "$found" -ge "$holders" ] || { echo 'Helm would delete a volume, namespace or definition that the plan does not name; annotate it with helm.sh/resource-policy=keep' && return 1; }
   fi
+  if [ -s revoked ]; then
+    # shellcheck disable=SC2016 # Go
+    keys='{{range $key, $_ := .stringData}}{{println $.metadata.name $key}}{{end}}{{range $key, $_ := .data}}{{println $.metadata.name $key}}{{end}}'
+    kept=$(sed '1,/^MANIFEST:/d; /^NOTES:/,$d' output | each_object "go-template={{if eq .kind \"Secret\"}}$keys{{end}}") && revoke "$kept" || return 1
+  fi
   quiet_helm "$@" && quiet_helm get manifest "$name" || return 1
   # The name of a Job often has the release's revision.
-  admin_kubectl label --local --overwrite -f output a=b -o 'jsonpath={.apiVersion} {.kind} {.metadata.name} {.metadata.namespace}{"\n"}' 2> /dev/null |
+  each_object 'jsonpath={.apiVersion} {.kind} {.metadata.name} {.metadata.namespace}{"\n"}' < output |
     awk -v place="$namespace" '$1 == "batch/v1" && $2 == "Job" { print (NF > 3 ? $4 : place), $3 }' > ./jobs
 }
 
 # The notes of a chart and the patch of a Secret may have passwords.
 quiet_helm() { run_helm "$@" > output 2> errors || { sed -E 's/(, got &|\{\\?").*//' errors | tail -n 4 && false; }; }
 
-# Before the rest, which erases the traces of these keys.
-revoke() { while read -r place secret patch; do admin_kubectl -n "$place" patch secret "$secret" --type=merge -p "$patch" > /dev/null || return; done < revoked; }
+# revoke KEPT: before the objects are applied, which erases the traces of these keys. KEPT has lines "SECRET KEY".
+revoke() {
+  while read -r place secret key; do
+    printf '%s\n' "$1" | grep -qxF "$secret $key" ||
+      admin_kubectl -n "$place" patch secret "$secret" --type=merge -p "{\"data\":{\"$key\":null}}" > /dev/null || return
+  done < revoked
+}
 
 # The engine shows the last 15 lines.
 explain() {
@@ -53,7 +66,8 @@ explain() {
 }
 
 [ $# = 0 ] || : > custom
-apply pending 30 && revoke || exit 1
+apply pending 30 || exit 1
+[ -s chart.tgz ] || revoke '' || exit 1
 [ ! -s repeated ] || admin_kubectl delete -f repeated --ignore-not-found --request-timeout=0 --timeout=60s > /dev/null || exit 1
 if apply first 30 && apply second "$seconds" && install_chart && retry "$seconds" 1.5 has_result && [ ! -s unready ]; then
   apply ready 30

@@ -11,9 +11,16 @@ test.each([
   ['Service', balanced, { type: 'ClusterIP', ports: [{ port: 80 }] }, 'the address 192.0.2.8, the node port 30080'],
   ['StatefulSet', { replicas: 3 }, { replicas: 1 }, ''],
   ['StatefulSet', { replicas: 3, ...shrinks }, { replicas: 1, ...shrinks }, 'the claims and data of the last 2 replicas'],
+  ['StatefulSet', { replicas: 3, ...shrinks }, shrinks, 'the claims and data of the last 2 replicas'],
 ])('a %s with %j that becomes %j loses "%s"', async (kind, before, after, lost) => {
   const one = (spec: object) => [
-    { apiVersion: 'v1', kind, metadata: { name: 'a' }, spec, status: { loadBalancer: { ingress: [{ ip: '192.0.2.8' }] } } },
+    {
+      apiVersion: 'v1',
+      kind,
+      metadata: { name: 'a', managedFields: [{ manager: 'helm', fieldsV1: { 'f:spec': { 'f:replicas': {} } } }] },
+      spec,
+      status: { loadBalancer: { ingress: [{ ip: '192.0.2.8' }] } },
+    },
   ];
   const found = await goesWith({} as AddonInput, { deleted: [], live: one(before), wanted: one(after) });
   expect([...found.values()].join().replace(/.*: /, '')).toBe(lost);

@@ -47,8 +47,12 @@ export async function goesWith(
   return held;
 }
 
-function lostByChange(live: KubeObject, next: Readonly<Record<string, unknown>>): readonly string[] {
+function lostByChange(live: KubeObject, wanted: Readonly<Record<string, unknown>>): readonly string[] {
   const now = fieldsOf(live.spec);
+  // A field that the add-on has set and no longer sets gets its default.
+  const own = recordsOf(live.metadata.managedFields).filter(({ manager }) => manager === 'helm' || manager === 'trivet');
+  const wasSet = (field: string) => own.some(({ fieldsV1 }) => `f:${field}` in fieldsOf(fieldsOf(fieldsV1)['f:spec']));
+  const next: typeof wanted = { ...(wasSet('replicas') && { replicas: 1 }), ...(wasSet('type') && { type: 'ClusterIP' }), ...wanted };
   if (live.kind === 'StatefulSet') {
     const isDeleted =
       fieldsOf(next.persistentVolumeClaimRetentionPolicy ?? now.persistentVolumeClaimRetentionPolicy).whenScaled === 'Delete';

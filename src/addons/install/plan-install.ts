@@ -125,7 +125,10 @@ async function addTo(plan: InstallPlan, input: PlanningInput, { addon, former, i
   plan.destroys.push(...(await goesWith(input, { deleted: [], live, wanted: objects })).values());
   const revoked = revokedKeys(objects, before, live);
   plan.destroys.push(
-    ...revoked.map(({ secret, keys }) => `${keys.join(', ')} in the ${titleOf(secret)}: the add-on ${name} no longer has that`),
+    ...revoked.map(
+      ({ secret, keys }) =>
+        `${keys.join(', ')} in the ${titleOf(secret)}: the add-on ${name} no longer has that${chart ? ', unless its chart finds it by lookup' : ''}`,
+    ),
   );
   const definitions = chart === undefined ? [] : await newDefinitions(plan, input, { addon, former }, chart);
   const summary = former === undefined ? plural(objects.length, 'object') : changesSince(former, record, live, definitions);

@@ -63,7 +63,6 @@ export function installStep(installation: Installation): ClusterStep {
   // What was broken before does not hold up a change, unless the last attempt has failed.
   const broken = former?.applied ? live.filter((object) => (readyCondition(object)?.status ?? 'True') !== 'True') : [];
   const placeOf = ({ metadata }: KubeObject) => `${metadata.namespace} ${metadata.name}`;
-  const without = (keys: readonly string[]) => JSON.stringify({ data: Object.fromEntries(keys.map((key) => [key, null])) });
   const files = {
     pending: objectsText([recordObject(record, 'pending')]),
     ready: objectsText([ready]),
@@ -76,7 +75,7 @@ export function installStep(installation: Installation): ClusterStep {
     jobs: objects
       .flatMap((object) => (!chart && object.kind === 'Job' && groupOf(object) === 'batch' ? `${placeOf(object)}\n` : []))
       .join(''),
-    revoked: revoked.map(({ secret, keys }) => `${placeOf(secret)} ${without(keys)}\n`).join(''),
+    revoked: revoked.flatMap(({ secret, keys }) => keys.map((key) => `${placeOf(secret)} ${key}\n`)).join(''),
     hooks: record.worked ? '' : references(objects.filter(isHook)),
   };
   return {

@@ -86,7 +86,8 @@ const retain = (volume: string): string => `kubectl patch pv ${volume} -p '{"spe
 function strayedClaim(past: ApiObject, living: ReadonlyMap<string, ApiObject>): readonly string[] {
   const now = past.resource.kind === 'PersistentVolumeClaim' && !isEphemeral(past) ? living.get(objectName(past)) : undefined;
   const [former, other] = [past, now].map((one) => Object(one?.body.spec).volumeName);
-  const { claimRef } = Object(living.get(`persistentvolume/${former}`)?.body.spec);
+  const volume = living.get(`persistentvolume/${former}`)?.body;
+  const { claimRef } = Object(volume?.metadata.deletionTimestamp ? {} : volume?.spec);
   const { name, namespace } = past.body.metadata;
   if (now === undefined || former === other || claimRef?.name !== name || claimRef.namespace !== namespace) return [];
   const commands = [...[former, other].filter(Boolean).map(retain), `kubectl -n ${namespace} delete pvc ${name}`];

@@ -116,6 +116,10 @@ export async function haltEffects(
   ]
     .flatMap(([name, pods]) => [...stranded(pods, new Set([name]))])
     .map(([pod, why]) => warning(pod, 'drain-pods', `is down until its node returns: ${why}`, 'to avoid that, add a node that can run it'));
+  const stays = 'tolerates a cordon: its successor may start on the same node, and is then down until that returns';
+  const tolerant = drained
+    .filter(ignoresCordon)
+    .map((pod) => warning(pod, 'drain-workloads', stays, 'to avoid that, remove the toleration'));
   const moving = new Set(drained);
   const staying = seen.pods.filter((pod) => isEvicted(pod, true) && !moving.has(pod));
   const endangered = [
@@ -124,7 +128,7 @@ export async function haltEffects(
   ];
   return {
     destroys: [...destroys, ...bounded(endangered.map((line) => `${line}, if the node is away for longer than the pod tolerates`))],
-    problems: [...problems, ...waiting.slice(0, most)],
+    problems: [...problems, ...[...waiting, ...tolerant].slice(0, most)],
     daemons: new Set(seen.pods.flatMap((pod) => (pod.ready && pod.controller?.kind === 'DaemonSet' ? [pod.uid] : []))),
   };
 }

@@ -143,7 +143,9 @@ export function drainPhase(name: string, rules: DrainRules): Phase {
       node.status?.volumesAttached !== undefined &&
       pods.some((other) => other !== pod && other.claims.some((one) => pod.claims.includes(one)));
     const isReplica = (pod: Pod) => notes.some(({ ready }) => (ready[pod.workload] ?? 0) > 1) && !sharesVolume(pod);
-    const word = (pod: Pod) => `${pod.id}/${pod.uid}${isReplica(pod) ? `@${pod.controller?.uid}` : ''}`;
+    const uids = noteOn(node)?.uids;
+    const kin = ({ controller, workload }: Pod) => [...new Set([controller?.uid, ...(uids?.[workload] ?? [])])].join('+');
+    const word = (pod: Pod) => `${pod.id}/${pod.uid}${isReplica(pod) ? `@${kin(pod)}` : ''}`;
     const hint = `${rules.remedy(host)}. With --workload-timeout 0, a drain waits for no replica and no Job`;
     const kinds = [
       ['', ''],

@@ -2,7 +2,8 @@
 # drain.sh VERB [ARGUMENT...]: the requests of a drain, on a control-plane node. Each returns at once, and exits 0 if its goal is reached.
 #   cordon, cordoned                   the node accepts no new pods
 #   evict, evicted NAMESPACE/NAME/UID  these pods have stopped. Others do not count: a successor may tolerate the cordon
-#                                      With @CONTROLLER after it, a pod stays while it is the last one that serves and another may start
+#                                      With @UID+... after it, a pod stays while it is the last one that serves and another may start.
+#                                      Those are of its workload's controllers, and of pods that were not ready before
 #   note, noted TEXT                   the node has this note of its workloads; if that is empty, none
 #   detached VOLUME                    these volumes are no longer attached
 #   returned BOOT TIME UID...          the node is Ready in that boot; these pods have started after that time, and are ready
@@ -32,7 +33,7 @@ evict() {
     "https://kubernetes:6443/api/v1/namespaces/$namespace/pods/$name/eviction" 2>&1 |
     sed -nE -e 's/.*"message":"(([^"\\]|\\.)*)".*/\1/p' -e '/^curl: /p'
 }
-# is_needed NAMESPACE UID CONTROLLER: sets $why. The lock lasts until the exit: other nodes are drained meanwhile.
+# is_needed NAMESPACE UID UIDS: sets $why. The lock lasts until the exit: other nodes are drained meanwhile.
 is_needed() {
   if [ "$listed" != "$1" ]; then
     [ -n "$listed" ] || { exec 9< "${lock:-/etc/kubernetes/pki}" && flock -w 10 9; } || { echo 'other nodes are being drained' && exit 1; }
@@ -41,9 +42,11 @@ is_needed() {
       -o "jsonpath={range .items[*]}$columns,{.status.conditions[*].reason},{.metadata.name}{\"\\n\"}{end}") || exit 1
     listed=$1
   fi
-  why=$(printf '%s\n' "$siblings" | awk -F , -v own="$2" -v controller="$3" -v gone="$gone " '
-    !index($1, controller) { next }
+  why=$(printf '%s\n' "$siblings" | awk -F , -v own="$2" -v known="+$3+" -v gone="$gone " '
+    { owned = 0; for (i = split($1, owners, " "); i > 0; i--) owned += index(known, "+" owners[i] "+") }
+    !owned { next }
     $2 == own { spare += $4 != "True"; next }
+    index(known, "+" $2 "+") && ($3 != "" || $4 != "True") { homeless += $5 ~ /Unschedulable/; next }
     $3 != "" || index(gone, " " $2 " ") { ending = 1; next }
     $4 == "True" { spare = 1; next }
     $5 ~ /Unschedulable/ { homeless = 1; next }

@@ -75,8 +75,10 @@ test.each([
   ['there is no successor yet', 'b,,Running', 'other,c,,True,,db-0', ''],
   ['another drain has evicted the other', 'b,,Running', 'rs,c,2027,True,,web-3', ''],
   ['the successor is ready', 'b,,Running', 'rs,c,,True,,web-3', 'web-2'],
+  ['a new revision serves', 'b,,Running', 'new,c,,True,,web-3', 'web-2'],
+  ['only a broken one has a node', 'b,,Running', 'rs,c,,,Unschedulable,web-3 rs,broken,,False,,web-4', 'web-2'],
   ['no node can run the successor', 'b,,Running', 'rs,c,,,Unschedulable,web-3', 'web-2'],
 ])('evict keeps the last replica while another may start: %s', (_, pods, others, evicted) => {
-  const { changes } = run('evict shop/web-1/a@rs shop/web-2/b@rs', { pods, siblings: `${others} rs,b,,True,,web-2` });
+  const { changes } = run('evict shop/web-1/a@rs shop/web-2/b@rs+new+broken', { pods, siblings: `${others} rs,b,,True,,web-2` });
   expect(changes.map((path) => path.split('/')[3]).join()).toBe(evicted);
 });

@@ -29,7 +29,9 @@ export async function lastAttempts(api: Api, evicted: readonly Pod[]): Promise<r
     const rule = spec.podFailurePolicy?.rules.find(({ onPodConditions }) =>
       onPodConditions?.some(({ type }) => type === 'DisruptionTarget'),
     );
-    const isSpent = spec.backoffLimitPerIndex === 0 || (status.failed ?? 0) + pods.length > (spec.backoffLimit ?? 6);
+    const isSpent =
+      pods.some(({ failures }) => failures >= (spec.backoffLimitPerIndex ?? Number.POSITIVE_INFINITY)) ||
+      (status.failed ?? 0) + pods.length > (spec.backoffLimit ?? 6);
     // One that has not started may never end.
     return rule?.action !== 'Ignore' && (isSpent || rule?.action.startsWith('Fail')) ? pods.filter(({ running }) => running) : [];
   });

@@ -8,6 +8,7 @@ import type { Phase } from '../../model/phase.ts';
 import { apiFor, list } from './cluster-objects.ts';
 import { cordonMark, cordonPhase, type DrainRules, drainPhase, nodePhase, workloadsPhase } from './drain-phases.ts';
 import { hasCondition, type KubeNode } from './objects.ts';
+import { noteOn } from './workloads.ts';
 
 export interface NodeTurns {
   /** Names the nodes. Afterwards their kubelets must have the cluster's version. */
@@ -37,7 +38,8 @@ export function nodeTurns({ change, concerns, drainSeconds, gate, atOnce }: Node
   const unfinished: RollingStage['unfinished'] = async (cluster, read) => {
     const [host] = change.hosts(cluster);
     const all = host === undefined ? [] : await list<KubeNode>(await apiFor({ cluster, host, read }), '/api/v1/nodes');
-    return all.filter(isMarked).map(({ metadata }) => metadata.name);
+    // Also one whose workloads have not returned.
+    return all.filter((node) => isMarked(node) || (!concerns(node) && noteOn(node) !== undefined)).map(({ metadata }) => metadata.name);
   };
   return { ...stage, unfinished, ...(atOnce === undefined ? {} : { atOnce }) };
 }

@@ -106,7 +106,8 @@ function podOf({ metadata, spec, status = {} }: PodObject) {
   const { name, namespace = '', uid, labels = {}, deletionTimestamp, finalizers = [] } = metadata;
   const { volumes = [], affinity } = spec;
   const controller = metadata.ownerReferences?.find((owner) => owner.controller);
-  const { kind = 'Pod', name: owner = name } = controller ?? {};
+  const { kind: type = 'Pod', name: owner = name, apiVersion = '' } = controller ?? {};
+  const kind = apiVersion.includes('.') ? `${type}.${apiVersion.replace(/\/.*/, '')}` : type;
   const revision = `-${labels['pod-template-hash']}`;
   return {
     id: `${namespace}/${name}`,
@@ -121,6 +122,8 @@ function podOf({ metadata, spec, status = {} }: PodObject) {
     workload: owner.endsWith(revision) ? `Deployment ${namespace}/${owner.slice(0, -revision.length)}` : `${kind} ${namespace}/${owner}`,
     /** It is no task, which ends by itself. */
     lasts: (spec.restartPolicy ?? 'Always') === 'Always',
+    /** Of its index, in a Job that counts them for each. */
+    failures: Number(metadata.annotations?.['batch.kubernetes.io/job-index-failure-count'] ?? 0),
     startedAt: status.containerStatuses?.[0]?.state?.running?.startedAt ?? '',
     trouble: deletionTimestamp === undefined ? podTrouble(status) : 'it is terminating',
     isStatic: metadata.annotations?.['kubernetes.io/config.mirror'] !== undefined,

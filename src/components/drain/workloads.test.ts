@@ -5,7 +5,7 @@ import { chosenHost } from '../../model/chosen-hosts.ts';
 import type { Api } from './cluster-objects.ts';
 import { lastAttempts } from './interruptions.ts';
 import { podsOn } from './pods.ts';
-import { noteKey, takeNote, workloadsReturn } from './workloads.ts';
+import { noteKey, noteOn, takeNote, workloadsReturn } from './workloads.ts';
 
 const cluster = bind(specOf(clusterFile({ masters: 1, workers: 2 })), undefined);
 type Objects = Readonly<Record<string, readonly object[]>>;
@@ -24,6 +24,7 @@ const other = web('b', 'w2');
 const before = [
   web('a', 'w1'),
   other,
+  web('old', '', homeless),
   fakePod('broken', 'w1', { status: failing }),
   fakePod('task', 'w1', { spec: { restartPolicy: 'Never' } }),
 ];
@@ -51,7 +52,12 @@ test.each([
   ['fewer replicas', { pods: [other], deployments: deployment(1) }, ''],
   ['a deletion', { pods: [], deployments: [] }, ''],
   ['a pod that waits for a node that is out of service', { pods: [other, web('c', '', homeless)], nodes: cordoned }, ''],
-  ['the same when that is back', { pods: [other, web('c', '', homeless)] }, '(c: Unschedulable)'],
+  [
+    'a failing successor beside a pod that never had a node',
+    { pods: [other, web('old', '', homeless), web('c', 'w2', failing)], nodes: cordoned },
+    '(c on w2: ErrImageNeverPull)',
+  ],
+  ['a pod without a node when all are back', { pods: [other, web('c', '', homeless)] }, '(c: Unschedulable)'],
 ])('workloadsReturn after %s', async (_, objects, expected) => {
   expect(await found(objects)).toBe(expected);
 });
@@ -78,4 +84,16 @@ test.each([
     jobs: [{ metadata: { name: 'a' }, spec, status: { failed } }],
   });
   expect(await lastAttempts(api, await podsOn(api, ['w1']))).toHaveLength(count);
+});
+
+test.each(['x', 'null', '{}', '{"ready":null}'])('the note %s counts as none', (text) => {
+  expect(noteOn({ metadata: { name: 'w1', annotations: { [noteKey]: text } } })).toBeUndefined();
+});
+
+test('an operator that makes no new pod is waited for only a while', async () => {
+  const api = apiOf({});
+  const check = workloadsReturn(api, 'w1', { ...note, ready: { 'InstanceManager.longhorn.io shop/a': 1 } }, false);
+  let rounds = 0;
+  while (rounds < 99 && (await check.run({ cluster, hosts: [], read: api.read })).length > 0) rounds++;
+  expect(rounds).toBe(15);
 });

@@ -3,25 +3,31 @@
  * until as many are ready again, so it also holds for the next command, and for the same one after a failure.
  */
 
+import * as z from 'zod';
 import type { Check, Problem } from '../../model/check.ts';
 import type { Cluster } from '../../model/cluster.ts';
-import { parseRecord } from '../../model/stored-format.ts';
+import { storedValue } from '../../model/stored-format.ts';
 import { type Api, list } from './cluster-objects.ts';
 import type { Condition, KubeNode, Metadata } from './objects.ts';
 import { isEvicted, type Pod, podsIn, podsOn } from './pods.ts';
 
 export const noteKey = 'trivet.dev/workloads';
 
-export interface Note {
-  readonly formatVersion: 1;
+const noteSchema = z.object({
+  formatVersion: z.literal(1),
   /** The last start of a container, by the node's clock. */
-  readonly started: string;
+  started: z.string(),
   /** By `KIND NAMESPACE/NAME`. Of a DaemonSet, only the pod on this node counts. */
-  readonly ready: Readonly<Record<string, number>>;
-}
+  ready: z.record(z.string().regex(/^[\w.-]+ [\w-]+\/[\w.:-]+$/), z.number()),
+  /** The same keys: the uids of its controllers, and of its pods that were not ready. */
+  uids: z.record(z.string(), z.array(z.string())),
+});
+type Note = z.infer<typeof noteSchema>;
 
+/** A damaged one counts as none. Throws NEWER_FORMAT. */
 export function noteOn({ metadata }: KubeNode): Note | undefined {
-  return parseRecord<Note>(`the annotation ${noteKey} of the node ${metadata.name}`, metadata.annotations?.[noteKey]);
+  return noteSchema.safeParse(storedValue(`the annotation ${noteKey} of the node ${metadata.name}`, metadata.annotations?.[noteKey] ?? ''))
+    .data;
 }
 
 /** `leaves`: for good, and with it the pods that nothing starts elsewhere. */
@@ -29,6 +35,13 @@ export async function takeNote(api: Api, node: string, leaves: boolean): Promise
   const own = (await podsOn(api, [node])).filter((pod) => serves(pod) && (!leaves || isEvicted(pod, false)));
   const names = own.map(({ workload }) => workload).sort();
   const pods = await podsOf(api, names, node);
+  const uidsOf = (all: readonly Pod[] = []) =>
+    [
+      ...new Set([
+        ...all.flatMap(({ controller }) => controller?.uid ?? []),
+        ...all.flatMap((pod) => (serves(pod) || pod.ended ? [] : pod.uid)),
+      ]),
+    ].slice(0, 20);
   return {
     formatVersion: 1,
     started:
@@ -37,6 +50,7 @@ export async function takeNote(api: Api, node: string, leaves: boolean): Promise
         .sort()
         .at(-1) ?? '',
     ready: Object.fromEntries(names.map((name) => [name, pods.get(name)?.filter(serves).length ?? 0])),
+    uids: Object.fromEntries(names.map((name) => [name, uidsOf(pods.get(name))])),
   };
 }
 
@@ -51,6 +65,8 @@ export async function openNotes(api: Api): Promise<readonly Note[]> {
 
 /** A kubelet reports within 10 s, and a round takes two. Until then, a pod that was stopped still looks ready. */
 const doubtfulRounds = 6;
+/** What an operator wants is known only by the pods that it makes within this time. Some make one for each node. */
+const operatorRounds = 15;
 
 /** For one wait: it remembers what has returned. `halted`: the node's pods may have been stopped without Kubernetes. */
 export function workloadsReturn(api: Api, node: string, note: Note, halted: boolean): Check {
@@ -59,13 +75,20 @@ export function workloadsReturn(api: Api, node: string, note: Note, halted: bool
   const run: Check['run'] = async ({ cluster, read }) => {
     const fresh = { ...api, read };
     const all = await podsOf(fresh, awaited, node);
-    const isDoubted = halted && rounds++ < doubtfulRounds;
+    rounds += 1;
+    const isDoubted = halted && rounds <= doubtfulRounds;
     const isBack = (pod: Pod) => serves(pod) && !(isDoubted && pod.node === node && pod.startedAt <= note.started);
     const found = await Promise.all(
       awaited.map((name) => {
         const pods = (all.get(name) ?? []).filter((pod) => !pod.ended || pod.controller === undefined);
-        const missing = pods.filter((pod) => !isBack(pod));
-        return shortfall(fresh, cluster, { name, before: note.ready[name] ?? 0, ready: pods.length - missing.length, missing });
+        const missing = pods.filter((pod) => !isBack(pod) && !note.uids[name]?.includes(pod.uid));
+        return shortfall(fresh, cluster, {
+          name,
+          before: note.ready[name] ?? 0,
+          ready: pods.filter(isBack).length,
+          missing,
+          isEarly: rounds <= operatorRounds,
+        });
       }),
     );
     awaited = awaited.filter((_, index) => found[index] !== undefined);
@@ -79,6 +102,7 @@ interface Count {
   readonly before: number;
   readonly ready: number;
   readonly missing: readonly Pod[];
+  readonly isEarly: boolean;
 }
 
 interface Scaled {
@@ -87,14 +111,18 @@ interface Scaled {
   readonly status?: { readonly conditions?: readonly Condition[] };
 }
 
-async function shortfall(api: Api, { skipped = [] }: Cluster, { name, before, ready, missing }: Count): Promise<Problem | undefined> {
+async function shortfall(
+  api: Api,
+  { skipped = [] }: Cluster,
+  { name, before, ready, missing, isEarly }: Count,
+): Promise<Problem | undefined> {
   if (ready >= before) return undefined;
   const { kind, namespace, object } = partsOf(name);
   const isScaled = /^(Deployment|StatefulSet|ReplicaSet)$/.test(kind);
   const owners = isScaled ? await list<Scaled>(api, `/apis/apps/v1/namespaces/${namespace}/${kind.toLowerCase()}s`) : [];
   const owner = owners.find(({ metadata }) => metadata.name === object);
-  // It may have been scaled down or deleted meanwhile. What an operator wants is known only by its pods.
-  const least = isScaled || kind === 'Pod' || kind === 'DaemonSet' ? 0 : 1;
+  // It may have been scaled down or deleted meanwhile.
+  const least = isEarly && !isScaled && kind !== 'Pod' ? before : 0;
   const wanted = Math.min(before, owner?.spec?.replicas ?? Math.max(least, ready + missing.length));
   if (ready >= wanted) return undefined;
   const waitsForNode = missing.some((pod) => pod.unschedulable) && (await openNotes(api)).some((note) => name in note.ready);

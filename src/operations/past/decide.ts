@@ -73,7 +73,7 @@ export async function restorePast(
     throw failure(
       `${namespace} does not have its former data`,
       plan.strayed,
-      'do that, run the same command again, and scale the workload up',
+      'do that, run the same command again, and scale the workload up. If you want the new volume, nothing is left to do: all else is back',
     );
   const waitsFor = (what: string) => emit({ kind: 'progress', task: 'workloads', message: `waiting at most ${seconds} s for ${what}` });
   const { running, unready, warnings: moved } = await awaitReturn(client, plan.awaited, { namespace, seconds, signal, waitsFor });

@@ -37,6 +37,8 @@ export function addonOutcomes(name: string): void {
     const version = (fields: readonly string[], users: readonly string[], code: number) => {
       const spec = Object.fromEntries(fields.map((field) => [field, field]));
       write('chart/crds/a.yaml', text(definition('Topic', fields)));
+      const later = '{{- if lookup "v1" "Namespace" "" "default" }}\nstringData: { found: x }\n{{- end }}';
+      write('chart/templates/found.yaml', `apiVersion: v1\nkind: Secret\nmetadata: { name: found }\n${later}\n`);
       const migration = job('migration-{{ .Release.Revision }}', `exit ${code}`);
       write('chart/templates/all.yaml', text(secret(...users), migration, object('example.org/v1', 'Topic', 'a', { spec })));
     };
@@ -47,8 +49,11 @@ export function addonOutcomes(name: string): void {
     await kubectl('delete crd topics.example.org --ignore-not-found');
     entry({ name: 'chart', chart });
     await run('up');
+    const found = () => kubectl("get secret found -o 'jsonpath={.data.found} {.metadata.resourceVersion}'");
+    const before = await found();
     version(['size', 'colour'], ['ann'], 1);
     expect(await refusal('up')).toContain('Job migration-2 has failed');
+    expect([before.slice(0, 4), await found()]).toEqual([btoa('x'), before]);
     expect([await keys(), await kubectl("get topic a -o 'jsonpath={.spec.colour}'")]).toEqual([['ann'], 'colour']);
   });
 }

@@ -37,6 +37,7 @@ dpkg-deb -b /tmp/slow && systemd-run timeout 300 dpkg -i /tmp/slow.deb`,
     const text = await refusal(...reboot);
     expect(text).toMatch(/only replica.*Deployment default\/lonely/);
     expect(text).toMatch(/waits for the end: Job default\/once/);
+    expect(text).toMatch(/shop\/agent\S+ tolerates a cordon/);
     const stop = /error .*Deployment default\/lonely has 0 of its 1 ready pods \(lonely-\S+ on m\d: ErrImageNeverPull/;
     expect(text).toMatch(stop);
     expect(text).not.toContain('default/broken has');
