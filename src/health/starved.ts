@@ -50,7 +50,8 @@ function findings(stdout: string): readonly Finding[] {
   const spinning = sum(busiest) >= Math.max(0.1, all / 2) ? busiest : largest(restless(cpu, first, second), head);
   const megabytes = (bytes: number): number => Math.round(bytes / 2 ** 20);
   return [
-    ...(lacks('cpu') && sum(spinning) > 0
+    // A pod that gets next to nothing is a victim.
+    ...(lacks('cpu') && sum(spinning) > all / 200
       ? [finding('CPU time', spinning, (cores) => `${Math.min(100, Math.round((100 * cores) / Math.max(all, cores)))} % of it`, 'cpu')]
       : []),
     ...(lacks('disk') && sum(writing) >= 2 ** 23 ? [finding('disk bandwidth', writing, (bytes) => `${megabytes(bytes)} MiB/s`)] : []),

@@ -37,7 +37,7 @@ export function measuredLab(
     const all = { ...(existsSync(kept) && JSON.parse(readFileSync(kept, 'utf8'))), ...figures };
     if (existsSync(file)) writeFileSync(kept, JSON.stringify(all));
     const { data } = schema.safeParse({ ...all, on: await surroundings() });
-    if (data !== undefined) await saveResult(result, data);
+    if (data !== undefined && Object.keys(figures).length > 0) await saveResult(result, data);
   });
   return figures;
 }
