@@ -21,7 +21,7 @@ const argv = sections({
   trie: 'cat /proc/net/fib_trie',
   routes: 'cat /proc/net/route',
   // addr_assign_type 0 is a permanent address; virtual machines and veth pairs may have 1 or 3.
-  macs: `cd /sys/class/net && for name in *; do [ -d $name/bridge ] || echo "$name $(cat $name/type) $(cat $name/address) $(cat $name/addr_assign_type)"; done`,
+  macs: `cd /sys/class/net && for name in *; do [ -d $name/bridge ] || { read -r type < $name/type && read -r mac < $name/address && read -r origin < $name/addr_assign_type && echo "$name $type $mac $origin"; }; done`,
 });
 
 export const hostNetwork: Fact<HostNetwork> = {

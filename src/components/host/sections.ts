@@ -2,12 +2,15 @@
 
 const heading = '==section ';
 
+/** Many files that a host is asked for do not exist, and a process costs more than all else in a read. */
+const cheapCat = `cat() { case "$# \${1:-}" in "1 /"*) [ -e "$1" ] || return ;; esac; command cat "$@"; }`;
+
 /** Returns argv that runs the shell commands in order, also after one failed. Discards standard error. `args` are `$1`, `$2`, …. */
 export function sections(commands: Readonly<Record<string, string>>, args: readonly string[] = []): readonly string[] {
   const script = Object.entries(commands)
     .map(([name, command]) => `printf '\\n${heading}%s\\n' ${name}; { ${command}; } 2> /dev/null < /dev/null`)
     .join('\n');
-  return ['sh', '-c', `export LC_ALL=C\n${script}\ntrue`, 'trivet', ...args];
+  return ['sh', '-c', `export LC_ALL=C; ${cheapCat}\n${script}\ntrue`, 'trivet', ...args];
 }
 
 /** Returns a lookup for the trimmed output of each section; '' if it is empty or missing. */
