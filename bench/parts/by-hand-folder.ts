@@ -17,7 +17,7 @@ import { specOf, writeHosts } from './by-hand.ts';
 import { uploadLines, writePrepareScript } from './prepare-script.ts';
 
 /** The phases before kubeadm. A joining host gets no VIP from the scripts, as the other hosts would have to accept it as a peer. */
-const beforeJoin = ['machine', 'packages', 'binaries', 'runtime', 'images'];
+const beforeJoin = ['machine', 'packages', 'binaries', 'runtime', 'kubeadm-patches', 'images'];
 const beforeInstallation = [...beforeJoin, 'founders-images', 'endpoint'];
 
 /**
