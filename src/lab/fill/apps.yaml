@@ -56,7 +56,9 @@
       metadata: { labels: { app: front } }
       spec:
         containers:
-          - { name: hello, image: trivet.dev/hello:v1, startupProbe: { tcpSocket: { port: 8080 }, initialDelaySeconds: 4, periodSeconds: 1, failureThreshold: 60 } }
+          - name: hello
+            image: trivet.dev/hello:v1
+            startupProbe: { tcpSocket: { port: 8080 }, initialDelaySeconds: 4, periodSeconds: 1, failureThreshold: 60 }
         tolerations: *tolerations
         affinity: *onWorkers
 
