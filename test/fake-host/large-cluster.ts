@@ -132,7 +132,7 @@ function running(fake: FakeCluster): Answer {
     // No client uses an API that the next version removes.
     if (script.includes('6443/metrics')) return {};
     // Of what only doctor reads, nothing is known.
-    const [, section = ''] = /^export LC_ALL=C\nprintf '\\n==section %s\\n' (\S+);/.exec(script) ?? [];
+    const [, section = ''] = /^export LC_ALL=C.*\nprintf '\\n==section %s\\n' (\S+);/.exec(script) ?? [];
     return section === doctorSection || script === objectsScript || flags === '-Zsk' ? {} : undefined;
   };
 }

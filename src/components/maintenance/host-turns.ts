@@ -69,7 +69,7 @@ export function leavePhases({ hosts, undrained, drainSeconds }: Turns, run = '')
   );
   // A host that only reboots is back sooner than many a pod.
   const awaits: Phase['awaits'] = async (input) =>
-    run === '' && undrained.includes(input.host) ? notedWorkloads(input, false) : undefined;
+    run === '' && rules.hosts(input.cluster).includes(input.host) ? notedWorkloads(input, false) : undefined;
   return [cordonPhase('cordon-nodes', rules), drainPhase('drain-nodes', rules), { ...handOver, awaits }];
 }
 

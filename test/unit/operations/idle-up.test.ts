@@ -57,7 +57,7 @@ test.each([true, false])('a run that changes nothing still fails with its proof 
 /** The files of a host of this cluster; nothing else that preflight alone reads. So it refuses, once it has read everything. */
 const surveyed: Answer = ([program, flags, script = '']) => {
   if (program === 'date' || program === 'grep') return {};
-  const [, section] = (flags === '-c' && /^export LC_ALL=C\nprintf '\\n==section %s\\n' (\S+);/.exec(script)) || [];
+  const [, section] = (flags === '-c' && /^export LC_ALL=C.*\nprintf '\\n==section %s\\n' (\S+);/.exec(script)) || [];
   if (section === 'receipt') return { stdout: '\n==section receipt\nthere\n==section cluster\nrehearsal\n' };
   return ['hostname', 'processors', 'now'].includes(section ?? '') ? {} : undefined;
 };
