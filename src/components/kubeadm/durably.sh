@@ -8,6 +8,8 @@ save() { ! files \( -type f -o -type d \) -print0 | LC_ALL=C xargs -0r sync 2>&1
 # They create missing files, but refuse empty ones, and a key without its certificate.
 files -type f -empty | while read -r file; do
   for lost in "$file" "${file%.*}.key"; do [ ! -e "$kept/${lost#/etc/kubernetes/}" ] || continue 2; done
+  # A kubelet that starts empties its files for a moment, and writes them only once.
+  case ${file##*/} in kubelet.conf | kubelet-client-*) sleep 2 && [ -s "$file" ] && continue ;; esac
   case $file in
     */pki/*.crt | */pki/sa.pub)
       # The user may have added the key after the copy was made.
