@@ -16,7 +16,7 @@ function run(files: Readonly<Record<string, string>>, kubeadm = '', fakes = {}) 
     writeFileSync(join(root, file), text);
   }
   const [, , script = ''] = durably([], '/var/lib/done');
-  const { status, calls } = runProgram(script.replaceAll(/\/(etc|var)\//g, `${root}$&`), ['kubeadm'], {
+  const { status, calls } = runProgram(`export root=${root}\n${script.replaceAll(/\/(etc|var)\//g, `${root}$&`)}`, ['kubeadm'], {
     kubeadm,
     sync: '',
     touch: '',
@@ -42,4 +42,10 @@ test('durably: fails for an error that only a sync during the command was told o
   const sync = '[ -e $state ] || { : > $state; /bin/sleep 0.1; echo Input/output error; }';
   const result = run({ [`${pki}/ca.key`]: 'key' }, 'until [ -e $state ]; do /bin/sleep 0.01; done', { sync, sleep: '' });
   expect(result).toMatchObject({ status: 1, calls: expect.not.stringContaining('touch') });
+});
+
+test('durably: keeps a kubelet.conf that is empty only while the kubelet writes it', () => {
+  const conf = '/etc/kubernetes/kubelet.conf';
+  const isKept = (sleep: string) => run({ [`${pki}/ca.key`]: 'key', [conf]: '' }, `test -e $root${conf}`, { sleep }).status === 0;
+  expect([isKept(`[ ! -e $root${conf} ] || echo text > $root${conf}`), isKept('')]).toEqual([true, false]);
 });
