@@ -58,12 +58,16 @@ async function record(context: RecorderContext, signal: AbortSignal, term: Term)
   const { report, of } = context;
   const send = segmentSender(context);
   let follower: Follower | undefined;
-  let stored = 0;
+  let [stored, hasStored] = [0, false];
   const sendAll = async (store: Store): Promise<void> => {
     const newest = async () => (await listSealed(store, ['recent'], of)).findLast(({ isWhole }) => isWhole)?.last;
     // When the storage returns, the queue of the former recorder comes first: it has the true times.
     if (follower === undefined && performance.now() - term.failedAt < 20_000) await newest().then(() => delay(6000));
-    follower ??= followEtcd(context, await newest(), signal);
+    if (follower === undefined) {
+      const last = await newest();
+      // An etcd that has lost data is behind this, and only this follower knows that another history has begun.
+      [follower, stored] = [followEtcd(context, last, signal), last ?? 0];
+    }
     let due = { revision: 0, since: Number.NEGATIVE_INFINITY };
     for (let without = 0; without < 5; without = term.holds() ? 0 : without + 1) {
       const second = delay(1000);
@@ -71,7 +75,7 @@ async function record(context: RecorderContext, signal: AbortSignal, term: Term)
       for (; follower.queue.length > 0; term.isFailing = false) {
         const last = follower.queue[0]?.last ?? stored;
         await send(store, follower.queue);
-        stored = last;
+        [stored, hasStored] = [last, true];
       }
       const waited = (performance.now() - due.since) / 1000;
       if (stored >= due.revision && waited > 10) due = { revision: await context.etcd.revision().catch(() => 0), since: performance.now() };
@@ -80,8 +84,8 @@ async function record(context: RecorderContext, signal: AbortSignal, term: Term)
         follower = undefined;
         throw new Error(`etcd had the revision ${due.revision} ${behindSeconds} s ago, and the storage still lacks it`);
       }
-      if (stored > 0) report('archive', undefined);
-      report('state', term.holds() && stored > 0 ? 'recording' : 'waiting');
+      if (hasStored) report('archive', undefined);
+      report('state', term.holds() && hasStored ? 'recording' : 'waiting');
       await second;
     }
   };
