@@ -4,15 +4,16 @@ import type { Problem } from '../../model/check.ts';
 import { type Cluster, type LeavingHost, nodes } from '../../model/cluster.ts';
 import type { ReadFact } from '../../model/fact.ts';
 import type { Host } from '../../model/host.ts';
-import { type Budget, budgetProblems, covers } from './budget-problems.ts';
-import { type Api, apiFor, list } from './cluster-objects.ts';
+import { covers } from './budget-problems.ts';
+import { apiFor } from './cluster-objects.ts';
+import { deletion, drainProblems, most, warning } from './drain-problems.ts';
 import { interruptions } from './interruptions.ts';
 import { hasRefuge } from './node-turns.ts';
-import { claimOf, hasCondition, type KubeNode, type Metadata, selectsNode, type Volume } from './objects.ts';
-import { ignoresCordon, strandedIn } from './placement.ts';
-import { allPods, isEvicted, type Pod, podsOn } from './pods.ts';
+import { claimOf, hasCondition, type KubeNode, selectsNode, type Volume } from './objects.ts';
+import { ignoresCordon } from './placement.ts';
+import { isEvicted, type Pod } from './pods.ts';
 import { successorProblems } from './successors.ts';
-import { interrupted, requiredWebhooks, webhookProblems } from './webhooks.ts';
+import { nodesOf, type Survey, survey } from './survey.ts';
 
 export interface DrainEffects {
   /** One line for each thing that is lost. */
@@ -150,87 +151,6 @@ async function evictionEffects(seen: Survey, present: readonly Pod[], seconds: n
   return { destroys: destroys.flatMap(bounded), problems: [...distinct, ...(await interruptions(seen.api, evicted, seen.everywhere))] };
 }
 
-type Survey = Awaited<ReturnType<typeof survey>>;
-
-/** The pods of other nodes are read only if an answer depends on them. */
-async function survey(api: Api, names: readonly string[], joining: readonly Host[]) {
-  const everywhere = once(() => allPods(api));
-  const [known, pods, volumes, budgets, webhooks] = await Promise.all([
-    list<KubeNode>(api, '/api/v1/nodes'),
-    podsOn(api, names, everywhere),
-    list<Volume>(api, '/api/v1/persistentvolumes'),
-    list<Budget>(api, '/apis/policy/v1/poddisruptionbudgets'),
-    requiredWebhooks(api),
-  ]);
-  const future = nodesOf(
-    joining.filter(({ roles }) => roles.includes('worker')),
-    known,
-  );
-  return {
-    ...{ api, nodes: known, pods, volumes, webhooks, everywhere },
-    budgets: Map.groupBy(budgets, ({ metadata }) => metadata.namespace ?? ''),
-    stranded: once(async () => strandedIn({ nodes: [...new Set([...known, ...future])], pods: await everywhere(), volumes })),
-    starting: once(async () => (await everywhere()).filter(({ ready, createdAt }) => !ready && Date.now() - createdAt < 120_000)),
-    namespaces: once(async () => (await list<{ readonly metadata: Metadata }>(api, '/api/v1/namespaces')).map(({ metadata }) => metadata)),
-  };
-}
-
-interface Drain {
-  readonly names: ReadonlySet<string>;
-  readonly seconds: number;
-  readonly leaves: boolean;
-}
-
-async function drainProblems(seen: Survey, evicted: readonly Pod[], { names, seconds, leaves }: Drain): Promise<readonly Problem[]> {
-  const stranded = once(async () => {
-    // On a node that returns, a pod that tolerates the cordon starts again at once.
-    const moving = evicted.filter((pod) => pod.controller !== undefined && (leaves || !ignoresCordon(pod)));
-    const bare = evicted.filter(({ controller }) => controller === undefined).map((pod) => [pod, 'it has no controller'] as const);
-    return new Map([...(await seen.stranded())(moving, names), ...bare]);
-  });
-  const recovers = async (budget: Budget) => (await seen.starting()).some((pod) => covers(budget, pod));
-  const problems = [...(await budgetProblems({ evicted, leaves, budgets: seen.budgets, stranded, recovers }))];
-  for (const hook of interrupted(seen.webhooks, evicted)) {
-    const own = evicted.filter(({ uid }) => hook.serving.includes(uid));
-    const reasons = await stranded();
-    const pod = own.find((one) => !reasons.has(one)) ?? own[0];
-    if (pod !== undefined) problems.push(...webhookProblems(hook, pod, reasons.get(pod), await seen.namespaces()));
-  }
-  const returning = evicted.filter((pod) => leaves && pod.controller !== undefined && ignoresCordon(pod)).map(returningPod);
-  return [...problems, ...evicted.flatMap((pod) => slowPod(pod, seconds)), ...returning]
-    .toSorted((a, b) => a.severity.localeCompare(b.severity))
-    .slice(0, most);
-}
-
-function returningPod(pod: Pod): Problem {
-  const message = 'tolerates a cordon: its successor may start on the same node, and is then down for about a minute after the removal';
-  return warning(pod, 'drain-pods', message, 'to avoid that, remove the toleration from its workload first');
-}
-
-/** A finalizer does not block the drain, which waits only until the kubelet has stopped the pod. */
-function slowPod(pod: Pod, seconds: number): readonly Problem[] {
-  if (pod.deletedAt !== undefined && !pod.released && Date.now() - pod.deletedAt > 60_000) {
-    const remedy = `journalctl -u kubelet on that host shows why; if its containers have stopped: ${deletion(pod)} --force --grace-period=0`;
-    return [{ ...warning(pod, 'drain-pods', 'is stuck in its termination', remedy), severity: 'error' }];
-  }
-  const finalizers = pod.finalizers.filter((name) => name !== 'batch.kubernetes.io/job-tracking');
-  if (finalizers.length > 0) {
-    const remedy = `if no controller removes it: kubectl -n ${pod.namespace} patch pod ${pod.name} --type=merge -p '{"metadata":{"finalizers":null}}'`;
-    return [
-      warning(pod, 'drain-pods', `has the finalizer ${finalizers.join(', ')}: it stops, but keeps its name until that is removed`, remedy),
-    ];
-  }
-  if (pod.graceSeconds <= seconds) return [];
-  return [
-    warning(
-      pod,
-      'drain-pods',
-      `may take ${pod.graceSeconds} s to stop, and a drain has ${seconds} s`,
-      `add --drain-timeout ${pod.graceSeconds + 60}`,
-    ),
-  ];
-}
-
 function emptyDirs(pods: readonly Pod[]): readonly string[] {
   return pods.flatMap(({ id, node, emptyDirs: names }) =>
     names.length === 0 ? [] : [`the emptyDir data of the pod ${id} on ${node}: ${names.join(', ')}`],
@@ -261,35 +181,6 @@ function localVolumes({ volumes, nodes: known, pods }: Survey, hosts: readonly H
   });
 }
 
-/** The node of each host; for a host without one, the node that it would be. */
-function nodesOf(hosts: readonly Host[], known: readonly KubeNode[]): readonly KubeNode[] {
-  const byName = new Map(known.map((node) => [node.metadata.name, node]));
-  return hosts.map(
-    ({ name, labels, taints }) =>
-      byName.get(name) ?? {
-        metadata: { name, labels: { 'kubernetes.io/hostname': name, 'kubernetes.io/os': 'linux', ...labels } },
-        spec: { taints },
-        status: { conditions: [{ type: 'Ready', status: 'True' }] },
-      },
-  );
-}
-
-/** Lines of one kind that are shown. */
-const most = 200;
-
 function bounded(lines: readonly string[]): readonly string[] {
   return lines.length <= most ? lines : [...lines.slice(0, most), `and ${lines.length - most} more of this kind`];
-}
-
-function warning({ id, node }: Pod, check: string, message: string, remedy: string): Problem {
-  return { severity: 'warning', check, host: node, message: `the pod ${id} ${message}`, remedy };
-}
-
-function deletion({ namespace, name }: Pod): string {
-  return `kubectl -n ${namespace} delete pod ${name}`;
-}
-
-function once<T>(make: () => Promise<T>): () => Promise<T> {
-  let made: Promise<T> | undefined;
-  return () => (made ??= make());
 }
