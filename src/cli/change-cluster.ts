@@ -37,7 +37,7 @@ export const operator = `${userInfo().username}@${hostname()}`;
 
 /** How a command shows a decision, and what it watches while that runs. */
 export interface Presentation {
-  /** Started before the operation, and released after it. */
+  /** As in Proposal, for clients that need this computer's programs and directories. */
   readonly watch?: (session: Session) => Promise<RunWatch>;
   /** Shown above the plan: what the change means, such as the quorum before and after. Ends with a newline. */
   readonly explanation?: string;
@@ -63,7 +63,11 @@ export interface Change<Outcome> {
   readonly decide: (session: Session) => Promise<Decision<Outcome>>;
   readonly present: (decision: Decision<Outcome>) => Presentation;
   /** Returns what to print after a successful run: a text for people, or data for `-o json` and `-o yaml`. undefined: the caller prints. */
-  readonly report: (decision: Decision<Outcome>, result: RunOperationResult, session: Session) => Report | Promise<Report | undefined>;
+  readonly report: (
+    decision: Omit<Decision<Outcome>, 'watch'>,
+    result: RunOperationResult,
+    session: Session,
+  ) => Report | Promise<Report | undefined>;
 }
 
 export interface Report {
@@ -81,7 +85,7 @@ export async function changeCluster<Outcome>(
   { command, bundle, finds = false, everyHost = false, direct = false, decide: decideOnce, present, report }: Change<Outcome>,
   open = withCluster,
 ): Promise<Outcome> {
-  type Prepared = Decision<Outcome> & Presentation;
+  type Prepared = Omit<Decision<Outcome>, 'watch'> & Presentation;
   const format = options.output;
   const json = isForPrograms(format);
   const screen = showEvents({ stream: process.stderr, tty: process.stderr.isTTY === true, verbose: options.verbose ?? false });

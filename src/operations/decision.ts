@@ -7,7 +7,7 @@ import type { CareExecutable, Cluster, ClusterSpec, ControlPlaneFile } from '../
 import type { Connect } from '../model/connection.ts';
 import type { Emit } from '../model/event.ts';
 import type { Host } from '../model/host.ts';
-import type { Operation } from '../model/operation.ts';
+import type { Operation, RunWatch } from '../model/operation.ts';
 
 /** A cluster as its file describes it, and the connections to its hosts. */
 export interface Site {
@@ -50,6 +50,8 @@ export interface Proposal<Outcome> {
   readonly ahead?: boolean;
   /** The control-plane nodes of which a majority is locked. Default: all in the cluster file. */
   readonly lockOn?: readonly Host[];
+  /** Started before the operation, and released after it. */
+  readonly watch?: (site: Site) => Promise<RunWatch>;
   /** Hosts lose their locks on purpose. */
   readonly reboots?: true;
   /**

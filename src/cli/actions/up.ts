@@ -84,7 +84,7 @@ export async function upOnce(options: UpOptions): Promise<number> {
     everyHost: true,
     decide: (session) => decideUp(session, { drainSeconds, mayMoveEndpoint, joining, addons }),
     present: ({ outcome, ...decision }) =>
-      outcome.kind === 'move' ? presentMove({ ...decision, outcome }, options) : present(decision.cluster, outcome),
+      outcome.kind === 'move' ? presentMove({ ...decision, outcome }) : present(decision.cluster, outcome),
     report: async ({ outcome, ...decision }, result, session) => {
       if (outcome.kind === 'move') return reportMove({ ...decision, outcome }, result, session);
       const { cluster, ahead } = decision;

@@ -3,7 +3,6 @@
 import type { Decision } from '../../operations/decision.ts';
 import { decideMove, type Leg, type MoveOutcome, type MoveRequest } from '../../operations/endpoint-move/decide.ts';
 import { describe } from '../../operations/endpoint-move/plan-move.ts';
-import { watchClients } from '../../operations/endpoint-move/watch-clients.ts';
 import { moveParts } from '../../operations/endpoint-move.ts';
 import { changeCluster, type Presentation, type Report, type RunOptions } from '../change-cluster.ts';
 import { endpointLines } from '../endpoint-lines.ts';
@@ -24,8 +23,14 @@ export async function runMove(options: MoveFlags, request: MoveRequest): Promise
     command: 'endpoint',
     bundle: true,
     everyHost: true,
-    decide: (session) => decideMove(session, { ...request, unusedSeconds: options.unusedFor, skipPodCheck: options.skipPodCheck }),
-    present: (decision) => presentMove(decision, options),
+    decide: (session) =>
+      decideMove(session, {
+        ...request,
+        budgetSeconds: options.budget,
+        unusedSeconds: options.unusedFor,
+        skipPodCheck: options.skipPodCheck,
+      }),
+    present: presentMove,
     report: reportMove,
   });
   await continueMove(options, outcome);
@@ -37,12 +42,9 @@ export async function continueMove(options: MoveFlags, { leg }: MoveOutcome): Pr
   await runMove({ ...options, yes: true }, {});
 }
 
-export function presentMove({ cluster, outcome: { leg } }: Decision<MoveOutcome>, { budget }: MoveFlags): Presentation {
+export function presentMove({ cluster, outcome: { leg } }: Decision<MoveOutcome>): Presentation {
   if (leg === undefined) return { question: '' };
-  const hosts = cluster.hosts.filter(({ name }) => leg.move.members.includes(name));
   return {
-    // A rollback may begin with clients that are not served, and must not stop for them.
-    ...(leg.back ? {} : { watch: ({ connect, signal }) => watchClients({ hosts, budgetSeconds: budget, connect, signal }) }),
     explanation: `${explanationOf(leg)}${formerClientsText(leg.clients)}`,
     question: `Move the endpoint of ${cluster.name} to ${describe(leg.ahead.at(-1) ?? cluster)}?`,
   };

@@ -15,6 +15,7 @@ import { formerCluster } from './former-cluster.ts';
 import { healthProblems } from './health-problems.ts';
 import { moveProblems } from './move-problems.ts';
 import { type FormerCluster, layoutOf, planMove, sameLayout } from './plan-move.ts';
+import { watchClients } from './watch-clients.ts';
 
 export interface MoveRequest {
   /** Default: when-unused, unless the move under way keeps the old endpoint. */
@@ -25,6 +26,8 @@ export interface MoveRequest {
   readonly former?: FormerCluster;
   /** Seconds without a client, after which the old endpoint is retired. */
   readonly unusedSeconds?: number | undefined;
+  /** How long a node may be without the API before the move stops. */
+  readonly budgetSeconds?: number | undefined;
   readonly skipPodCheck?: boolean | undefined;
 }
 
@@ -78,7 +81,16 @@ export async function proposeMove(site: Site, request: MoveRequest, read: ReadFa
   const how = { backup, backupAfter, retire, wasKept, unusedSeconds, skipPodCheck };
   const clients = continues && retire !== 'later' ? await clientsToday(cluster, move, read) : [];
   const exempt = continues || back ? { writes: 'a webhook may be down until this run has given it an endpoint' } : {};
-  return { ...checked, exempt, operation: endpointMove(move, how), outcome: { kind: 'move', leg: { move, how, back, ahead, clients } } };
+  const hosts = cluster.hosts.filter(({ name }) => move.members.includes(name));
+  // A rollback may begin with clients that are not served, and must not stop for them.
+  const watched = !back && { watch: (run: Site) => watchClients({ ...run, hosts, budgetSeconds: request.budgetSeconds }) };
+  return {
+    ...checked,
+    ...watched,
+    exempt,
+    operation: endpointMove(move, how),
+    outcome: { kind: 'move', leg: { move, how, back, ahead, clients } },
+  };
 }
 
 /** The cluster with an endpoint in between, which its file does not name. */
