@@ -46,5 +46,10 @@ export function unexplainedByAbsence(problems: readonly Problem[]): readonly Pro
   const isStopped =
     absent.some(({ remedy }) => remedy === 'trivet start') && problems.some(({ check, host }) => check === 'nodes' && !host);
   const follows = ({ check, host }: Problem) => (isStopped && check !== 'reachable') || absent.some((one) => one.host === host);
-  return problems.filter((problem) => absent.includes(problem) || problem.check === 'certificates' || !follows(problem));
+  const [first] = absent;
+  return problems
+    .filter((problem) => absent.includes(problem) || problem.check === 'certificates' || !follows(problem))
+    .map((problem) =>
+      first && problem.check === 'add-ons' ? { ...problem, remedy: `look again once ${first.host} is back in service` } : problem,
+    );
 }
