@@ -9,6 +9,8 @@ import { fieldsOf, recordsOf } from '../../model/json.ts';
 import { compareLabel, type Inventory, readInventory, saveInventory } from './inventory.ts';
 import { type LabCluster, openLabCluster } from './lab-cluster.ts';
 
+const [hello, onOneNode] = ['trivet.dev/hello:v1', 'example.com/by-hand:v1'];
+
 /** Adds what is missing, and saves and returns the inventory. Throws LAB, LAB_MISSING or KUBERNETES_UNREACHABLE. */
 export async function fillLab(lab: string, { emit, signal }: { readonly emit: Emit; readonly signal?: AbortSignal }): Promise<Inventory> {
   const progress = (message: string, usualSeconds: number) => emit({ kind: 'progress', task: 'fill', message, usualSeconds });
@@ -27,7 +29,7 @@ export async function fillLab(lab: string, { emit, signal }: { readonly emit: Em
   progress('writing files of other programs, and starting applications', 15);
   const hostFiles = hostScript('lab/fill/host-files.sh');
   await Promise.all(nodes.map((host) => cluster.run(host, ['sh', '-c', hostFiles, 'host-files', 'write', host.role])));
-  const tag = ['ctr', '-n', 'k8s.io', 'images', 'tag', '--force', 'trivet.dev/hello:v1', 'example.com/by-hand:v1'];
+  const tag = ['ctr', '-n', 'k8s.io', 'images', 'tag', '--force', hello, onOneNode];
   for (const host of nodes) if (host.name === first) await cluster.run(host, tag);
   const review = JSON.stringify(hostScript('lab/fill/review.sh'));
   await apply(cluster, manifest('apps', { NODE: first, VOLUMES: String(withVolume.length), REVIEW: review }));
@@ -35,7 +37,7 @@ export async function fillLab(lab: string, { emit, signal }: { readonly emit: Em
   await cluster.kubectl(['-n', 'shop', 'wait', '--for=create', 'serviceaccount/default', '--timeout=60s']);
   await apply(
     cluster,
-    withVolume.flatMap((NODE) => manifest('per-node', { NODE })),
+    withVolume.flatMap((NODE) => manifest('per-node', { NODE, IMAGE: NODE === first ? onOneNode : hello })),
   );
   const byHand = ['sh', '-c', hostScript('lab/fill/by-hand.sh'), 'by-hand', first, ...nodes.map(({ name }) => name)];
   const ca = await cluster.run(cluster.master, byHand);

@@ -1,4 +1,4 @@
-# For each of the first two workers: a local volume, and a pod without a controller.
+# For each of the first two workers: a local volume, and a pod without a controller. The first one's image is on no other node.
 - apiVersion: v1
   kind: PersistentVolume
   metadata: { name: db-$NODE }
@@ -15,4 +15,4 @@
   metadata: { name: debug-$NODE, namespace: shop }
   spec:
     nodeName: $NODE
-    containers: [{ name: hello, image: trivet.dev/hello:v1 }]
+    containers: [{ name: hello, image: $IMAGE }]
