@@ -18,10 +18,10 @@ import { packageRoot } from '../../src/local/package-root.ts';
 import { runLocal } from '../../src/local/run-local.ts';
 import { defaultKubernetesVersion } from '../../src/versions/versions.ts';
 import { emit, expectNothingToChange, healthyStatus, outputOf, trivet, trivetOk, until } from '../lab/on-lab.ts';
-import { addonLab } from '../lab/parts/addon-lab.ts';
 import { archiveLab, contentOf, expectHashes, type Hash, hashAt, startWriter, storageUrl } from '../lab/parts/archive-lab.ts';
 import { fill, harmingNothing } from '../lab/parts/in-use.ts';
 import { measuredLab } from '../lab/parts/measured-lab.ts';
+import { object, outcomeLab } from '../lab/parts/outcome-lab.ts';
 import { archivedNow, archiveOnWorker, bringNamespaceBack, timed } from '../lab/parts/past-suite.ts';
 import { reinstall } from '../lab/parts/returning-host.ts';
 import { startSteadyClients } from '../lab/parts/steady-clients.ts';
@@ -29,14 +29,14 @@ import { olderPatch, twoPatches } from '../lab/parts/two-patches.ts';
 
 const name = 'time-machine';
 const masters = ['m1', 'm2', 'm3'];
-const { file, set, run, kubectl, refusal } = addonLab(name);
+const { file, set, run, kubectl, refusal, given, follow } = outcomeLab(name);
 const encryption = '/etc/kubernetes/encryption.yaml';
 const figures = measuredLab(name, timeMachineSchema, {
   'kubernetes.version': olderPatch,
   'kubernetes.files': [{ path: encryption, source: join(packageRoot(), 'test/lab/parts/encryption.yaml') }],
   'kubernetes.kubeadm.clusterConfiguration.apiServer.extraArgs': [{ name: 'encryption-provider-config', value: encryption }],
 });
-const { startMinio, storedRevision, reachEtcd, withArchive } = archiveLab(name);
+const { startMinio, storedRevision, storedFiles, etcdWithoutWatch, reachEtcd, withArchive } = archiveLab(name);
 const key = join(dirname(file), 'backup.key');
 let minio: ChildProcess;
 let etcd: EtcdClient;
@@ -114,8 +114,10 @@ test('what the recorder costs', async () => {
 ticks() { for p in $all; do cat /proc/$p/stat; done | awk '{ n += $14 + $15 } END { print n }'; }
 before=$(ticks); sleep 125; echo $(($(ticks) - before))
 for field in Pss Pss_Anon; do for p in $all; do grep ^$field: /proc/$p/smaps_rollup; done | awk '{ n += $2 } END { print n }'; done`;
+  const stored = storedFiles();
   const [ticks = 0, all = 0, own = 0] = (await outputOf(name, await recorder(), script)).split('\n').map(Number);
   figures.idle = { percent: ticks / 125, megabytes: all * 0.001024, own: own * 0.001024 };
+  figures.filesInMinute = (storedFiles().filter((one) => !stored.includes(one)).length * 60) / 125;
   expect(Math.min(ticks, own)).toBeGreaterThan(0);
 });
 
@@ -144,6 +146,50 @@ test('a deleted namespace comes back while clients use the rest', async () => {
     clients.stop,
   );
   expect(clients.noticed[0]?.failures).toEqual([]);
+});
+
+test("a new Helm release gets none of the old one's history, and a volume that still exists is not given up", async () => {
+  const namespace = `anew-${Date.now()}`;
+  const release = (version: number, text: string) =>
+    object('v1', 'Secret', '', {
+      metadata: { namespace, name: `sh.helm.release.v1.db.v${version}`, labels: { owner: 'helm', name: 'db' } },
+      stringData: { release: text },
+    });
+  const disk = { accessModes: ['ReadWriteOnce'], storageClassName: namespace };
+  const volume = { ...disk, capacity: { storage: '1Mi' }, hostPath: { path: '/run/anew' }, persistentVolumeReclaimPolicy: 'Delete' };
+  await given(
+    object('v1', 'Namespace', namespace),
+    object('v1', 'PersistentVolume', namespace, { spec: volume }),
+    object('v1', 'PersistentVolumeClaim', '', {
+      metadata: { namespace, name: 'data' },
+      spec: { ...disk, resources: { requests: volume.capacity } },
+    }),
+    release(1, 'first'),
+    release(2, 'second'),
+  );
+  const bound = () =>
+    kubectl(`-n ${namespace} wait pvc data '--for=jsonpath={.status.phase}=Bound' -o 'jsonpath={.spec.volumeName}' --timeout=60s`);
+  await bound();
+  const restore = ['past', 'restore', '-n', namespace, '--at', await archivedNow(file)];
+  await kubectl(`-n ${namespace} delete pvc,secrets --all`);
+  await given(release(1, 'anew'));
+  await follow(/still exists. To get them back, first: (kubectl.*')/.exec(await run(...restore, '--dry-run'))?.[1]);
+  await run(...restore);
+  expect([await bound(), await kubectl(`-n ${namespace} get secrets -o name`)]).toEqual([namespace, 'secret/sh.helm.release.v1.db.v1']);
+});
+
+test('a recorder that holds the lease while its watch is silent is reported', async () => {
+  const settings = '/var/lib/trivet/recorder/settings.json';
+  await onAll('systemctl stop trivet-recorder');
+  const edit = `s|"endpoints": *\\[[^]]*|"endpoints":["${etcdWithoutWatch(etcd)}"|`;
+  await outputOf(name, 'm1', `sed -zi.true '${edit}' ${settings} && systemctl start trivet-recorder`);
+  try {
+    await until('status reports it', 60, async () => (await status()).includes('the storage still lacks it'));
+    expect(await outputOf(name, 'm1', 'head -n 1 /run/trivet-recorder/status')).not.toBe('recording');
+  } finally {
+    await onAll(`mv ${settings}.true ${settings}; systemctl restart trivet-recorder`);
+  }
+  await settled();
 });
 
 test('hashes are equal after kills of the recorder, the leader of etcd and the recorder’s host, and across a compaction', () =>
@@ -178,6 +224,18 @@ test('a storage that hangs, and then is down, harms nothing and leaves no gap', 
       expect(await trivetOk('backup', 'list', '-f', file)).toMatch(new RegExp(`${made.name}.*the storage`));
     }),
   ));
+
+test("an upgrade refuses the user's own kube-proxy if that is too old", async () => {
+  const patch = (type: string, image: string) =>
+    kubectl(
+      `-n kube-system patch ds kube-proxy -p 'spec: {updateStrategy: {type: ${type}}, template: {spec: {containers: [{name: kube-proxy, image: "${image}"}]}}}'`,
+    );
+  const image = await kubectl("-n kube-system get ds kube-proxy -o 'jsonpath={..image}'");
+  await patch('OnDelete', 'example.org/kube-proxy:v1.30.0');
+  expect(await refusal('upgrade', defaultKubernetesVersion, '--dry-run').finally(() => patch('RollingUpdate', image))).toContain(
+    'which is too old',
+  );
+});
 
 test('hashes are equal across an upgrade', () => hashed(() => lagDuring(() => run('upgrade', defaultKubernetesVersion))));
 
@@ -275,6 +333,13 @@ test('the archive moves to the SFTP server of OpenSSH, and is pruned there', asy
   });
   expect(await stored()).toContain('of-the-user');
   expect((await past(await archivedNow(file))).stdout).toContain('shop');
+});
+
+test('an account that may write but not delete is reported at once', async () => {
+  const sshd = (script: string) => outputOf(name, 'w1', `${script} /etc/ssh/sshd_config.d/00-rights.conf && systemctl reload ssh`);
+  await sshd("echo 'Subsystem sftp internal-sftp -P remove' >");
+  await onAll('systemctl restart trivet-recorder');
+  await until('status reports it', 20, async () => (await status()).includes('but not delete there')).finally(() => sshd('rm'));
 });
 
 test('without the keys, the nodes forget the credentials; reset leaves nothing', async () => {

@@ -21,6 +21,7 @@ import { readChanges } from '../../src/care/dataplane/host-changes.ts';
 import { stateFile } from '../../src/care/state-file.ts';
 import { describeBackup, readBackup } from '../../src/components/backup/read-backup.ts';
 import { restoreState } from '../../src/components/backup/restore-record.ts';
+import { noteKey, noteOn } from '../../src/components/drain/workloads.ts';
 import { leftEndpoint, moveRecord } from '../../src/components/endpoint-move/move-record.ts';
 import { absenceOf } from '../../src/components/host/maintenance-record.ts';
 import { upgradeRecord } from '../../src/components/kubeadm/upgrade-record.ts';
@@ -179,6 +180,12 @@ test.each(samples('manifest.json'))('the manifest %s', (sample) => {
 test.each(samples('maintenance.json'))('the record of a host that is out of service, %s', (sample) => {
   expect(absenceOf(textOf(sample))).toBe('rebooting');
   expect(() => absenceOf(later(textOf(sample)))).toThrow(expect.objectContaining(newer));
+});
+
+test.each(samples('workloads.json'))('the note of the workloads of a node, %s', (sample) => {
+  const read = (text: string) => noteOn({ metadata: { name: 'w1', annotations: { [noteKey]: text } }, spec: {} });
+  expect(read(textOf(sample))).toEqual(JSON.parse(textOf(sample)));
+  expect(() => read(later(textOf(sample)))).toThrow(expect.objectContaining(newer));
 });
 
 test.each(samples('storage'))('the archive and the cluster file in %s', async (sample) => {

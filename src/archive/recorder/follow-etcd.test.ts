@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { setImmediate as settled } from 'node:timers/promises';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import type { EtcdClient } from '../etcd-client.ts';
-import { encode } from '../protobuf.ts';
+import { bytesField, encode, integerField } from '../protobuf.ts';
 import { changesOfSegment } from '../segment.ts';
 import { archiveJob } from './archive-job.ts';
 import { followEtcd } from './follow-etcd.ts';
@@ -37,6 +37,15 @@ test('a revision that spans fragments is stored in one piece', async () => {
 test('heartbeats wait for the next change of anything else', async () => {
   const [send, lease] = [following(), '/registry/leases/kube-system/a'];
   expect([await send({ [lease]: 2 }), await send({ [lease]: 3 }), await send({ a: 4 })]).toEqual([[lease], [], [lease, 'a']]);
+});
+
+test('after etcd was behind the archive, its revisions never continue the stored ones', async () => {
+  const stop = new AbortController();
+  onTestFinished(() => stop.abort());
+  const [revisions, asked] = [[5, 120], Promise.withResolvers<Uint8Array[]>()];
+  const etcd = { revision: async () => revisions.shift(), stream: (_: string, requests: Uint8Array[]) => asked.resolve(requests) ?? [] };
+  followEtcd({ etcd: etcd as unknown as EtcdClient, report: () => undefined }, 100, stop.signal);
+  expect((await asked.promise).map((request) => integerField(bytesField(request, 1), 3))).toEqual([121n]);
 });
 
 test('a recorder whose watch is silent never says "recording", and gives up', async () => {

@@ -3,7 +3,9 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { hash, randomBytes, randomInt } from 'node:crypto';
 import { chmodSync, mkdirSync, readdirSync, rmSync } from 'node:fs';
+import { createServer } from 'node:http2';
 import { join } from 'node:path';
+import { buffer } from 'node:stream/consumers';
 import { setTimeout as delay } from 'node:timers/promises';
 import { connect } from 'node:tls';
 import { afterAll, expect } from 'vitest';
@@ -52,6 +54,7 @@ export function archiveLab(name: string) {
     /** MinIO has a directory for each object. */
     storedRevision: () =>
       Math.max(0, ...readdirSync(join(bucket, 'of the lab/recent')).map((file) => Number(/_\d+-(\d+)_/.exec(file)?.[1] ?? 0))),
+    storedFiles: () => readdirSync(join(bucket, 'of the lab/recent')),
     async reachEtcd() {
       const [ca, cert, key] = await Promise.all(
         ['ca.crt', 'healthcheck-client.crt', 'healthcheck-client.key'].map((file) =>
@@ -69,6 +72,25 @@ export function archiveLab(name: string) {
         addresses.map((address) => `https://${address}`),
         () => ({ createConnection }),
       );
+    },
+    /** Returns the URL, in the lab, of an etcd that answers everything but watches. */
+    etcdWithoutWatch(etcd: EtcdClient) {
+      const path = join(directory, `silent-${Date.now()}`);
+      const server = createServer(async (request, response) => {
+        const method = request.url.replace('/etcdserverpb.', '');
+        const forward = async () => etcd.call(method, (await buffer(request)).subarray(5));
+        const body = method === 'Watch/Watch' ? undefined : await forward().catch(() => undefined);
+        if (body) response.setHeader('grpc-status', '0');
+        if (body) response.end(Buffer.concat([Buffer.of(0, 0, 0, 0, body.length), body]));
+      });
+      server.listen(path).unref();
+      start([
+        process.execPath,
+        '-e',
+        'net.createServer((one) => stream.pipeline(one, net.connect(process.argv[1]), one, () => {})).listen(2379)',
+        path,
+      ]);
+      return 'http://192.0.2.1:2379';
     },
     async withArchive(work: (archive: OpenArchive) => Promise<void>) {
       const bundle = await openBundle(await testBundle(), { emit: () => undefined });
