@@ -24,11 +24,11 @@ export const clusterJudges: Readonly<Record<string, Judge<Observed>>> = {
   maintenance: ({ hosts, nodes: known }) => {
     const marked = new Set(known.flatMap(({ name, maintenance }) => (maintenance ? [name] : [])));
     return [...hosts]
-      .toSorted(([one], [other]) => one.localeCompare(other))
       .flatMap(([name, health]) => {
         const state = typeof health === 'string' ? undefined : health.absence;
         return state !== undefined || marked.has(name) ? [absenceProblem(name, state)] : [];
-      });
+      })
+      .toSorted((one, other) => String(one.host).localeCompare(String(other.host)));
   },
 
   reachable: ({ cluster, hosts, nodes: known }) =>

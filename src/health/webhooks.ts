@@ -8,12 +8,14 @@ import type { Fact } from '../model/fact.ts';
 import type { Host } from '../model/host.ts';
 import { quote } from '../model/quote.ts';
 import { valueOrReason } from './cluster-facts.ts';
+import { lacks } from './extensions.ts';
 
 /** Not among the checks of gates, which repeat theirs every second: a webhook that hangs takes its timeout. */
 export const webhooks: Check = {
   name: 'webhooks',
   run: async ({ cluster, hosts, read }) => {
     const controlPlane = masters(cluster).filter((host) => hosts.includes(host));
+    if (await lacks({ cluster, hosts, read }, 'webhooks')) return [];
     // Each apiserver has its own route to a webhook.
     const trials = await Promise.all(controlPlane.map((host) => valueOrReason(read(host, trial(host)))));
     const answers = trials.flatMap((one) => (typeof one !== 'string' && one.answered ? [one.problems] : []));

@@ -1,6 +1,6 @@
 /** Finds the kinds of an apiserver, and lists their objects. */
 
-import { z } from 'zod';
+import * as z from 'zod';
 import type { KubernetesClient } from '../../kubernetes/client.ts';
 import { Failure, messageOf } from '../../model/failure.ts';
 

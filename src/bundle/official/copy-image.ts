@@ -1,6 +1,6 @@
 /** Copies container images with skopeo, and finds the reason in its output if it fails. */
 
-import { z } from 'zod';
+import * as z from 'zod';
 import { runLocal } from '../../local/run-local.ts';
 import { namesFullDisk } from '../../model/disk-full.ts';
 import { Failure } from '../../model/failure.ts';
