@@ -41,9 +41,12 @@ export interface NamedImage {
   readonly source?: ImageSource;
 }
 
-/** `path`: of the program in the image. `go`: PACKAGE@VERSION. `debian`: a package, of which the image gets `program` and `files`. */
+/**
+ * `path`: of the program in the image. `go`: PACKAGE@VERSION, or a folder of the module `fork`. `firewall`: with iptables and ipset.
+ * `debian`: a package, of which the image gets `program` and `files`.
+ */
 export type ImageSource = { readonly path: string } & (
-  | { readonly go: string }
+  | { readonly go: string; readonly fork?: string; readonly firewall?: true }
   | { readonly debian: string; readonly program: string; readonly files?: string }
 );
 

@@ -7,8 +7,9 @@ import { metallb } from './metallb/metallb.ts';
 import { metricsServer } from './metrics-server/metrics-server.ts';
 import { monitoring } from './monitoring/monitoring.ts';
 import type { NamedAddon } from './named-addon.ts';
+import { networkPolicy } from './network-policy/network-policy.ts';
 
-export const namedAddons: readonly NamedAddon[] = [metricsServer, monitoring, localPath, metallb, headlamp];
+export const namedAddons: readonly NamedAddon[] = [metricsServer, monitoring, localPath, metallb, networkPolicy, headlamp];
 
 /** undefined for manifests, charts and unknown names. */
 export function definitionOf(addon: Addon): NamedAddon | undefined {

@@ -11,22 +11,34 @@ import { cachedPart, type Part } from './cached-part.ts';
 import { goVersion, runGo } from './go-programs.ts';
 import type { Image } from './image-archive.ts';
 import { place, withProgramRoot, writeImageRoot } from './program-root.ts';
+import { proxyRoot } from './proxy-root.ts';
 import type { TarEntry } from './write-tar.ts';
 
-/** `program`: PACKAGE@VERSION. */
-export async function goProgram(context: BuildContext, program: string, linkerFlags = ''): Promise<Part> {
+/** `program`: PACKAGE@VERSION, or a folder of `fork`, whose go.mod has the name of its origin. */
+export async function goProgram(context: BuildContext, program: string, linkerFlags = '', fork?: string): Promise<Part> {
   const name = program.replace(/.*\/|@.*/g, '');
   const argv = ['install', '-v', '-trimpath', '-ldflags', `-s -w${linkerFlags}`, program];
-  return cachedPart(context.parts, name, [await goVersion(context, versionsToBuild(defaultKubernetesVersion)), argv], (directory) =>
-    runGo(context, { name, cwd: directory, usualSeconds: 180, argv, env: { GOBIN: directory } }),
+  return cachedPart(
+    context.parts,
+    name,
+    [await goVersion(context, versionsToBuild(defaultKubernetesVersion)), argv, ...(fork ? [fork] : [])],
+    async (directory) => {
+      const found =
+        fork && (await runBuildTool(context, ['go', 'mod', 'download', '-json', fork], { cwd: directory, remedy: 'see the log' }));
+      await runGo(context, { name, cwd: found ? JSON.parse(found).Dir : directory, usualSeconds: 180, argv, env: { GOBIN: directory } });
+    },
   );
 }
 
 export async function builtImage(context: BuildContext, reference: string, source: ImageSource): Promise<Image> {
-  const part = await ('go' in source ? goProgram(context, source.go) : debianRoot(context, source));
+  const part = await ('go' in source ? goProgram(context, source.go, '', source.fork) : debianRoot(context, source));
   const entries = Object.keys(part.files).map(
     (path): TarEntry => ({ kind: 'file', path: 'go' in source ? source.path : path, source: join(part.directory, path), mode: 0o755 }),
   );
+  if ('firewall' in source) {
+    const { files, directory } = await proxyRoot(context, hostArchitecture(), '', ['ipset']);
+    for (const path of Object.keys(files)) entries.push({ kind: 'file', path, source: join(directory, path), mode: 0o755 });
+  }
   const image = { references: [reference], layers: [{ name: 'root', entries }] };
   if (source.path !== 'bin/busybox') return { ...image, entrypoint: [`/${source.path}`] };
   // Pods of users may name this image too.

@@ -2,7 +2,7 @@
 
 import * as z from 'zod';
 import { getObjects } from '../install/live-objects.ts';
-import { addonProblem, type NamedAddon } from '../named-addon.ts';
+import { addonProblem, type NamedAddon, type NamedImage } from '../named-addon.ts';
 
 const version = 'v0.0.37';
 const error = 'an absolute path for lasting data that nothing else uses, such as /data/volumes';
@@ -10,6 +10,11 @@ const error = 'an absolute path for lasting data that nothing else uses, such as
 /** Not below a directory that reset or a reboot deletes. */
 const directory =
   /^(?!\/(dev|etc|proc|run|sys|tmp|opt\/trivet|var\/lib\/(kubelet|containerd|etcd|cni|trivet[^/]*))(\/|$))(\/\w[\w.-]*)+\/?$/;
+
+export const busybox: NamedImage = {
+  reference: 'docker.io/library/busybox:1.37.0',
+  source: { debian: 'busybox-static', program: 'busybox', path: 'bin/busybox' },
+};
 
 export const localPath: NamedAddon = {
   name: 'local-path',
@@ -31,10 +36,7 @@ export const localPath: NamedAddon = {
       reference: `docker.io/rancher/local-path-provisioner:${version}`,
       source: { go: `github.com/rancher/local-path-provisioner@${version}`, path: 'usr/bin/local-path-provisioner' },
     },
-    busybox: {
-      reference: 'docker.io/library/busybox:1.37.0',
-      source: { debian: 'busybox-static', program: 'busybox', path: 'bin/busybox' },
-    },
+    busybox,
   },
   parameters: (addon) => ({
     isDefault: String(addon.default ?? true),

@@ -1,0 +1,77 @@
+/** The add-on network-policy: kube-router with only its firewall. See docs/decisions/0056-network-policies.md. */
+
+import { shellProgram } from '../../components/shell-program.ts';
+import { nodes, reachableHosts } from '../../model/cluster.ts';
+import type { Fact } from '../../model/fact.ts';
+import { listed } from '../../model/text.ts';
+import { getObjects } from '../install/live-objects.ts';
+import { busybox } from '../local-path/local-path.ts';
+import { type AddonInput, addonProblem, type NamedAddon } from '../named-addon.ts';
+
+const [name, namespace, version] = ['network-policy', 'trivet-network-policy', 'v2.11.1'];
+
+const run = (verb: string): readonly string[] => ['sh', '-c', shellProgram('addons/network-policy/kernel.sh', {}), 'policy-kernel', verb];
+
+export const networkPolicy: NamedAddon = {
+  name,
+  summary: 'enforces NetworkPolicies on the built-in pod network',
+  namespace,
+  images: {
+    firewall: {
+      reference: `docker.io/cloudnativelabs/kube-router:${version}`,
+      source: {
+        fork: `github.com/k3s-io/kube-router/v2@${version}-k3s1`,
+        go: './cmd/kube-router',
+        path: 'usr/local/bin/kube-router',
+        firewall: true,
+      },
+    },
+    busybox,
+  },
+  ports: [20244],
+  problems: async (_, input) => {
+    const { cluster, read } = input;
+    if (cluster.network.podNetwork.kind !== 'builtin')
+      return [addonProblem('error', name, 'it is only for the built-in pod network', 'use the policies of your own pod network')];
+    const lacking: Fact<string> = {
+      name: 'policy-kernel',
+      argv: run('lacks'),
+      parse: ({ stdout }) => stdout.trim().replaceAll('\n', ', '),
+    };
+    const remedy = "install the distribution's full kernel modules, such as kernel-modules-extra";
+    const kernels = reachableHosts(cluster, nodes(cluster)).map(async (host) => {
+      const modules = await read(host, lacking);
+      return modules === ''
+        ? []
+        : addonProblem('error', name, `the kernel of ${host.name} cannot enforce policies: it lacks ${modules}`, remedy);
+    });
+    const woken = (await policiesOf(input)).map((names) =>
+      addonProblem('warning', name, `these policies take effect: ${names}`, 'kubectl get networkpolicies -A'),
+    );
+    return [...(await Promise.all(kernels)).flat(), ...woken];
+  },
+  destroys: async (input) => (await policiesOf(input)).map((names) => `the protection by the NetworkPolicies ${names}`),
+  // The rules outlast their pod, so that its restart opens nothing.
+  removal: {
+    name: 'remove-policy-rules',
+    summary: 'remove the rules of NetworkPolicies from the kernel',
+    usualSeconds: 1,
+    hosts: nodes,
+    adopted: true,
+    plan: async ({ host }) => [
+      {
+        id: 'remove-policy-rules/rules',
+        host: host.name,
+        title: "remove kube-router's rules",
+        action: { kind: 'command', argv: run('remove'), check: run('is-removed'), timeoutSeconds: 120 },
+      },
+    ],
+  },
+};
+
+/** One list, or none. */
+async function policiesOf(input: AddonInput): Promise<readonly string[]> {
+  const found = await getObjects(input, ['networkpolicies.networking.k8s.io', '--all-namespaces']);
+  const names = found.flatMap(({ metadata }) => (metadata.namespace === namespace ? [] : `${metadata.namespace}/${metadata.name}`));
+  return names.length === 0 ? [] : [listed(names, 50)];
+}
