@@ -33,6 +33,8 @@ export function assumeResult(cluster: ClusterSpec, host: Host, factName: string,
       return output('cgroup2fs\nnone\nY\n');
     case 'host-capacity':
       return output('\n==section memory\nMemTotal: 8388608 kB\n');
+    case 'apiserver-manifest-text':
+      return output(joining && host === first ? '/etc/kubernetes/trivet-standard' : '');
     case 'reservation-patch':
       return output('memory');
     case 'interface-for':

@@ -6,7 +6,7 @@ import { dirname } from 'node:path';
 import { Failure } from '../model/failure.ts';
 
 /** `flag`: the one that names the file, for the remedy. Throws USAGE if it exists, or its directory does not. */
-export function refuseExisting(path: string, flag: '-f' | '-o'): void {
+export function refuseExisting(path: string, flag: '-f' | '-o' | '--to'): void {
   if (path === '-') throw refusal('the file cannot be standard output here', flag);
   if (existsSync(path) && !isEmpty(path)) throw refusal(`${path} already exists`, flag);
   if (!existsSync(dirname(path))) throw refusal(`${path} cannot be written: there is no directory ${dirname(path)}`, flag);
@@ -14,7 +14,7 @@ export function refuseExisting(path: string, flag: '-f' | '-o'): void {
 }
 
 /** `mode`: default by the umask. Throws USAGE if it exists or cannot be written. */
-export async function writeNewFile(content: string | Uint8Array, path: string, flag: '-f' | '-o', mode?: number): Promise<void> {
+export async function writeNewFile(content: string | Uint8Array, path: string, flag: '-f' | '-o' | '--to', mode?: number): Promise<void> {
   refuseExisting(path, flag);
   try {
     const exists = existsSync(path);

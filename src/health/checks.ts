@@ -14,6 +14,7 @@ import { kubernetesVersion } from '../components/kubeadm/running-version.ts';
 import { clusterMembers } from '../components/nodes/cluster-members.ts';
 import { proxyMode } from '../components/pod-network/proxy-mode.ts';
 import { tunnelReady } from '../components/pod-network/tunnel-ready.ts';
+import { oidcIssuer } from '../components/security/oidc.ts';
 import { encryptionKeys } from '../components/settings/encryption.ts';
 import { fixedSettings } from '../components/settings/fixed-settings.ts';
 import { kubeletRoom } from '../components/settings/kubelet-room.ts';
@@ -57,6 +58,8 @@ import { vip } from './preflight/checks/vip.ts';
 import { virtualRouterId } from './preflight/checks/virtual-router-id.ts';
 import { gatherSurvey } from './preflight/gather-survey.ts';
 import type { Survey } from './preflight/survey.ts';
+import { benchmark } from './security/benchmark.ts';
+import { dormantPolicies, enforcedPolicies } from './security/network-policies.ts';
 import { starved } from './starved.ts';
 import { webhooks } from './webhooks.ts';
 
@@ -81,6 +84,8 @@ export const doctorChecks: readonly Check[] = [
   starved,
   addonCheck,
   podTrafficInFull,
+  dormantPolicies,
+  enforcedPolicies,
   ...checksOf(
     (input) => examine(input, Object.assign({}, ...Object.values(subjects).map(({ reads }) => reads))),
     Object.fromEntries(
@@ -91,6 +96,9 @@ export const doctorChecks: readonly Check[] = [
     ),
   ),
 ];
+
+/** For doctor --security. */
+export const securityChecks: readonly Check[] = [benchmark, dormantPolicies, enforcedPolicies];
 
 /** Preflight: check whether `up` may begin. */
 export const preflightChecks: readonly Check[] = checksOf(gatherSurvey, {
@@ -128,7 +136,7 @@ export const preflightChecks: readonly Check[] = checksOf(gatherSurvey, {
 });
 
 /** Before changed settings are applied. */
-export const settingsChecks: readonly Check[] = [fixedSettings, kubeletRoom, encryptionKeys, mountedFiles];
+export const settingsChecks: readonly Check[] = [fixedSettings, kubeletRoom, encryptionKeys, mountedFiles, oidcIssuer];
 
 /** Preflight checks that belong to components. They read their own facts, and throw if they cannot. */
 export const componentChecks: readonly Check[] = [

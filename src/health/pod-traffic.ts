@@ -5,6 +5,7 @@ import { type Reach, reachable } from '../components/host/reachable.ts';
 import { apiList } from '../components/kubeadm/api-list.ts';
 import { tunnelDevice, tunnelPeers, tunnelPort } from '../components/pod-network/tunnel.ts';
 import { shellProgram } from '../components/shell-program.ts';
+import { hasAddon } from '../model/addon.ts';
 import type { Check, CheckInput, Problem } from '../model/check.ts';
 import { isAdopted, masters, nodes } from '../model/cluster.ts';
 import type { Fact, ReadFact } from '../model/fact.ts';
@@ -64,7 +65,7 @@ async function lostPackets(host: Host, pods: readonly DnsPod[], read: ReadFact):
   }));
 }
 
-function asPod(argv: readonly string[]): readonly string[] {
+export function asPod(argv: readonly string[]): readonly string[] {
   return ['unshare', '--net', 'sh', '-c', shellProgram('components/pod-network/as-pod.sh', { cni: cniPath }), 'as-pod', ...argv];
 }
 
@@ -74,10 +75,13 @@ async function dnsOf({ cluster, hosts, read }: CheckInput): Promise<{ pods: read
     const found = master && (await valueOrReason(read(master, apiList<Item>(path))));
     return typeof found === 'object' && found.kind === 'listed' ? found.items : [];
   };
-  const [slices, services] = await Promise.all([
+  const [slices, services, policies] = await Promise.all([
     list<Slice>('/apis/discovery.k8s.io/v1/namespaces/kube-system/endpointslices?labelSelector=kubernetes.io/service-name%3Dkube-dns'),
     list<{ spec: { clusterIP: string } }>('/api/v1/namespaces/kube-system/services?fieldSelector=metadata.name%3Dkube-dns'),
+    hasAddon(cluster, 'network-policy') ? list('/apis/networking.k8s.io/v1/namespaces/kube-system/networkpolicies') : [],
   ]);
+  // They may admit only real pods.
+  if (policies.length > 0) return { pods: [], service: [] };
   const ready = slices.flatMap(({ endpoints }) => endpoints ?? []).filter(({ conditions }) => conditions?.ready);
   const pods = ready.flatMap(({ addresses: [address], nodeName }) => {
     const host = hosts.find(({ name }) => name === nodeName);

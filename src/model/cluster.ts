@@ -127,6 +127,17 @@ export interface Registry {
   readonly ca: string | undefined;
 }
 
+export type SecurityLevel = 'none' | 'standard' | 'strict';
+
+export interface OidcOptions {
+  readonly issuer: string;
+  readonly clientId: string;
+  readonly usernameClaim?: string | undefined;
+  readonly groupsClaim?: string | undefined;
+  /** PEM. */
+  readonly certificate?: string | undefined;
+}
+
 /** The cluster file as plain data. All paths are absolute. */
 export interface ClusterSpec {
   readonly name: string;
@@ -151,6 +162,9 @@ export interface ClusterSpec {
   readonly controlPlaneFirst?: boolean | undefined;
   /** auto, none, or a size such as 2Gi. Absent: auto for a new cluster; a running one stays as it is. */
   readonly reservedMemory?: string | undefined;
+  /** Absent: standard for a new cluster; a running one stays as it is. */
+  readonly security?: SecurityLevel | undefined;
+  readonly oidc?: OidcOptions | undefined;
   /** How new control-plane nodes receive the cluster's keys: in a Secret encrypted by kubeadm, or copied over SSH. */
   readonly certificates: 'upload' | 'copy';
   readonly dns: DnsOptions;
@@ -238,6 +252,8 @@ export interface Cluster extends ClusterSpec {
   readonly registries?: readonly Registry[];
   /** The cluster file without credentials, which `up` keeps in the cluster. Absent: this run keeps none. */
   readonly keptFile?: string;
+  /** Secrets get trivet's keys, whatever the level is. */
+  readonly encrypts?: true | undefined;
   /** Absent: this run applies and removes no add-on. */
   readonly addonSteps?: AddonSteps;
   /** Unreachable hosts that this run does not change. They remain members: the others keep them as peers. Absent: none. */

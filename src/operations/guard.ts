@@ -20,6 +20,7 @@ import { refuseAbsentHosts } from './guard/out-of-service.ts';
 import { ownedByNodes } from './guard/owned-by-nodes.ts';
 import { withUnlistedAddons } from './guard/unlisted-addons.ts';
 import { refuse, warn } from './preflight/run-preflight.ts';
+import { withSecurity } from './security/change-level.ts';
 
 /** For each check that is left out, the reason. `writes` includes `alarms`. */
 export type Exemptions = Readonly<Partial<Record<FileCheck | 'writes' | 'alarms', string>>>;
@@ -91,11 +92,11 @@ export function guarded<Request, Outcome>(
       warnOfEndedCopies(cluster, proposal.operation, read, site.emit),
     ]);
     report(site, [...alarms, ...writes, ...drain.problems], 'the cluster would not let this operation finish');
+    const secured = await withSecurity(whole, taints.operation, read);
     return {
       ...proposal,
-      operation: taints.operation,
-      cluster: whole,
-      destroys: [...destroys, ...drain.destroys, ...labels, ...owned, ...taints.destroys],
+      ...secured,
+      destroys: [...destroys, ...drain.destroys, ...labels, ...owned, ...taints.destroys, ...secured.destroys],
     };
   };
 }

@@ -32,6 +32,9 @@ import { firstPatches } from '../components/priority/first-patches.ts';
 import { listLimit } from '../components/priority/list-limit.ts';
 import { liveness } from '../components/priority/liveness.ts';
 import { priority } from '../components/priority/priority.ts';
+import { clusterId } from '../components/security/cluster-id.ts';
+import { keepRevoked } from '../components/security/grants.ts';
+import { fileModes, kubeletCertificates } from '../components/security/level-steps.ts';
 import { clearAlarm, etcdQuota } from '../components/settings/clear-alarm.ts';
 import { controlPlaneSettings, etcdSettings, kubeletSettings, workerSettings } from '../components/settings/phases.ts';
 import { publishSettings } from '../components/settings/publish-settings.ts';
@@ -39,6 +42,7 @@ import { reservedMemory, workersMemory } from '../components/settings/reserved-m
 import { replacedTools } from '../components/tools/tools.ts';
 import { servingChecks, settledChecks } from '../health/checks.ts';
 import { podTraffic } from '../health/pod-traffic.ts';
+import { enforcedPolicies } from '../health/security/network-policies.ts';
 import { type Operation, parallel, rolling, type Stage, tenthOfWorkers } from '../model/operation.ts';
 import { endpoint, movableVip } from '../schemes/endpoint.ts';
 
@@ -56,7 +60,7 @@ export const up: Operation = {
   name: 'up',
   summary: 'create the cluster, or apply changes from the cluster file; removes nothing',
   needs: 'quorum',
-  settled: [...settledChecks, podTraffic],
+  settled: [...settledChecks, podTraffic, enforcedPolicies],
   proof: podTraffic,
   stages: [
     parallel(machine),
@@ -72,9 +76,9 @@ export const up: Operation = {
     ...settings,
     parallel(restoreLabels),
     parallel(joinersFencing, joinMasters, joinWorkers, registeredNodes, addons),
-    parallel(podNetwork, fencing, certificateRenewal, backups),
+    parallel(podNetwork, fencing, certificateRenewal, backups, clusterId, fileModes),
     parallel(restoredKernelState, fencedBalancers, movableVip, networkAddons),
-    parallel(finish, clusterFile, monitoringNodes, listLimit),
+    parallel(finish, clusterFile, monitoringNodes, listLimit, kubeletCertificates, keepRevoked([])),
     parallel(metrics, offSite),
     parallel(installAddons),
   ],

@@ -25,6 +25,7 @@ import {
   text,
 } from './schema-values.ts';
 import { scheme } from './scheme-schema.ts';
+import { oidc, security } from './security-schema.ts';
 
 const dns = z.strictObject(
   {
@@ -223,6 +224,8 @@ export const clusterSchema = z
               .describe(
                 'The control plane and the kubelet get CPU time before pods. On by default, except on adopted hosts. true also restarts apiservers whose probes include etcd, one at a time.',
               ),
+            security,
+            oidc,
             reservedMemory: text('auto, none, or a size such as 1536Mi or 2Gi', /^(auto|none|[1-9]\d{0,6}[MG]i)$/)
               .optional()
               .describe(

@@ -64,6 +64,8 @@ export function toClusterSpec(file: ClusterFile, context: PathContext): ClusterS
     ...(spec.nodeFailover && { nodeFailover: spec.nodeFailover }),
     ...(spec.controlPlaneFirst !== undefined && { controlPlaneFirst: spec.controlPlaneFirst }),
     ...(spec.reservedMemory && { reservedMemory: spec.reservedMemory }),
+    ...(spec.security && { security: spec.security }),
+    ...(spec.oidc && { oidc: spec.oidc }),
     certificates: spec.certificates,
     dns: spec.dns,
     backup: toBackup(spec.backup, path),

@@ -134,6 +134,8 @@ const spec: fc.Arbitrary<ClusterSpec> = fc
       etcdOptions: fc.constant(etcd),
       nodeFailover: fc.constantFrom('standard', 'fast'),
       controlPlaneFirst: fc.boolean(),
+      security: fc.constantFrom('none', 'standard', 'strict'),
+      oidc: fc.constant({ issuer: 'https://id.example.org', clientId: '123', groupsClaim: 'roles' }),
       reservedMemory: fc.constantFrom('auto', 'none', '2Gi'),
       profile: fc.constantFrom('standard', 'good-lan'),
       certificates: fc.constantFrom('upload', 'copy'),

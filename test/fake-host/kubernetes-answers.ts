@@ -25,6 +25,7 @@ import { leaveAnswers } from './leave-answers.ts';
 import { digest, pathsUnder } from './machine-state.ts';
 import { monitoringAnswers } from './monitoring-answers.ts';
 import { moveAnswers } from './move-answers.ts';
+import { securityAnswers } from './security-answers.ts';
 import { settingsAnswers } from './settings-answers.ts';
 import { shellCondition } from './shell-condition.ts';
 import { toolsAnswers } from './tools-answers.ts';
@@ -54,6 +55,7 @@ export function kubernetesMachine({
     files: { '/etc/hosts': `127.0.0.1 localhost\n127.0.1.1 ${host.name}\n`, ...files },
     answers: [
       ...answers,
+      securityAnswers(cluster),
       drainAnswers(cluster),
       admissionAnswers(cluster),
       moveAnswers(cluster),

@@ -105,7 +105,7 @@ export async function carryOut(
 ): Promise<RunOperationResult> {
   if (operation === undefined) throw new Error('there is nothing to do');
   // Fake hosts cannot make a backup.
-  const stages = operation.stages.filter(({ phases }) => phases[0]?.name !== 'backup');
+  const stages = operation.stages.filter(({ phases }) => !/^(key-)?backup$/.test(phases[0]?.name ?? ''));
   return runOperation({ ...site, emit, operation: { ...operation, stages }, cluster, ahead, mode, operator: 'tester@here' });
 }
 
@@ -130,7 +130,7 @@ function running(fake: FakeCluster): Answer {
     if (name === 'webhooks') return { stdout: 'answered\n' };
     if (script.includes('lacks memory')) return {};
     // No client uses an API that the next version removes.
-    if (script.includes('6443/metrics')) return {};
+    if (script.includes('6443/metrics') && name !== 'secret-keys') return {};
     // Of what only doctor reads, nothing is known.
     const [, section = ''] = /^export LC_ALL=C.*\nprintf '\\n==section %s\\n' (\S+);/.exec(script) ?? [];
     return section === doctorSection || script === objectsScript || flags === '-Zsk' ? {} : undefined;

@@ -39,7 +39,9 @@ export const surveyAnswers: Answer = ([program, , script, , file], { files, host
       receipt: existing(receiptPath),
       cluster: text(clusterNamePath),
       kubernetes: existing('/etc/kubernetes/kubelet.conf', '/etc/kubernetes/manifests/etcd.yaml', '/etc/trivet/etcd-client/client.key'),
-      ca: files.has('/etc/kubernetes/pki/ca.crt') ? digest(text('/etc/kubernetes/pki/ca.crt')) : '',
+      ca: files.has('/etc/kubernetes/pki/ca.crt')
+        ? text('/etc/kubernetes/pki/cluster-id') + digest(text('/etc/kubernetes/pki/ca.crt'))
+        : '',
     });
   }
   if (script !== builtScript) return undefined;

@@ -1,5 +1,7 @@
-/** Phases: control-plane nodes approve the serving certificates of kubelets, so that metrics-server can verify them. */
+/** Phases: control-plane nodes approve the serving certificates of kubelets, so that the apiservers and metrics-server can verify them. */
 
+import { withRunningSecurity } from '../../components/security/level.ts';
+import { verifiesKubelets } from '../../components/security/level-settings.ts';
 import { shellProgram } from '../../components/shell-program.ts';
 import { hasAddon } from '../../model/addon.ts';
 import { masters, nodes } from '../../model/cluster.ts';
@@ -14,15 +16,17 @@ export const approver: Phase = {
   name,
   summary: 'approve the serving certificates of the kubelets in the cluster file',
   usualSeconds: 1,
-  hosts: (cluster) => (hasAddon(cluster, 'metrics-server') ? masters(cluster) : []),
+  hosts: masters,
   adopted: true,
-  plan: async ({ cluster, host }) =>
-    serviceSteps(host, {
-      name,
-      description: 'approves the serving certificates of known kubelets',
-      program: shellProgram('addons/metrics-server/approver.sh', {}),
-      files: { nodes: nodes(cluster).map(allowedNames).join('') },
-    }),
+  plan: async ({ cluster, host, read }) =>
+    !hasAddon(cluster, 'metrics-server') && !verifiesKubelets(await withRunningSecurity(cluster, read))
+      ? []
+      : serviceSteps(host, {
+          name,
+          description: 'approves the serving certificates of known kubelets',
+          program: shellProgram('addons/metrics-server/approver.sh', {}),
+          files: { nodes: nodes(cluster).map(allowedNames).join('') },
+        }),
 };
 
 /** A line with the node, and the DER of each name that it may ask for. In openssl's text, one name could pass for several lines. */
@@ -39,10 +43,12 @@ export const removeApprover: Phase = {
   usualSeconds: 1,
   hosts: nodes,
   adopted: true,
-  plan: async ({ cluster, host }) =>
-    serviceRemoval(
-      host,
-      name,
-      cluster.kubernetes.kubeadm.kubelet.serverTLSBootstrap ? [] : ['/var/lib/kubelet/pki/kubelet-server-current.pem'],
-    ),
+  plan: async ({ cluster, host, read }) =>
+    hasAddon(cluster, 'metrics-server') || verifiesKubelets(await withRunningSecurity(cluster, read))
+      ? []
+      : serviceRemoval(
+          host,
+          name,
+          cluster.kubernetes.kubeadm.kubelet.serverTLSBootstrap ? [] : ['/var/lib/kubelet/pki/kubelet-server-current.pem'],
+        ),
 };

@@ -1,6 +1,7 @@
 /** Decides which objects of the past are created again in the running cluster, and in which form. Pure. */
 
 import { isIP } from 'node:net';
+import { grantLabel } from '../../components/security/grants.ts';
 import { Failure } from '../../model/failure.ts';
 import { balancerAddresses } from '../../model/readiness.ts';
 import { isCustom, isFinished, ordersRestore } from './finished.ts';
@@ -114,6 +115,7 @@ function whyNot(object: ApiObject, all: readonly ApiObject[], releases: Readonly
   const name = objectName(object);
   const isSelected = (one: ApiObject) => objectName(one) === `service/${metadata.name}` && Object(one.body.spec).selector !== undefined;
   if (metadata.deletionTimestamp !== undefined) return 'was being deleted at that time';
+  if (metadata.labels?.[grantLabel] !== undefined) return 'personal access, which may have been revoked';
   if (releases.has(releaseOf(object))) return 'Helm has a newer history of this release';
   // A controller would make these again, but with other data.
   const holdsData = /^(secret|persistentvolumeclaim|namespace)\//.test(name) && !isEphemeral(object);

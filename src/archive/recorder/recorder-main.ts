@@ -1,10 +1,11 @@
 /** The daemon of trivet-recorder.service: copies this host's backups to the storage and, on one host at a time, records etcd's changes. */
 
-import { createHash } from 'node:crypto';
+import { execSync } from 'node:child_process';
 import { readFileSync, renameSync, statSync, writeFileSync } from 'node:fs';
 import { stat } from 'node:fs/promises';
 import { setTimeout as delay } from 'node:timers/promises';
 import { setFlagsFromString } from 'node:v8';
+import { hashesCommand, hashesIn } from '../../components/host/cluster-traces.ts';
 import { messageOf } from '../../model/failure.ts';
 import { parseRecord } from '../../model/stored-format.ts';
 import { etcdClient } from '../etcd-client.ts';
@@ -56,7 +57,12 @@ function recorderContext(): RecorderContext {
   return {
     settings,
     seal: parseSeal(settings.seal, path),
-    of: { cluster, ca: createHash('sha256').update(readFileSync('/etc/kubernetes/pki/ca.crt')).digest('hex').slice(0, 12) },
+    of: {
+      cluster,
+      ca: hashesIn(execSync(hashesCommand, { encoding: 'utf8', stdio: 'pipe' }))
+        .join()
+        .slice(0, 12),
+    },
     etcd: etcdClient(etcd.endpoints, () => ({
       ca: readFileSync(etcd.caFile),
       cert: readFileSync(etcd.certFile),

@@ -3,10 +3,11 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { unexplainedByAbsence } from '../../components/host/maintenance-record.ts';
 import { batchingFactReader } from '../../engine/fact-reader.ts';
-import { doctorChecks } from '../../health/checks.ts';
+import { doctorChecks, securityChecks } from '../../health/checks.ts';
 import { clusterFacts } from '../../health/cluster-facts.ts';
 import { notCreated } from '../../health/not-created.ts';
 import { runChecks } from '../../model/check.ts';
+import { Failure } from '../../model/failure.ts';
 import { decideFix } from '../../operations/fix/decide.ts';
 import { changeCluster, type RunOptions } from '../change-cluster.ts';
 import { type Diagnosis, doctorExitCode, doctorJson, doctorText, lastingAfter } from '../doctor-text.ts';
@@ -15,13 +16,16 @@ import { printResult } from '../print-result.ts';
 import { type Session, withCluster } from '../with-cluster.ts';
 
 export interface DoctorOptions extends RunOptions {
+  readonly security?: boolean;
   readonly fix?: boolean;
 }
 
-export async function doctor({ fix: fixes = false, ...options }: DoctorOptions): Promise<void> {
+export async function doctor({ fix: fixes = false, security, ...options }: DoctorOptions): Promise<void> {
+  if (fixes && security)
+    throw new Failure('USAGE', '--fix changes no security setting', { remedy: 'set spec.security, and run trivet up' });
   if (fixes) return fixCluster(options);
   await withCluster(options, { bundle: false, finds: true, everyHost: true }, async (session) => {
-    const found = await diagnose(session);
+    const found = await diagnose(session, security ? securityChecks : doctorChecks);
     await printResult(options.output, { data: doctorJson(found), text: () => fitTerminal(doctorText(found), process.stdout) });
     process.exitCode = doctorExitCode(found.problems);
   });
@@ -47,11 +51,14 @@ async function fixCluster(options: RunOptions): Promise<void> {
 }
 
 /** Repeats the checks after errors: a host that is busy for a moment is not a failure. */
-export async function diagnose({ cluster, connect, signal }: Pick<Session, 'cluster' | 'connect' | 'signal'>): Promise<Diagnosis> {
+export async function diagnose(
+  { cluster, connect, signal }: Pick<Session, 'cluster' | 'connect' | 'signal'>,
+  checks = doctorChecks,
+): Promise<Diagnosis> {
   const begun = performance.now();
   const look = async (): Promise<Diagnosis['problems']> => {
     const input = { cluster, hosts: cluster.hosts, read: batchingFactReader({ connect, signal }) };
-    const [found, facts] = await Promise.all([runChecks(doctorChecks, input), clusterFacts(input)]);
+    const [found, facts] = await Promise.all([runChecks(checks, input), clusterFacts(input)]);
     const missing = await notCreated(cluster, facts, input.read);
     return missing === undefined ? unexplainedByAbsence(found) : [missing];
   };
@@ -59,7 +66,7 @@ export async function diagnose({ cluster, connect, signal }: Pick<Session, 'clus
   return {
     cluster: cluster.name,
     problems,
-    checks: doctorChecks.length,
+    checks: checks.length,
     hosts: cluster.hosts.length,
     seconds: Math.round(performance.now() - begun) / 1000,
   };

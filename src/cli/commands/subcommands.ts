@@ -1,5 +1,6 @@
 /** Every subcommand of trivet, by the groups of `trivet --help` and in the order of a cluster's life. */
 
+import { access } from './access.ts';
 import { addon } from './addon.ts';
 import { adopt } from './adopt.ts';
 import { backup } from './backup.ts';
@@ -29,6 +30,7 @@ import { replace } from './replace.ts';
 import { reset } from './reset.ts';
 import { restore } from './restore.ts';
 import { schemes } from './schemes.ts';
+import { secrets } from './secrets.ts';
 import { exec, logs, ssh } from './ssh.ts';
 import { status } from './status.ts';
 import type { Subcommand } from './subcommand.ts';
@@ -41,7 +43,7 @@ export const subcommandGroups: Readonly<Record<string, readonly Subcommand[]>> =
   Start: [init, adopt, up, status, kubeconfig],
   Change: [plan, addon, join, remove, replace, renumber, upgrade, endpoint, reset],
   'Routine work': [reboot, maintenance, stop, start, ssh, exec, logs, clusters],
-  'Keep safe': [doctor, certs, etcd, backup, restore, past],
+  'Keep safe': [doctor, access, secrets, certs, etcd, backup, restore, past],
   'Prove it': [drill, dashboard, lab],
   More: [schemes, explain, versions, support, render, bundle, care, completion],
 };

@@ -36,6 +36,7 @@ export const changeChecks: Readonly<Record<string, string>> = {
   firewall: 'A firewall may drop packets between the hosts.',
   encryption:
     'The new encryption configuration lacks a key with which Secrets are stored. How to turn encryption on, and to change keys: docs/settings.md.',
+  oidc: 'A control-plane node does not get the configuration of the provider in spec.oidc, so nobody could log in through it.',
   'drain-budgets': 'A PodDisruptionBudget would keep a pod on a node that must be drained.',
   'drain-pods': 'A pod on a node that must be drained is stuck terminating, has a finalizer, or takes long to stop.',
   'drain-webhooks': 'A drain would stop the only pod of an admission webhook that must answer.',

@@ -23,7 +23,7 @@ export const units: Readonly<Record<string, UnitExplanation>> = {
   },
   'trivet-approver.service': {
     does: 'approves the serving certificates of known kubelets',
-    hosts: 'control-plane nodes, with the add-on metrics-server',
+    hosts: 'control-plane nodes, with a security level or the add-on metrics-server',
     stopped: 'The other control-plane nodes approve them. Without any, a new kubelet serves no logs and no metrics.',
   },
   'trivet-backup.service': {

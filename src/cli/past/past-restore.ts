@@ -1,18 +1,11 @@
 /** Implements trivet past restore. */
 
-import { once } from 'node:events';
-import { createServer } from 'node:net';
-import { pipeline } from 'node:stream';
 import { objectsAt } from '../../archive/past/history.ts';
 import type { ReturnPlan } from '../../archive/past/plan-return.ts';
 import { kindAndName, objectName } from '../../archive/past/resources.ts';
-import { clusterTraces } from '../../components/host/cluster-traces.ts';
-import { type KubernetesClient, kubernetesClient } from '../../kubernetes/client.ts';
-import { readKubeconfig } from '../../kubernetes/kubeconfig.ts';
-import { masters } from '../../model/cluster.ts';
 import { Failure } from '../../model/failure.ts';
 import { listed, plural } from '../../model/text.ts';
-import { findControlPlaneNode } from '../../operations/kubeconfig/find-control-plane-node.ts';
+import { withLivingApi } from '../../operations/kubeconfig/living-api.ts';
 import { decidePastRestore, restorePast } from '../../operations/past/decide.ts';
 import { momentFlag } from '../backup/with-storage.ts';
 import type { RunOptions } from '../change-cluster.ts';
@@ -77,33 +70,4 @@ function returnText(namespace: string, { create, leftOut, strayed }: ReturnPlan)
     ...strayed.map((line) => `  ! ${line}`),
   ];
   return `${lines.join('\n')}\n`;
-}
-
-/** Through SSH, or else directly: this computer may reach only one of the two ports. */
-async function withLivingApi(
-  { cluster, connect, tunnel }: Session,
-  work: (client: KubernetesClient, authority: string) => Promise<void>,
-): Promise<void> {
-  const host = await findControlPlaneNode(cluster, connect);
-  const connection = await connect(host);
-  const access = readKubeconfig((await connection.read('/etc/kubernetes/admin.conf')) ?? '');
-  const { caSha256 = '' } = clusterTraces.parse(await connection.run(clusterTraces.argv));
-  const forwarder = createServer((socket) => {
-    tunnel(host, { address: host.internalAddress, port: 6443 }).then(
-      (remote) => pipeline(socket, remote, socket, () => remote.destroy()),
-      () => socket.destroy(),
-    );
-  }).listen(0, '127.0.0.1');
-  await once(forwarder, 'listening');
-  const servers = [
-    `https://127.0.0.1:${Object(forwarder.address()).port}`,
-    ...masters(cluster).map(({ address }) => `https://${address}:6443`),
-  ];
-  const client = kubernetesClient({ ...access, servers, serverName: 'kubernetes' });
-  try {
-    await work(client, caSha256);
-  } finally {
-    client.close();
-    forwarder.close();
-  }
 }

@@ -21,7 +21,7 @@ const schema = z.object({
   keys: z.number(),
   /** Size of the snapshot. */
   bytes: z.number(),
-  /** SHA-256 of the cluster's CA certificate. */
+  /** The cluster's id: the SHA-256 of its first CA certificate. */
   caSha256: z.string(),
   kubernetesVersion: z.string(),
   /** etcd's alarms in the snapshot: `NOSPACE`. Empty or absent: none. */

@@ -71,15 +71,16 @@ number() { echo "$status" | sed -n "s/.*\"$1\":\([0-9]*\).*/\1/p"; }
 # Packs the keys of the CAs, and the files that the apiserver mounts, such as its encryption configuration.
 collect() {
   at=$(date -u +%FT%TZ)
+  encryption=$(flag_of kube-apiserver encryption-provider-config)
   {
-    for name in ca.crt ca.key sa.pub sa.key front-proxy-ca.crt front-proxy-ca.key etcd/ca.crt etcd/ca.key; do echo "$pki/$name"; done
+    for name in ca.crt ca.key sa.pub sa.key front-proxy-ca.crt front-proxy-ca.key etcd/ca.crt etcd/ca.key cluster-id; do echo "$pki/$name"; done
+    case $encryption in "$pki"/*) echo "$encryption" ;; esac
     entries kube-apiserver | sed -n '/^hostPath:/,/^path:/ s/^path: *//p' |
       grep -vE "^(/etc/ssl|/etc/ca-certificates|/etc/pki|/usr|/var/log|$pki)(/|$)" |
       while read -r path; do find -L "$path" -type f -size -1024k; done
   } | while read -r path; do [ ! -f "$path" ] || echo "${path#/}"; done > "$work/list"
   grep -q "^${pki#/}/ca.crt$" "$work/list" || fail "$host has no $pki/ca.crt: it is not a complete control-plane node"
-  ca_sha256=$(sha256sum < "$pki/ca.crt" | cut -c 1-64)
-  encryption=$(flag_of kube-apiserver encryption-provider-config)
+  ca_sha256=$(grep -sxE -m 1 '[0-9a-f]{64}' "$pki/cluster-id" || sha256sum < "$pki/ca.crt" | cut -c 1-64)
   if [ -n "$encryption" ]; then
     grep -m 1 "/${encryption##*/}$" "$work/list" | sed 's/^/\//' > "$work/content/encryption"
     [ -s "$work/content/encryption" ] || fail "the apiserver's $encryption was not found on $host: without it, the Secrets in a backup are unreadable"

@@ -2,6 +2,7 @@
 
 import type { Phase } from '../../model/phase.ts';
 import { undoKubeadm } from '../kubeadm/kubeadm-undo.ts';
+import { unbindSteps } from '../security/grants.ts';
 import { restoredMarker } from './backup-paths.ts';
 import {
   areReadmitted,
@@ -61,7 +62,13 @@ export function forgetOldNodes(restore: Restore): Phase {
       });
       // All control-plane nodes of the backup are gone: the new ones may have other names. Workers that the file does not list may still run.
       const removed = await keepRemovedHosts(input, step, restore);
-      return [...deleteNodes(cluster, host, step, restore), readmit, removed, ...clean(cluster, host, step)];
+      return [
+        ...(await unbindSteps(input, 'forget-old-nodes')),
+        ...deleteNodes(cluster, host, step, restore),
+        readmit,
+        removed,
+        ...clean(cluster, host, step),
+      ];
     },
   };
 }

@@ -6,6 +6,7 @@ import type { Phase, PlanInput } from '../../model/phase.ts';
 import type { Step } from '../../model/step.ts';
 import { ownApiCurl, ownApiserver } from '../kubeadm/api-curl.ts';
 import { kubectlAt } from '../kubeadm/kubectl.ts';
+import { unbindSteps } from '../security/grants.ts';
 import { restoreDirectory, restoredMarker } from './backup-paths.ts';
 import { limitSeconds } from './backup-program.ts';
 import { dataDirectory, readEtcdManifest } from './restore-program.ts';
@@ -129,6 +130,7 @@ async function finishSteps(input: PlanInput, restore: Restore): Promise<readonly
     serving,
     ...(first
       ? [
+          ...(await unbindSteps(input, 'restored-control-plane')),
           ...deleteNodes(cluster, host, step, restore),
           // The restored leases name leaders that no longer exist: the controllers would wait 15 s for them. If a webhook refuses, they do.
           step('leases', 'let the controllers elect new leaders now; forget earlier removals of these hosts', {

@@ -12,6 +12,7 @@ umask 077
 state=$directory/restore
 new=$data/trivet-restore
 old=$data/before-$id
+mark='# Keys of trivet.'
 
 fail() {
   echo "$*" >&2
@@ -91,11 +92,23 @@ replace_data() {
 
 # The Secrets in the backup are encrypted with the keys of its time.
 replace_encryption() {
-  [ -s "$state/content/encryption" ] || return 0
   path=$(cat "$state/content/encryption")
-  tar -xOf "$state/content/files.tar" "${path#/}" > "$state/encryption"
+  present=$(flag_of kube-apiserver encryption-provider-config 2> /dev/null)
+  if [ -z "$path" ]; then printf '%s\n  - identity: {}\n' "$mark"; else tar -xOf "$state/content/files.tar" "${path#/}"; fi > "$state/encryption"
+  if grep -qsxF "$mark" "$present"; then
+    if grep -qxF "$mark" "$state/encryption"; then
+      # The present key goes on writing: the one of the backup may have been replaced for a reason.
+      awk 'NR == FNR || /^  - / { if (!seen[$0]++) print }' "$present" "$state/encryption" > "$present.new"
+      sync "$present.new"
+      mv -f -- "$present.new" "$present"
+      return 0
+    fi
+    path=$present
+  fi
+  [ -n "$path" ] || return 0
+  present=${present:-$path}
   # trivet keeps each version of a file in a directory of its own: the apiserver mounts the present one.
-  mounted=$(entries kube-apiserver 2> /dev/null | sed -n 's/^path: *//p' | grep -m 1 "^/etc/kubernetes/files/.*/${path##*/}\$") || true
+  mounted=$(entries kube-apiserver 2> /dev/null | sed -n 's/^path: *//p' | grep -m 1 "^/etc/kubernetes/files/.*/${present##*/}\$") || true
   path=${mounted:-$path}
   if [ -e "$path" ]; then
     if cmp -s "$state/encryption" "$path"; then return 0; fi

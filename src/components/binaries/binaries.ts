@@ -10,6 +10,7 @@ import { bundledContainerd, getsBundled, isOfRuntime } from '../containerd/bundl
 import { installedContainerd } from '../containerd/installed-containerd.ts';
 import { kubernetesState } from '../kubeadm/kubernetes-state.ts';
 import { kubeletDropIn, kubeletUnit } from '../kubelet/kubelet-unit.ts';
+import { securityLevel } from '../security/level.ts';
 import { isOfTools } from '../tools/installed-tools.ts';
 import { bundledPlugins, isPlugin } from './bundled-plugins.ts';
 import { cniDirectory } from './cni-directory.ts';
@@ -36,11 +37,12 @@ export const binaries: Phase = {
     const { cluster, host, read } = input;
     const bundle = cluster.openBundle;
     const bundled = bundledContainerd(cluster);
-    const [{ completed }, pluginDirectory, own, cni, isWanted] = await Promise.all([
+    const [{ completed }, pluginDirectory, own, cni, level, isWanted] = await Promise.all([
       read(host, kubernetesState),
       read(host, cniDirectory),
       read(host, ownPrograms),
       bundledPlugins(input),
+      securityLevel(cluster, read),
       bundled !== undefined && read(host, installedContainerd).then((installed) => getsBundled(cluster, installed)),
     ]);
     const step = (id: string, title: string, action: Step['action']): Step => ({ id: `binaries/${id}`, host: host.name, title, action });
@@ -97,14 +99,14 @@ export const binaries: Phase = {
         kind: 'file',
         path: '/etc/systemd/system/kubelet.service',
         content: kubeletUnit(),
-        mode: 0o644,
+        mode: level === 'none' ? 0o644 : 0o600,
         owner: 'root:root',
       }),
       step('kubelet-flags', 'write kubelet.service.d/10-kubeadm.conf', {
         kind: 'file',
         path: '/etc/systemd/system/kubelet.service.d/10-kubeadm.conf',
         content: kubeletDropIn(),
-        mode: 0o644,
+        mode: level === 'none' ? 0o644 : 0o600,
         owner: 'root:root',
       }),
       // Until kubeadm has configured the kubelet, kubeadm starts it.

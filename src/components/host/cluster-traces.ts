@@ -9,6 +9,24 @@ import { lines, readSections, sections } from './sections.ts';
 /** The configuration of trivet's own pod network. */
 export const cniPath = '/etc/cni/net.d/10-trivet.conflist';
 
+/** A SHA-256 of ca.crt on each line, oldest first. It is beside that file, so that kubeadm reset removes both. */
+export const clusterIdPath = '/etc/kubernetes/pki/cluster-id';
+
+export const hashesCommand = `test -e /etc/kubernetes/pki/ca.crt && { cat ${clusterIdPath}; echo; sha256sum /etc/kubernetes/pki/ca.crt; }`;
+
+export function hashesIn(text: string): readonly string[] {
+  return [...new Set(text.match(/^[0-9a-f]{64}/gm))];
+}
+
+/** Of all CAs that the host knows its cluster to have had. */
+export function hashesOf(traces: ClusterTraces | undefined): readonly string[] {
+  return traces?.caHashes ?? [traces?.caSha256 ?? []].flat();
+}
+
+export function isSameCluster(one: ClusterTraces | undefined, other: ClusterTraces | undefined): boolean {
+  return hashesOf(one).some((hash) => hashesOf(other).includes(hash));
+}
+
 export interface ClusterTraces {
   readonly hasReceipt: boolean;
   /** undefined: trivet never changed this host, or reset it. */
@@ -17,9 +35,11 @@ export interface ClusterTraces {
   readonly kubernetes: readonly string[];
   /** Configuration files of a pod network. */
   readonly cni: readonly string[];
-  /** SHA-256 of the file with the cluster's CA certificate. */
+  /** The cluster's id: the SHA-256 of the file with its first CA certificate. */
   readonly caSha256: string | undefined;
-  /** The same for the CA of an external etcd. Absent: the host has no member with data. */
+  /** That, and those of later CAs. Absent: there were none. */
+  readonly caHashes?: readonly string[];
+  /** SHA-256 of the CA of an external etcd. Absent: the host has no member with data. */
   readonly etcdCaSha256?: string;
   /** The apiserver that the kubelet connects to. */
   readonly kubeletServer: string | undefined;
@@ -41,7 +61,7 @@ export const clusterTraces: Fact<ClusterTraces> = {
     kubernetes:
       'ls -d /etc/kubernetes/*.conf /etc/kubernetes/manifests/*.yaml /var/lib/etcd/member /var/lib/kubelet/config.yaml /var/lib/trivet-etcd/member /etc/trivet/etcd-client/client.key',
     cni: 'ls -d /etc/cni/net.d/*.conf /etc/cni/net.d/*.conflist /etc/cni/net.d/*.json',
-    ca: 'sha256sum /etc/kubernetes/pki/ca.crt',
+    ca: hashesCommand,
     etcd: 'test -d /var/lib/trivet-etcd/member && sha256sum /etc/trivet/pki/etcd/ca.crt',
     version: `cat ${receiptDirectory}/upgrade.json; grep -m 1 'image:' /etc/kubernetes/manifests/kube-apiserver.yaml`,
     endpoint: `cksum ${moveRecordPath} ${leftEndpointPath}`,
@@ -52,13 +72,15 @@ export const clusterTraces: Fact<ClusterTraces> = {
   parse: ({ stdout }) => {
     const section = readSections(stdout);
     const absence = absenceOf(section('maintenance'));
+    const caHashes = hashesIn(section('ca'));
     return {
       ...(absence && { absence }),
       hasReceipt: section('receipt') !== '',
       clusterName: section('cluster') || undefined,
       kubernetes: lines(section('kubernetes')),
       cni: lines(section('cni')),
-      caSha256: /^[0-9a-f]{64}/.exec(section('ca'))?.[0],
+      caSha256: caHashes[0],
+      ...(caHashes.length > 1 && { caHashes }),
       kubeletServer: /server:\s*(\S+)/.exec(section('server'))?.[1],
       ...(section('etcd') === '' ? {} : { etcdCaSha256: section('etcd').slice(0, 64) }),
       ...(section('endpoint') === '' ? {} : { endpoint: section('endpoint') }),

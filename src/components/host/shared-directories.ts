@@ -28,12 +28,13 @@ const ownNames: Readonly<Record<string, readonly string[]>> = {
   '/etc/kubernetes/manifests': ['etcd.yaml', 'kube-apiserver.yaml', 'kube-controller-manager.yaml', 'kube-scheduler.yaml', ...temporary],
   '/etc/kubernetes/pki/etcd': pairs('ca', 'server', 'peer', 'healthcheck-client'),
   '/etc/kubernetes/pki': [
-    ...['sa.key', 'sa.pub'],
+    ...['sa.key', 'sa.pub', 'secret-keys.yaml*', 'cluster-id'],
     ...pairs('ca', 'apiserver', 'apiserver-kubelet-client', 'apiserver-etcd-client', 'front-proxy-ca', 'front-proxy-client'),
   ],
   '/etc/kubernetes/files': ['[0-9a-f]'.repeat(12)],
   '/etc/kubernetes': [
     ...temporary,
+    ...['trivet-standard', 'trivet-strict'],
     ...['admin', 'super-admin', 'controller-manager', 'scheduler', 'bootstrap-kubelet', 'kubelet'].map((name) => `${name}.conf`),
   ],
 };

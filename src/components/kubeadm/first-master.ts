@@ -10,6 +10,7 @@ import type { Step } from '../../model/step.ts';
 import { fileSteps } from '../control-plane-files/control-plane-files.ts';
 import { hostEnvironment } from '../host/environment.ts';
 import { keptKubernetesFiles } from '../host/kept-files.ts';
+import { securitySteps } from '../security/level-steps.ts';
 import { durably } from './durably.ts';
 import { initDocuments } from './kubeadm-config.ts';
 import { undoKubeadm } from './kubeadm-undo.ts';
@@ -40,6 +41,7 @@ export const firstMaster: Phase = {
     });
     return [
       ...fileSteps(cluster, host, 'first-master'),
+      ...(await securitySteps({ cluster, host, read }, 'first-master')),
       step('config', 'write the kubeadm configuration', {
         kind: 'file',
         path: initConfigPath,

@@ -5,6 +5,7 @@ import type { Phase } from '../../model/phase.ts';
 import { Secret } from '../../model/secret.ts';
 import { fileSteps } from '../control-plane-files/control-plane-files.ts';
 import { machineId } from '../host/removal-record.ts';
+import { securitySteps } from '../security/level-steps.ts';
 import { copyCertificates } from './copy-certificates.ts';
 import { founder } from './first-master.ts';
 import { joinEtcd } from './join-etcd.ts';
@@ -52,6 +53,7 @@ export const joinMasters: Phase = {
     const phase = (name: string, title: string, check: string) => kubeadmJoinPhase(host, 'join-masters', name, title, check);
     return [
       ...fileSteps(cluster, host, 'join-masters'),
+      ...(await securitySteps(input, 'join-masters')),
       ...open,
       ...(copied ?? []),
       kubeadmPreflight(

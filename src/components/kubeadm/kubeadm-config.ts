@@ -8,6 +8,7 @@ import { isObject } from '../../model/json.ts';
 import { isLockedGate } from '../../versions/versions.ts';
 import { fileMounts, filesNamedIn } from '../control-plane-files/control-plane-files.ts';
 import { clientGoTimeouts } from '../kubelet/client-go-timeouts.ts';
+import { secured, verifiesKubelets } from '../security/level-settings.ts';
 import { apiserverArguments } from './apiserver-arguments.ts';
 import { failoverSettings } from './failover-settings.ts';
 import { patchesDirectory } from './kubeadm-patches.ts';
@@ -40,7 +41,7 @@ export function initDocuments(cluster: Cluster, host: Host, environment: Kubeadm
 
 export function clusterSettings(cluster: Cluster, environment: KubeadmEnvironment): ClusterSettings {
   return {
-    cluster: clusterConfiguration(cluster),
+    cluster: secured(cluster, clusterConfiguration(cluster)),
     kubelet: kubeletConfiguration(cluster, environment),
     kubeProxy: kubeProxyConfiguration(cluster, environment),
   };
@@ -206,7 +207,7 @@ function kubeletConfiguration(cluster: Cluster, { cgroupV1 }: KubeadmEnvironment
       cgroupDriver: 'systemd',
       ...failoverSettings(cluster).kubelet,
       ...(cgroupV1 ? { failCgroupV1: false } : {}),
-      ...(hasAddon(cluster, 'metrics-server') ? { serverTLSBootstrap: true } : {}),
+      ...(hasAddon(cluster, 'metrics-server') || verifiesKubelets(cluster) ? { serverTLSBootstrap: true } : {}),
     },
     cluster.kubernetes.kubeadm.kubelet,
   );

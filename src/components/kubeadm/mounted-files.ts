@@ -4,6 +4,7 @@ import type { Check, Problem } from '../../model/check.ts';
 import { type Cluster, type JsonObject, masters } from '../../model/cluster.ts';
 import type { Fact } from '../../model/fact.ts';
 import { isObject } from '../../model/json.ts';
+import { apiserverManifest } from '../security/level.ts';
 import { kubernetesState } from './kubernetes-state.ts';
 
 /** kubeadm writes these itself. */
@@ -17,13 +18,6 @@ function existing(paths: readonly string[]): Fact<readonly string[]> {
     parse: ({ stdout }) => stdout.split('\n').filter((path) => path !== ''),
   };
 }
-
-const apiserverManifest: Fact<string> = {
-  name: 'apiserver-manifest-text',
-  argv: ['cat', '/etc/kubernetes/manifests/kube-apiserver.yaml'],
-  secret: true,
-  parse: ({ stdout }) => stdout,
-};
 
 function mountsOf(manifest: string): readonly string[] {
   return Array.from(manifest.matchAll(/ mountPath: (\S+)/g), ([, path = '']) => withoutSlash(path));

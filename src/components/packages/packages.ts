@@ -9,6 +9,7 @@ import type { Step } from '../../model/step.ts';
 import { bundledPlugins } from '../binaries/bundled-plugins.ts';
 import { getsBundled } from '../containerd/bundled-containerd.ts';
 import { installedContainerd } from '../containerd/installed-containerd.ts';
+import { securityLevel } from '../security/level.ts';
 import { shellProgram } from '../shell-program.ts';
 import { hostPrograms } from '../tools/installed-tools.ts';
 import { scriptsSteps, toolsSteps } from '../tools/tools.ts';
@@ -40,7 +41,8 @@ export const packages: Phase = {
 /** Those that depend on the cluster file: of the scheme, and of add-ons. */
 export function optionalPackages(cluster: Cluster, host: Host): readonly string[] {
   const monitoring = hasAddon(cluster, 'monitoring') ? ['nginx', 'curl', 'openssl'] : [];
-  const approver = hasAddon(cluster, 'metrics-server') && host.roles.includes('master') ? ['openssl'] : [];
+  const approver =
+    (hasAddon(cluster, 'metrics-server') || (cluster.security ?? 'none') !== 'none') && host.roles.includes('master') ? ['openssl'] : [];
   return [...new Set([...cluster.scheme.packages(cluster, host), ...monitoring, ...approver])];
 }
 
@@ -50,7 +52,7 @@ async function packageSteps(input: PlanInput): Promise<readonly Step[]> {
   const byHand = cluster.network.podNetwork.kind === 'builtin' ? ofPodNetwork : [];
   const isNode = host.adopted !== true && nodes(cluster).includes(host);
   const ofKubernetes = host.adopted ? byHand : isNode ? everyNode : everyHost;
-  const always = [...ofKubernetes, ...optionalPackages(cluster, host)];
+  const always = [...ofKubernetes, ...optionalPackages({ ...cluster, security: await securityLevel(cluster, read) }, host)];
   // An adopted host may have another package manager.
   if (bundle === undefined || always.length === 0) return [];
   const [{ kind }, installed, runtime] = await Promise.all([

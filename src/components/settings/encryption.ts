@@ -9,6 +9,7 @@ import { Failure } from '../../model/failure.ts';
 import { fieldsOf, listOf } from '../../model/json.ts';
 import { reveal } from '../../model/secret.ts';
 import { completedMaster } from '../kubeadm/joining.ts';
+import { keysIn, keysPath } from '../security/key-file.ts';
 import { shellFunctions } from '../shell-program.ts';
 import { currentSettings } from './cluster-settings.ts';
 
@@ -28,7 +29,8 @@ path=$(tr '\\0' '\\n' < /proc/$pid/cmdline | sed -n 's/^--encryption-provider-co
   parse: ({ code, stdout }) => ({ runs: code === 0, text: stdout }),
 };
 
-const pathIn = (settings: JsonObject) => argumentOf(settings.apiServer, 'encryption-provider-config');
+/** Of the user's own configuration. */
+const pathIn = (settings: JsonObject) => [argumentOf(settings.apiServer, 'encryption-provider-config')].find((path) => path !== keysPath);
 
 /** The text of the configuration that the cluster file asks for. '': none. undefined: the file on the hosts is the user's. */
 export function wantedEncryption({ kubernetes, controlPlaneFiles = [] }: Cluster): string | undefined {
@@ -55,7 +57,8 @@ export const encryptionKeys: Check = {
     }
     // They differ after an interrupted change.
     const texts = new Set((await Promise.all(control.map((host) => read(host, inUse)))).flatMap(({ runs, text }) => (runs ? [text] : [])));
-    return [...texts].flatMap((text) => encryptionProblems(text, wanted, control.length));
+    // Before trivet gives up its own keys, it decrypts the Secrets.
+    return [...texts].flatMap((text) => encryptionProblems(keysIn(text) ? '' : text, wanted, control.length));
   },
 };
 

@@ -8,6 +8,7 @@ import { asObject } from '../apply-difference.ts';
 import { fileSteps } from '../control-plane-files/control-plane-files.ts';
 import { keptPods } from '../drain/kept-pods.ts';
 import { kubernetesState } from '../kubeadm/kubernetes-state.ts';
+import { securitySteps } from '../security/level-steps.ts';
 import { certificateSteps } from './certificate-names.ts';
 import { type SettingsPart, settingsSteps } from './settings-steps.ts';
 
@@ -46,6 +47,7 @@ export const controlPlaneSettings: Phase = {
     if (!(await read(host, kubernetesState)).completed) return [];
     return [
       ...fileSteps(cluster, host, controlPlane.name),
+      ...(await securitySteps(input, controlPlane.name)),
       ...(await certificateSteps(input)),
       ...(await settingsSteps(input, controlPlane)),
     ];

@@ -5,6 +5,7 @@ import { type Cluster, isAdopted, type Json, type JsonObject, masters } from '..
 import { isObject } from '../../model/json.ts';
 import { asList, asObject } from '../apply-difference.ts';
 import { type ClusterSettings, clusterSettings, ownEntries } from '../kubeadm/kubeadm-config.ts';
+import { keeping, securityIn } from '../security/level.ts';
 
 /**
  * An update of trivet alone must not restart a control plane: what trivet would add to a new cluster today is left out where the cluster
@@ -12,7 +13,7 @@ import { type ClusterSettings, clusterSettings, ownEntries } from '../kubeadm/ku
  */
 export function wantedSettings(cluster: Cluster, before: ClusterSettings): ClusterSettings {
   const { maxPerCore, min } = asObject(before.kubeProxy.conntrack);
-  const wanted = clusterSettings(cluster, {
+  const wanted = clusterSettings(keeping(cluster, securityIn(JSON.stringify(before.cluster))), {
     // As when the cluster was created, since a host that is off cannot be asked.
     cgroupV1: before.kubelet.failCgroupV1 === false,
     insideContainer: maxPerCore === 0 && min === 0,

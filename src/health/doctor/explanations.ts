@@ -72,6 +72,12 @@ const ofStatus: Readonly<Record<string, Explanation>> = {
     means: 'Nodes are Ready, but pods do not reach those on other nodes, or the DNS.',
     see: 'ip route show proto 201; tcpdump -ni any port 53 or udp port 8472',
   },
+  'network-policies': { means: 'Kubernetes accepts these policies, but all pods reach each other.', see: 'kubectl get networkpolicies -A' },
+  'policy-packets': { means: 'The firewall of this node does not do what the NetworkPolicies say.', see: 'iptables -S | grep KUBE-POD-FW' },
+  security: {
+    means: 'The cluster lacks a protection of docs/security.md, or its level or key cannot change now.',
+    see: 'trivet secrets status; cat /etc/kubernetes/manifests/*.yaml',
+  },
   leaders: { means: 'No new pods are scheduled, or no controllers work.', see: 'kubectl -n kube-system get leases' },
 };
 

@@ -5,6 +5,7 @@ import type { EtcdMember } from '../../components/etcd/etcd-members.ts';
 import type { LinkAnswer } from '../../components/host/answers-on-link.ts';
 import type { HostCapacity } from '../../components/host/capacity.ts';
 import type { ClusterTraces } from '../../components/host/cluster-traces.ts';
+import { isSameCluster } from '../../components/host/cluster-traces.ts';
 import type { EndpointAsBuilt } from '../../components/host/endpoint-as-built.ts';
 import type { HostSettings } from '../../components/host/host-settings.ts';
 import type { HostsEntry } from '../../components/host/hosts-file.ts';
@@ -76,8 +77,7 @@ export function isByHand({ cluster, hosts }: Survey, { host, traces }: SurveyedH
   const leaves = cluster.leaving?.some((one) => one.host.adopted === true && one.host.address === host.address);
   if (host.adopted || leaves || traces?.byHand !== true) return false;
   if (belongs(cluster, traces)) return true;
-  const { caSha256 } = traces;
-  return caSha256 !== undefined && hosts.some((other) => belongs(cluster, other.traces) && other.traces?.caSha256 === caSha256);
+  return hosts.some((other) => belongs(cluster, other.traces) && isSameCluster(other.traces, traces));
 }
 
 /** True where the endpoint's address moves between hosts. */

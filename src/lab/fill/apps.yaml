@@ -2,7 +2,9 @@
 # Every pod may run on a control-plane node, and leaves a dead node after 20 s: drains also succeed with a single worker.
 - apiVersion: v1
   kind: Namespace
-  metadata: { name: shop }
+  metadata:
+    name: shop
+    labels: &privileged { pod-security.kubernetes.io/enforce: privileged, pod-security.kubernetes.io/warn: privileged }
 
 - apiVersion: v1
   kind: Secret
@@ -160,7 +162,7 @@
 # The server of the admission webhook in extensions.yaml. Its only replica is on the node that has the agent.
 - apiVersion: v1
   kind: Namespace
-  metadata: { name: policy }
+  metadata: { name: policy, labels: *privileged }
 
 - apiVersion: v1
   kind: Service

@@ -2,14 +2,19 @@
 
 import { createHash } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
+import { authenticationPath, authenticationText } from '../../components/security/oidc.ts';
 import type { ClusterSpec, ControlPlaneFile } from '../../model/cluster.ts';
 import { Failure } from '../../model/failure.ts';
 import { fileProblem } from '../../model/file-problem.ts';
 import { Secret } from '../../model/secret.ts';
 
 /** Throws CLUSTER_FILE if one cannot be read. */
-export async function readControlPlaneFiles({ kubernetes: { files } }: ClusterSpec): Promise<readonly ControlPlaneFile[]> {
-  return Promise.all(files.map(({ path, source }) => readOne(path, source)));
+export async function readControlPlaneFiles(spec: ClusterSpec): Promise<readonly ControlPlaneFile[]> {
+  const files = await Promise.all(spec.kubernetes.files.map(({ path, source }) => readOne(path, source)));
+  if (spec.oidc === undefined) return files;
+  const path = authenticationPath(spec);
+  const own = files.find((one) => one.path === path);
+  return [...files.filter((one) => one !== own), controlPlaneFile(path, authenticationText(spec, spec.oidc, own?.content.reveal()))];
 }
 
 async function readOne(path: string, source: string): Promise<ControlPlaneFile> {

@@ -18,6 +18,9 @@ export function refuseAdopted(cluster: Cluster, { moving }: { readonly moving: b
     ...(cluster.scheme.balancer === 'user'
       ? []
       : ['its clients use the endpoint that trivet keeps: first trivet endpoint move --to external']),
+    ...((cluster.security ?? 'none') === 'none'
+      ? []
+      : ["trivet renews its kubelets' certificates: first set spec.security to none, and run trivet up"]),
     ...(moving && cluster.scheme.balancer === 'user' ? ['its former endpoint still serves: first trivet endpoint retire'] : []),
   ];
   if (reasons.length === 0) return;

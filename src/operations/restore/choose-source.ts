@@ -7,6 +7,7 @@ import type { SealedFile } from '../../archive/storage/sealed-files.ts';
 import { isSegment, wholeBackups } from '../../archive/timeline.ts';
 import { backupSuffix, snapshotDirectory, timeStamp } from '../../components/backup/backup-paths.ts';
 import { readBackup } from '../../components/backup/read-backup.ts';
+import { hashesOf } from '../../components/host/cluster-traces.ts';
 import { masters } from '../../model/cluster.ts';
 import type { Host } from '../../model/host.ts';
 import type { Site } from '../decision.ts';
@@ -26,7 +27,7 @@ export async function chooseSource(
   wish: StorageWish | undefined,
 ): Promise<Source> {
   const onHosts = new Map([...hosts].flatMap(([host, facts]) => (facts === undefined ? [] : [[host, facts.backups] as const])));
-  const authorities = new Set([...hosts.values()].flatMap((facts) => facts?.traces.caSha256 ?? []));
+  const authorities = new Set([...hosts.values()].flatMap((facts) => hashesOf(facts?.traces)));
   const known = await knownBackups(onHosts, localBackupDirectory(cluster.name));
   const named = wholeBackups(wish?.archive.files ?? []).findLast(({ label }) => label === name);
   const files = wish && (name === undefined || wish.at !== undefined) ? filesOfCluster(wish.archive.files, [...authorities], wish.at) : [];

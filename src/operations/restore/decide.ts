@@ -6,6 +6,7 @@ import { readBackup } from '../../components/backup/read-backup.ts';
 import { dataDirectory } from '../../components/backup/restore-program.ts';
 import type { RestoreRecord } from '../../components/backup/restore-record.ts';
 import type { Restore } from '../../components/backup/restore-steps.ts';
+import { keeping, securityIn } from '../../components/security/level.ts';
 import { factReader } from '../../engine/fact-reader.ts';
 import { type Cluster, masters } from '../../model/cluster.ts';
 import { refuseUserEtcd } from '../backup.ts';
@@ -62,7 +63,8 @@ export const decideRestore = guarded(async (site, wish: RestoreWish): Promise<Gu
     return { operation: restoreMembers(restoring, lastCheck), cluster, lockOn, agreedState, outcome, exempt: ontoExisting };
   }
   // New hosts need the bundle, which a restore onto existing ones does not wait for.
-  const cluster: Cluster = { ...(await site.files.bind(await site.files.spec())), hosts: site.cluster.hosts };
+  const bound = { ...(await site.files.bind(await site.files.spec())), hosts: site.cluster.hosts };
+  const cluster = keeping(bound, securityIn(restoring.backup.files.join()));
   const operation = restoreOntoNewHosts(restoring);
   if (unfinished === undefined) await runPreflight({ ...site, cluster }, operation);
   return { operation, cluster, agreedState, outcome, exempt: { ...everyCheck('the hosts are new'), authority } };

@@ -1,14 +1,17 @@
 /** Refuses backups that cannot be restored onto the hosts, before anything changes. */
 
 import { backupDirectory } from '../../components/backup/backup-paths.ts';
+import { hashesOf } from '../../components/host/cluster-traces.ts';
 import { Failure } from '../../model/failure.ts';
 import type { Host } from '../../model/host.ts';
 import { type RestoreRequest, refused } from './restore-request.ts';
 import type { HostFacts } from './survey-restore.ts';
 
 export function refuseOtherCluster({ survey: { cluster, hosts }, backup }: RestoreRequest): void {
+  const ofBackup = [...hosts.values()].map((facts) => hashesOf(facts?.traces)).filter((hashes) => hashes.includes(backup.caSha256));
+  const known = ofBackup.flat();
   const others = [...hosts].filter(
-    ([, facts]) => facts?.traces.caSha256 !== undefined && facts.traces.caSha256 !== backup.caSha256 && !isUnpackedByHalf(facts),
+    ([, facts]) => facts?.traces.caSha256 !== undefined && !known.includes(facts.traces.caSha256) && !isUnpackedByHalf(facts),
   );
   if (others.length === 0 && backup.cluster === cluster.name) return;
   throw new Failure('BACKUP', `${backup.name} is a backup of another cluster`, {

@@ -1,6 +1,7 @@
 /** Compares the encryption configuration of a backup with the one that the apiservers have after its restore. */
 
 import type { LocalBackup } from '../../components/backup/read-backup.ts';
+import { keysIn } from '../../components/security/key-file.ts';
 import { lackingKeys, wantedEncryption } from '../../components/settings/encryption.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import { reveal } from '../../model/secret.ts';
@@ -17,6 +18,7 @@ export function unreadableSecrets(
   { onto, keepsData }: Pick<RestoreDecision, 'onto' | 'keepsData'>,
 ): string {
   const [stored, wanted] = [reveal(encryption ?? ''), wantedEncryption(cluster)];
+  if (wanted === '' && keysIn(stored)) return '';
   // restore.sh puts the backup's configuration in place of the present one; a user may have given it to adopted apiservers by hand.
   const isReplaced = onto === 'existing' && stored !== '' && (wanted !== '' || cluster.hosts.some(({ adopted }) => adopted));
   const lacking = wanted === undefined || keepsData || isReplaced ? [] : lackingKeys(stored, wanted);

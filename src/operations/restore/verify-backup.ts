@@ -6,7 +6,7 @@ import { backupDirectory, backupSuffix, snapshotDirectory } from '../../componen
 import { backupArgv } from '../../components/backup/backup-program.ts';
 import { readBackup } from '../../components/backup/read-backup.ts';
 import { storedBackups } from '../../components/backup/stored-backups.ts';
-import { clusterTraces } from '../../components/host/cluster-traces.ts';
+import { clusterTraces, hashesOf } from '../../components/host/cluster-traces.ts';
 import type { Connection } from '../../model/connection.ts';
 import { Failure } from '../../model/failure.ts';
 import type { Host } from '../../model/host.ts';
@@ -27,7 +27,7 @@ export async function verifyBackup(site: Site, name: string | undefined): Promis
   refuseUserEtcd(site.cluster.etcd.name);
   const [onHosts, traces] = await Promise.all([fromControlPlane(site, storedBackups), fromControlPlane(site, clusterTraces)]);
   // The same choice as that of a restore: backups of an earlier cluster with this name may have higher revisions.
-  const authorities = new Set([...traces.values()].flatMap(({ caSha256 }) => caSha256 ?? []));
+  const authorities = new Set([...traces.values()].flatMap(hashesOf));
   const start = performance.now();
   const chosen =
     name !== undefined && existsSync(name)

@@ -2,6 +2,8 @@
 
 import { combineFailures } from '../../engine/failures.ts';
 import { requestSurvey } from '../../health/preflight/gather-survey.ts';
+import { dormantPolicies } from '../../health/security/network-policies.ts';
+import { hasAddon } from '../../model/addon.ts';
 import type { ReadFact } from '../../model/fact.ts';
 import { Failure, isUnreachable } from '../../model/failure.ts';
 import type { Host } from '../../model/host.ts';
@@ -43,7 +45,12 @@ export interface UpOutcome {
 
 export const decideUp = guarded(
   async (site, request: UpRequest, read) => {
-    const proposal = await proposeUp(site, request, read);
+    const { cluster } = site;
+    const [proposal, dormant] = await Promise.all([
+      proposeUp(site, request, read),
+      hasAddon(cluster, 'network-policy') ? [] : dormantPolicies.run({ cluster, hosts: cluster.hosts, read }),
+    ]);
+    for (const { message, remedy } of dormant) site.emit({ kind: 'warning', message: `${message}: ${remedy}` });
     return proposal.outcome.kind === 'up' && proposal.outcome.later.length === 0
       ? withAddons(site, proposal, request.addons, read)
       : proposal;

@@ -1,5 +1,6 @@
 /** Preflight check: hosts of this cluster have the same CA. */
 
+import { isSameCluster } from '../../../components/host/cluster-traces.ts';
 import type { Judge } from '../../../model/check.ts';
 import { belongs, isMaster, type Survey, type SurveyedHost } from '../survey.ts';
 
@@ -10,7 +11,7 @@ export const sameCluster: Judge<Pick<Survey, 'cluster'> & { readonly hosts: read
   const reference = commonest(members);
   if (reference === undefined) return [];
   return members
-    .filter(({ traces }) => traces?.caSha256 !== reference.traces?.caSha256)
+    .filter(({ traces }) => !isSameCluster(traces, reference.traces))
     .map(({ host, traces }) => ({
       severity: 'error',
       host: host.name,
@@ -25,8 +26,7 @@ export const damagedAuthority = 'if only its /etc/kubernetes/pki/ca.crt is damag
 
 /** A host with the CA of most control-plane nodes; the first in the file if there is a tie. */
 function commonest(members: readonly Traced[]): Traced | undefined {
-  const votes = (member: Traced) =>
-    members.filter(({ host, traces }) => isMaster(host) && traces?.caSha256 === member.traces?.caSha256).length;
+  const votes = (member: Traced) => members.filter(({ host, traces }) => isMaster(host) && isSameCluster(traces, member.traces)).length;
   return members.reduce<Traced | undefined>(
     (best, member) => (best === undefined || votes(member) > votes(best) ? member : best),
     undefined,

@@ -1,0 +1,116 @@
+/** Implements trivet access. */
+
+import { stringify } from 'yaml';
+import { type Grant, revokedIds } from '../../components/security/grants.ts';
+import { batchingFactReader } from '../../engine/fact-reader.ts';
+import { unlessUnreadable } from '../../model/failure.ts';
+import { alignColumns, listed, plural } from '../../model/text.ts';
+import { yamlStyle } from '../../model/yaml-style.ts';
+import { refuseOtherCluster } from '../../operations/guard/file-fits.ts';
+import { adminKubeconfig } from '../../operations/kubeconfig/admin-kubeconfig.ts';
+import { withLivingApi } from '../../operations/kubeconfig/living-api.ts';
+import { accessWish, decideRevoke, findGrants, grantAccess } from '../../operations/security/access.ts';
+import { changeCluster, type RunOptions } from '../change-cluster.ts';
+import { fitTerminal } from '../fit-terminal.ts';
+import { clusterAccess } from '../kubeconfig/cluster-access.ts';
+import { printResult, printWarning } from '../print-result.ts';
+import { type Session, withCluster } from '../with-cluster.ts';
+import { refuseExisting, writeNewFile } from '../write-new-file.ts';
+
+interface AddOptions extends RunOptions {
+  readonly role: string;
+  readonly namespace?: string;
+  readonly for: string;
+  readonly to?: string;
+}
+
+export async function addAccess(name: string, options: AddOptions): Promise<void> {
+  const wish = accessWish(name, options.role, options.namespace, options.for);
+  const { to: file = `${name.replaceAll(/^[.-]|[^\p{L}\p{N}.@-]/gu, '_')}.kubeconfig` } = options;
+  if (file !== '-') refuseExisting(file, '--to');
+  await withCluster(options, { bundle: false, finds: true, direct: true }, async (session) => {
+    const { cluster, signal } = session;
+    await refuseOtherCluster(cluster, batchingFactReader(session));
+    await withLivingApi(session, async (client, _, adminConf) => {
+      const admin = adminKubeconfig({ adminConf, context: cluster.name, ...(await clusterAccess(cluster, adminConf, signal)) });
+      const {
+        key: _key,
+        certificate: _certificate,
+        ...grant
+      } = await grantAccess(client, wish, async ({ id, certificate, key }) => {
+        const user = `${cluster.name}-${id}`;
+        const users = [
+          { name: user, user: { 'client-certificate-data': certificate, 'client-key-data': Buffer.from(key.reveal()).toString('base64') } },
+        ];
+        const contexts = admin.contexts.map((one) => ({ ...one, context: { ...one.context, user, namespace: wish.namespace } }));
+        const text = stringify({ ...admin, contexts, users }, yamlStyle);
+        if (file === '-') process.stdout.write(text);
+        else await writeNewFile(text, file, '--to', 0o600);
+      });
+      if (grant.role !== 'view' && (grant.namespace ?? 'kube-system') === 'kube-system')
+        printWarning('with this role, its owner can take over the cluster, and make credentials that no revoke ends');
+      const text = `${grantLine(grant)}\n  to take it back: trivet access revoke ${grant.id}\n`;
+      if (file === '-') process.stderr.write(text);
+      else
+        await printResult(options.output, {
+          data: { cluster: cluster.name, ...grant, file },
+          text: () => fitTerminal(`wrote ${file} for ${text}`, process.stdout),
+        });
+    });
+  });
+}
+
+function grantLine({ name, role, namespace, until }: Grant): string {
+  return `${name}: ${role} in ${namespace ?? 'the whole cluster'}, until ${until}`;
+}
+
+const isValid = ({ until }: Grant): boolean => !(Date.parse(until) < Date.now());
+
+export async function listAccess(options: RunOptions): Promise<void> {
+  await withCluster(options, { bundle: false, finds: true }, async (session) => {
+    const { cluster } = session;
+    const read = batchingFactReader(session);
+    const [{ grants }, revoked] = await Promise.all([findGrants(cluster, read), revokedIds(cluster, read)]);
+    const access = grants.map((grant) => ({ ...grant, expired: !isValid(grant) }));
+    const rows = access.map(({ id, name, role, namespace = '(all)', until, expired }) => [
+      id,
+      role,
+      namespace,
+      expired ? 'expired' : until,
+      name,
+    ]);
+    const table = alignColumns([['ID', 'ROLE', 'NAMESPACE', 'UNTIL', 'NAME'], ...rows]).join('\n');
+    const none = 'nobody has a personal kubeconfig; to make one: trivet access add NAME --role view';
+    await printResult(options.output, { data: { cluster: cluster.name, access }, text: () => `${rows.length === 0 ? none : table}\n` });
+    for (const { id } of grants) if (revoked.includes(id)) printWarning(`${id} was revoked, but has a binding: trivet access revoke ${id}`);
+  });
+}
+
+export async function revokeAccess(name: string, options: RunOptions): Promise<void> {
+  await changeCluster(options, {
+    command: 'access-revoke',
+    bundle: false,
+    finds: true,
+    decide: (session) => decideRevoke(session, name),
+    present: ({ outcome }) => ({
+      explanation: outcome.map((grant) => `${grantLine(grant)}\n`).join(''),
+      question: `Revoke ${plural(outcome.length, 'kubeconfig')}?`,
+      shows: 'explanation',
+    }),
+    report: ({ cluster, outcome }) => ({
+      text: `${cluster.name}: revoked ${plural(outcome.length, 'kubeconfig')}; a watch or exec that is open goes on until it ends\n`,
+      json: { cluster: cluster.name, revoked: outcome },
+    }),
+  });
+}
+
+/** After a restore: the hosts that knew of a revocation may be gone. */
+export async function restoredAccessText(session: Session): Promise<string> {
+  const valid = (await unlessUnreadable(findGrants(session.cluster, batchingFactReader(session))))?.grants.filter(isValid) ?? [];
+  return valid.length === 0
+    ? ''
+    : `  these have access, as in the backup: ${listed(
+        valid.map(({ name }) => name),
+        20,
+      )}; see trivet access list\n`;
+}

@@ -1,0 +1,28 @@
+/** Phase: pins the cluster's id, which is the hash of its first CA, and adds the hashes of later ones. */
+
+import { hasOwnRecords, masters, nodes, reachableHosts } from '../../model/cluster.ts';
+import type { Fact } from '../../model/fact.ts';
+import type { Phase } from '../../model/phase.ts';
+import { clusterIdPath, hashesCommand, hashesIn } from '../host/cluster-traces.ts';
+import { fileStep, stepsOf } from '../steps.ts';
+
+const hashes: Fact<readonly string[]> = {
+  name: 'ca-hashes',
+  lasting: true,
+  argv: ['sh', '-c', hashesCommand, 'ca-hashes'],
+  parse: ({ stdout }) => hashesIn(stdout),
+};
+
+export const clusterId: Phase = {
+  name: 'cluster-id',
+  summary: 'give the cluster an id that outlasts its CA',
+  usualSeconds: 1,
+  hosts: (cluster) => nodes(cluster).filter((host) => hasOwnRecords(cluster, host) || (cluster.security ?? 'none') !== 'none'),
+  adopted: true,
+  plan: async ({ cluster, host, read }) => {
+    const lists = await Promise.all(reachableHosts(cluster, masters(cluster)).map((master) => read(master, hashes)));
+    // A host that has just joined knows only the present CA.
+    const all = new Set(lists.toSorted((one, other) => other.length - one.length).flat());
+    return stepsOf('cluster-id', [fileStep(host, 'file', clusterIdPath, [...all].map((one) => `${one}\n`).join(''), { mode: 0o600 })]);
+  },
+};

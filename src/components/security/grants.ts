@@ -1,0 +1,93 @@
+/** Personal access: a binding for each certificate, and on the hosts a list of the revoked ones, which no restore changes. */
+
+import { type Cluster, masters, reachableHosts, workers } from '../../model/cluster.ts';
+import type { Fact, ReadFact } from '../../model/fact.ts';
+import { unlessUnreadable } from '../../model/failure.ts';
+import type { Host } from '../../model/host.ts';
+import { fieldsOf } from '../../model/json.ts';
+import type { Phase, PlanInput } from '../../model/phase.ts';
+import type { Step } from '../../model/step.ts';
+import { apiList, itemsOf } from '../kubeadm/api-list.ts';
+import { kubectlAt } from '../kubeadm/kubectl.ts';
+
+/** Its value is the id. The annotations are this with -name and -until. */
+export const grantLabel = 'trivet.dev/access';
+export const rbacApi = '/apis/rbac.authorization.k8s.io/v1';
+
+export interface Grant {
+  readonly id: string;
+  readonly name: string;
+  readonly role: string;
+  /** Absent: the whole cluster. */
+  readonly namespace?: string | undefined;
+  /** ISO 8601. */
+  readonly until: string;
+}
+
+export function grantOf(binding: unknown): Grant {
+  const { labels, annotations, namespace } = fieldsOf(fieldsOf(binding).metadata);
+  const noted = (key: string): string => String(fieldsOf(annotations)[`${grantLabel}-${key}`] ?? '').replaceAll(/\p{Cc}/gu, '?');
+  const role = String(fieldsOf(fieldsOf(binding).roleRef).name).replace('cluster-admin', 'admin');
+  return { id: String(fieldsOf(labels)[grantLabel]), name: noted('name'), role, namespace: namespace?.toString(), until: noted('until') };
+}
+
+export async function readGrants(master: Host, read: ReadFact): Promise<readonly Grant[]> {
+  const lists = ['clusterrolebindings', 'rolebindings'].map((kind) =>
+    read(master, apiList(`${rbacApi}/${kind}?labelSelector=${grantLabel}`, master.internalAddress)),
+  );
+  const grants = (await Promise.all(lists)).flatMap((list) => itemsOf(list, 'the bindings')).map(grantOf);
+  return grants.filter(({ id }) => /^[0-9a-f]{12}$/.test(id)).toSorted((one, other) => one.name.localeCompare(other.name));
+}
+
+/** An id on each line. */
+const revokedPath = '/var/lib/trivet/revoked-access';
+
+const revokedOn: Fact<readonly string[]> = {
+  name: 'revoked-access',
+  lasting: true,
+  argv: ['cat', revokedPath],
+  parse: ({ stdout }) => stdout.match(/^[0-9a-f]{12}$/gm) ?? [],
+};
+
+/** Workers may be all that is left. */
+const keepers = (cluster: Cluster): readonly Host[] => [...masters(cluster), ...workers(cluster).slice(0, 3)];
+
+export async function revokedIds(cluster: Cluster, read: ReadFact): Promise<readonly string[]> {
+  const lists = await Promise.all(reachableHosts(cluster, keepers(cluster)).map((host) => unlessUnreadable(read(host, revokedOn))));
+  return [...new Set(lists.flatMap((ids = []) => ids))].sort();
+}
+
+export function keepRevoked(more: readonly string[]): Phase {
+  return {
+    name: 'revoked-access',
+    summary: 'keep the list of revoked kubeconfigs, for a restore',
+    usualSeconds: 1,
+    hosts: keepers,
+    adopted: true,
+    plan: async ({ cluster, host, read }) => {
+      const ids = [...new Set([...(await revokedIds(cluster, read)), ...more])].sort();
+      const action = { kind: 'file', path: revokedPath, content: `${ids.join('\n')}\n`, mode: 0o600, owner: 'root:root' } as const;
+      return ids.length === 0 ? [] : [{ id: 'revoked-access/list', host: host.name, title: `write ${revokedPath}`, action }];
+    },
+  };
+}
+
+/** Default: all that were ever revoked. */
+export async function unbindSteps({ cluster, host, read }: PlanInput, phase: string, only?: readonly string[]): Promise<readonly Step[]> {
+  const ids = only ?? (await revokedIds(cluster, read));
+  if (ids.length === 0) return [];
+  const run = (script: string) => ['sh', '-c', script, 'unbind', `${grantLabel} in (${ids.join()})`];
+  const bindings = 'clusterrolebindings,rolebindings -A -l "$1"';
+  const check = run(`left=$(${kubectlAt(host)} get ${bindings} -o name) && test -z "$left"`);
+  // A finalizer keeps a deleted binding in force.
+  const argv = run(`${kubectlAt(host)} delete ${bindings} --timeout=30s`);
+  const hint = `THEY STILL HAVE ACCESS. Remove the webhook or finalizer that keeps them, and run the same command again: kubectl get clusterrolebindings,rolebindings -A -l ${grantLabel}`;
+  return [
+    {
+      id: `${phase}/unbind`,
+      host: host.name,
+      title: 'delete the bindings of revoked kubeconfigs',
+      action: { kind: 'command', argv, check, timeoutSeconds: 120, hint },
+    },
+  ];
+}

@@ -1,0 +1,44 @@
+/** The pods that Pod Security would no longer admit. The apiserver judges them, in a dry run of the namespaces' label. */
+
+import type { ReadFact } from '../../model/fact.ts';
+import { Failure } from '../../model/failure.ts';
+import type { Host } from '../../model/host.ts';
+import { lastLine, listed } from '../../model/text.ts';
+import { apiList, itemsOf } from '../kubeadm/api-list.ts';
+import { kubectlArgv } from '../kubeadm/kubectl.ts';
+
+const label = 'pod-security.kubernetes.io/enforce';
+
+/** A line for each namespace. */
+export async function refusedPods(master: Host, read: ReadFact): Promise<readonly string[]> {
+  const selector = `!${label},kubernetes.io/metadata.name!=kube-system`;
+  const argv = [...kubectlArgv, 'label', 'namespaces', '-l', selector, '--dry-run=server', `${label}=restricted`];
+  const { code, stderr } = await read(master, { name: 'refused-pods', argv, slow: true, timeoutSeconds: 600, parse: (result) => result });
+  if (code !== 0) throw new Failure('KUBERNETES', `Pod Security cannot be tried: ${lastLine(stderr)}`, { remedy: 'trivet status' });
+  const found = stderr
+    .split('existing pods in namespace "')
+    .slice(1)
+    .map(async (part) => {
+      const namespace = part.split('"', 1)[0];
+      const groups = [...part.matchAll(/^Warning: ([\w.-]+)(?: \(and (\d+) other pods?\))?: (.*)/gm)];
+      const count = groups.reduce((sum, [, , others = 0]) => sum + 1 + Number(others), 0);
+      const pods = itemsOf(await read(master, apiList<Pod>(`/api/v1/namespaces/${namespace}/pods`)), 'the pods');
+      // Of pods with the same reasons, the apiserver names one.
+      const names = [
+        ...new Set([...groups.map(([, name = '']) => name), ...pods.filter(mayEscalate).map(({ metadata }) => metadata.name)]),
+      ].sort();
+      const reasons = [...new Set(groups.flatMap(([, , , why = '']) => why.split(', ')))].join(', ');
+      const unnamed = count > names.length ? ` and ${count - names.length} like them` : '';
+      return `the right of these pods in ${namespace} to be created again: ${listed(names, 30)}${unnamed}${reasons && ` (${reasons})`}. To keep it: kubectl label namespace ${namespace} ${label}=privileged`;
+    });
+  return Promise.all(found);
+}
+
+interface Pod {
+  readonly metadata: { readonly name: string };
+  readonly spec: { readonly containers: readonly { readonly securityContext?: { readonly allowPrivilegeEscalation?: boolean } }[] };
+}
+
+function mayEscalate({ spec }: Pod): boolean {
+  return spec.containers.some(({ securityContext }) => securityContext?.allowPrivilegeEscalation !== false);
+}

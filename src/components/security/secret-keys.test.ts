@@ -1,0 +1,29 @@
+import { mkdtempSync, readFileSync, statSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { runProgram } from '../../../test/fake-host/run-program.ts';
+import { shellProgram } from '../shell-program.ts';
+import { identity, keysIn, keysText, newKey } from './key-file.ts';
+
+const file = join(mkdtempSync(join(tmpdir(), 'trivet-keys-')), 'keys.yaml');
+const program = shellProgram('components/security/secret-keys.sh', { file, address: 'a', endpoints: 'e', ca: 'c', cert: 'c', key: 'k' });
+const run = (args: string[], etcdctl = '') =>
+  runProgram(`exec << 'END'\n${keysText([identity, newKey(2)]).reveal()}END\n${program}`, args, { etcdctl });
+const page = (name: string, value: string, more: boolean) =>
+  `printf '%s\\n' '"Key" : "/registry/secrets/${name}"' '"Value" : "${value}"' '"More" : ${more}'`;
+
+test('put makes a key of 32 bytes that only root reads', () => {
+  expect([run(['put']).status, run(['has', 'identity key2-*']).status, run(['has', 'key2-*']).status]).toEqual([0, 0, 1]);
+  const text = readFileSync(file, 'utf8');
+  expect([keysIn(text)?.length, atob(/"(.*)"/.exec(text)?.[1] ?? '').length, statSync(file).mode & 0o777]).toEqual([2, 32, 0o600]);
+  expect(keysIn(`${text}  - aescbc: {}\n`)).toBeUndefined();
+});
+
+test('no key goes while a later page has another one, or cannot be read', () => {
+  const pages = (last: string) => `case $* in *a/b!*) ${last} ;; *) ${page('a/b', 'k8s:enc:secretbox:v1:key2-ab:\\x01', true)} ;; esac`;
+  const plain = pages(page('a/c', 'k8s\\x00 k8s:enc:secretbox:v1:key2-ab:', false));
+  expect(run(['count'], plain).stdout.trim().split(/\s+/)).toEqual(['1', 'identity', '1', 'key2-ab']);
+  const all = pages(page('a/c', 'k8s:enc:secretbox:v1:key2-ab:x', false));
+  expect([plain, pages('exit 1'), all].map((etcdctl) => run(['keep', 'key2-ab'], etcdctl).status)).toEqual([1, 2, 0]);
+});

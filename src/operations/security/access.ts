@@ -1,0 +1,136 @@
+/** trivet access: issues a personal certificate, and decides to revoke one. */
+
+import { randomBytes, X509Certificate } from 'node:crypto';
+import { setTimeout as delay } from 'node:timers/promises';
+import { asObject } from '../../components/apply-difference.ts';
+import { type Grant, grantLabel, keepRevoked, rbacApi, readGrants, unbindSteps } from '../../components/security/grants.ts';
+import type { KubernetesClient } from '../../kubernetes/client.ts';
+import { type Cluster, masters, reachableHosts } from '../../model/cluster.ts';
+import type { ReadFact } from '../../model/fact.ts';
+import { Failure, isHostFailure } from '../../model/failure.ts';
+import type { Host } from '../../model/host.ts';
+import { parallel } from '../../model/operation.ts';
+import type { Phase } from '../../model/phase.ts';
+import type { Secret } from '../../model/secret.ts';
+import { everyCheck, type Guarded, guarded } from '../guard.ts';
+import { withoutSilent } from './secrets.ts';
+import { signingRequest } from './signing-request.ts';
+
+export interface AccessWish extends Pick<Grant, 'name' | 'role' | 'namespace'> {
+  readonly seconds: number;
+}
+
+/** Throws USAGE. */
+export function accessWish(name: string, role: string, namespace: string | undefined, duration: string): AccessWish {
+  const usage = (message: string): Failure =>
+    new Failure('USAGE', message, { remedy: 'for example: trivet access add ana@example.org --role edit -n shop --for 8h' });
+  if (!/^[^\p{C}]{1,64}$/u.test(name) || name.trim() !== name)
+    throw usage('a name has 1 to 64 characters, without control characters or spaces at its ends');
+  if (!['view', 'edit', 'admin'].includes(role)) throw usage(`--role is view, edit or admin, not ${JSON.stringify(role)}`);
+  if (namespace !== undefined && !/^[a-z0-9][a-z0-9-]{0,62}$/.test(namespace))
+    throw usage(`${JSON.stringify(namespace)} is not the name of one namespace`);
+  const [, count, unit = ''] = /^(\d+)([mhd])$/.exec(duration) ?? [];
+  const seconds = Number(count) * ({ m: 60, h: 3600 }[unit] ?? 86_400);
+  if (!(seconds >= 600 && seconds <= 365 * 86_400)) throw usage(`--for is 10m to 365d, in m, h or d, not ${JSON.stringify(duration)}`);
+  return { name: name.normalize(), role, namespace, seconds };
+}
+
+export interface Issued extends Grant {
+  /** As the audit log shows it. */
+  readonly user: string;
+  /** PEM in base64. */
+  readonly certificate: string;
+  readonly key: Secret;
+}
+
+/** The certificate has no rights until `keep` has stored it. Its key never leaves this computer. */
+export async function grantAccess(
+  client: KubernetesClient,
+  { name, role, namespace, seconds }: AccessWish,
+  keep: (issued: Issued) => Promise<void>,
+): Promise<Issued> {
+  const id = randomBytes(6).toString('hex');
+  const user = `trivet:${name}:${id}`;
+  if (namespace !== undefined && (await client.get(`/api/v1/namespaces/${namespace}`)) === undefined)
+    throw new Failure('USAGE', `there is no namespace ${namespace}`, { remedy: `kubectl create namespace ${namespace}` });
+  const apiGroup = 'rbac.authorization.k8s.io';
+  const bind = (until: string, query = '') =>
+    client.create(`${rbacApi}/${namespace === undefined ? 'cluster' : `namespaces/${namespace}/`}rolebindings${query}`, {
+      metadata: {
+        name: `trivet-access-${id}`,
+        labels: { [grantLabel]: id },
+        annotations: { [`${grantLabel}-name`]: name, [`${grantLabel}-until`]: until },
+      },
+      roleRef: { apiGroup, kind: 'ClusterRole', name: role === 'admin' && namespace === undefined ? 'cluster-admin' : role },
+      subjects: [{ apiGroup, kind: 'User', name: user }],
+    });
+  await bind('', '?dryRun=All');
+  const { key, request } = signingRequest(user);
+  const certificate = await signed(client, `trivet-access-${id}`, request, seconds);
+  // The signer may allow less.
+  const until = new Date(new X509Certificate(Buffer.from(certificate, 'base64')).validTo).toISOString().replace('.000', '');
+  const issued = { id, name, role, namespace, until, user, certificate, key };
+  await keep(issued);
+  await bind(until);
+  return issued;
+}
+
+/** Kubernetes deletes the request after an hour. */
+async function signed(client: KubernetesClient, name: string, request: string, expirationSeconds: number): Promise<string> {
+  const path = '/apis/certificates.k8s.io/v1/certificatesigningrequests';
+  const spec = {
+    request: Buffer.from(request).toString('base64'),
+    signerName: 'kubernetes.io/kube-apiserver-client',
+    usages: ['client auth'],
+    expirationSeconds,
+  };
+  await client.create(path, { metadata: { name }, spec });
+  await client.patch(`${path}/${name}/approval`, {
+    status: { conditions: [{ type: 'Approved', status: 'True', reason: 'TrivetAccess' }] },
+  });
+  for (const due = performance.now() + 45_000; performance.now() < due; await delay(200)) {
+    const { certificate } = asObject((await client.get(`${path}/${name}`))?.status);
+    if (typeof certificate === 'string') return certificate;
+  }
+  throw new Failure('KUBERNETES', 'the controller manager has not signed the certificate within 45 s; nobody got access', {
+    remedy: "trivet status shows whether it runs. It needs the CA's key in /etc/kubernetes/pki",
+  });
+}
+
+/** From the first apiserver that answers. */
+export async function findGrants(cluster: Cluster, read: ReadFact): Promise<{ readonly host: Host; readonly grants: readonly Grant[] }> {
+  const findings: string[] = [];
+  for (const host of reachableHosts(cluster, masters(cluster))) {
+    try {
+      return { host, grants: await readGrants(host, read) };
+    } catch (error) {
+      if (!isHostFailure(error)) throw error;
+      findings.push(`${host.name}: ${error.message}`);
+    }
+  }
+  throw new Failure('KUBERNETES_UNREACHABLE', 'no apiserver lists who has access', { findings, remedy: 'trivet status' });
+}
+
+/** `wanted`: a name, for all its kubeconfigs, or the id of one. */
+export const decideRevoke = guarded(
+  async (site, wanted: string, read): Promise<Guarded<readonly Grant[]>> => {
+    const cluster = await withoutSilent(site.cluster, site.cluster.hosts, read);
+    const { host, grants } = await findGrants(cluster, read);
+    const outcome = grants.filter(({ id, name }) => id === wanted || name === wanted.normalize());
+    if (outcome.length === 0)
+      throw new Failure('USAGE', `no kubeconfig has the name or id ${JSON.stringify(wanted)}`, { remedy: 'trivet access list' });
+    const ids = outcome.map(({ id }) => id);
+    const unbind: Phase = {
+      name: 'unbind',
+      summary: 'delete their bindings',
+      usualSeconds: 1,
+      hosts: () => [host],
+      adopted: true,
+      plan: (input) => unbindSteps(input, 'unbind', ids),
+    };
+    const stages = [parallel(keepRevoked(ids)), parallel(unbind)];
+    const operation = { name: 'access revoke', summary: 'take personal kubeconfigs back', needs: 'quorum', stages } as const;
+    return { cluster, operation, outcome, exempt: everyCheck('access must end at any time') };
+  },
+  { duringMaintenance: true },
+);

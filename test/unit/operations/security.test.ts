@@ -1,0 +1,151 @@
+/** Security levels, keys and the cluster's id on fake hosts: decisions with their guard, and the stages. */
+
+import { mkdtempSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { beforeAll, expect, test } from 'vitest';
+import { clusterIdPath } from '../../../src/components/host/cluster-traces.ts';
+import { keysPath } from '../../../src/components/security/key-file.ts';
+import { runOperation } from '../../../src/engine/run-operation.ts';
+import type { Bundle } from '../../../src/model/bundle.ts';
+import type { Site } from '../../../src/operations/decision.ts';
+import { controlPlaneFile } from '../../../src/operations/local-files/control-plane-files.ts';
+import { decideRotation } from '../../../src/operations/security/secrets.ts';
+import { decideUp } from '../../../src/operations/up/decide.ts';
+import { defaultKubernetesVersion } from '../../../src/versions/versions.ts';
+import { killedAt } from '../../fake-host/crash.ts';
+import { carryOut, largeBundle, largeCluster, largeClusterFile } from '../../fake-host/large-cluster.ts';
+import { keysOn, secretsOf } from '../../fake-host/security-answers.ts';
+
+const manifest = '/etc/kubernetes/manifests/kube-apiserver.yaml';
+let bundle: Bundle;
+beforeAll(async () => {
+  bundle = await largeBundle(mkdtempSync(join(tmpdir(), 'trivet-security-')), defaultKubernetesVersion);
+});
+
+async function created(level?: string) {
+  const { fake, siteOfFile, powerOff } = largeCluster([bundle], (_, run) => {
+    // Before every command: each apiserver reads all that is stored, and all that any other writes.
+    const known = masters().flatMap((one) =>
+      one.files.get(manifest)?.content.includes(keysPath)
+        ? [secrets.loaded.get(one) ?? [], keysOn(one)].filter(({ length }) => length > 0)
+        : [],
+    );
+    unreadable.push(
+      ...[...secrets.stored, ...known.map(([first = '']) => first)].filter((key) => known.some((keys) => !keys.includes(key))),
+    );
+    return run();
+  });
+  const [secrets, unreadable] = [secretsOf(fake), [] as string[]];
+  const masters = () => [...fake.machines.values()].filter(({ host }) => host.roles.includes('master'));
+  const site = (security?: string, own?: string): Site => {
+    const path = '/etc/kubernetes/own.yaml';
+    const more = `files: [{path: ${path}, source: own}], kubeadm: {clusterConfiguration: {apiServer: {extraArgs: [{name: encryption-provider-config, value: ${path}}]}}}, $&`;
+    const usual = siteOfFile(
+      `${largeClusterFile(4).replace('version: v', own ? more : '$&')}${security ? `  security: ${security}\n` : ''}`,
+    );
+    return { ...usual, cluster: { ...usual.cluster, controlPlaneFiles: own ? [controlPlaneFile(path, own)] : [] } };
+  };
+  const up = async (...args: Parameters<typeof site>) => carryOut(site(), await decideUp(site(...args), { drainSeconds: 60 }));
+  const rotate = async (using = site()) => carryOut(using, await decideRotation(site(), undefined));
+  await up(level);
+  secrets.stored.add(level === 'none' ? 'identity' : 'key1-ab');
+  const expectOnly = (key: string) =>
+    expect([masters().map(keysOn), [...secrets.stored], unreadable]).toEqual([[[key], [key], [key]], [key], []]);
+  return {
+    fake,
+    site,
+    up,
+    rotate,
+    secrets,
+    masters,
+    powerOff,
+    expectOnly,
+    text: (path: string) => masters()[0]?.files.get(path)?.content ?? '',
+  };
+}
+
+const refusal = (text: string) => ({ findings: expect.arrayContaining([expect.stringContaining(text)]) });
+
+test('a running cluster changes only by its file: kubelets first on the way up, last on the way down, and the keys stay', async () => {
+  const { fake, up, expectOnly, text } = await created('none');
+  expect((await up()).changed).toBe(0);
+  const order = () =>
+    fake.restarts
+      .splice(0)
+      .map((one) => (one.endsWith('config.yaml') ? 'k' : 'c'))
+      .join('');
+  await up('strict');
+  expect(order()).toMatch(/^k{4}c{9}$/);
+  expectOnly('key1-ab');
+  expect((await up()).changed).toBe(0);
+  await up('none');
+  expect(order()).toMatch(/^c{9}k{4}$/);
+  expect(text(manifest)).toMatch(/^(?!.*audit).*secret-keys/s);
+});
+
+test('rotate turns encryption on without a level, and up keeps it', async () => {
+  const { up, rotate, expectOnly } = await created('none');
+  await rotate();
+  expectOnly('key1-ab');
+  expect((await up('none')).changed).toBe(0);
+});
+
+test('a rotation that is killed anywhere leaves all readable, and continues', async () => {
+  const { site, rotate, masters, expectOnly } = await created();
+  for (let point = 1, isKilled = true; isKilled; point += 7) {
+    const [usual, kill] = [site(), killedAt(point, point % 2 ? 'before' : 'after')];
+    isKilled = await rotate({ ...usual, connect: async (host) => kill(await usual.connect(host)) }).then(
+      () => false,
+      () => true,
+    );
+    if (masters().some((one) => keysOn(one).length > 1)) await rotate();
+    expectOnly(masters().flatMap(keysOn)[0] ?? '');
+    expect(point).toBeLessThan(500);
+  }
+});
+
+test.each(['share-key', 'use-key', 'drop-keys'])('--from %s changes no key', async (from) => {
+  const { site, expectOnly } = await created();
+  const { operation, cluster } = await decideRotation(site(), undefined);
+  await expect(operation && runOperation({ ...site(), operation, cluster, from, mode: 'apply', operator: 'tester' })).rejects.toThrow();
+  expectOnly('key1-ab');
+});
+
+test('a webhook, a node that is off, and lost keys are refused', async () => {
+  const { up, rotate, secrets, powerOff, masters, expectOnly } = await created();
+  secrets.refusal = 'shop/db: denied';
+  await expect(rotate()).rejects.toMatchObject(refusal('shop/db'));
+  masters()[1]?.files.delete(keysPath);
+  await up();
+  powerOff('m3');
+  await expect(rotate()).rejects.toMatchObject(refusal('cannot be reached'));
+  await expect(up('strict')).rejects.toMatchObject(refusal('with every host'));
+  expectOnly('key1-ab');
+  for (const one of masters()) one.files.delete(keysPath);
+  await expect(up()).rejects.toThrow('no control-plane node has');
+});
+
+test("the user's own encryption wins, once the Secrets are decrypted", async () => {
+  const { up, expectOnly, text } = await created();
+  await up(undefined, 'kind: EncryptionConfiguration\nresources: [{resources: [secrets], providers: [{identity: {}}]}]');
+  expectOnly('identity');
+  expect(text(manifest)).toMatch(/^(?!.*secret-keys).*own\.yaml/s);
+});
+
+test('an encryption that was configured by hand is not replaced', async () => {
+  const { up, rotate, masters, text } = await created('none');
+  masters()[2]?.put(manifest, { content: text(manifest).replace('--leader-elect=true', '--encryption-provider-config=/etc/own.yaml') });
+  await expect(up('standard')).rejects.toMatchObject(refusal('by hand'));
+  await expect(rotate()).rejects.toMatchObject(refusal('by hand'));
+});
+
+test('hosts with another CA keep the id, and one that has only the new CA gets it', async () => {
+  const { up, masters, text } = await created();
+  const id = text(clusterIdPath);
+  for (const one of masters().slice(0, 2)) one.put('/etc/kubernetes/pki/ca.crt', { content: 'reissued' });
+  await up();
+  masters()[0]?.files.delete(clusterIdPath);
+  await up();
+  expect(text(clusterIdPath)).toMatch(new RegExp(`^${id}[0-9a-f]{64}\n$`));
+});
