@@ -37,6 +37,7 @@ import { planningSchema, planningTable } from './parts/planning-result.ts';
 import { restoreSchema, restoreTable } from './parts/restore-result.ts';
 import { loadResult, resultsDirectory } from './parts/results.ts';
 import { deadNodesSchema, deadNodesTable, routineSchema, routineTable, vipTimersSchema, vipTimersTable } from './parts/routine-results.ts';
+import { securitySchema, securityTable } from './parts/security-result.ts';
 import { recorderSchema, recorderTable, timeMachineSchema, timeMachineTable } from './parts/time-machine-result.ts';
 import { tunnelSchema, tunnelTable } from './parts/tunnel-result.ts';
 import { upgradeSchema, upgradeTable } from './parts/upgrade-result.ts';
@@ -52,6 +53,7 @@ const tables = {
   planning: (result: unknown) => planningTable(planningSchema.parse(result)),
   guard: (result: unknown) => guardTable(guardSchema.parse(result)),
   addons: (result: unknown) => addonsTable(addonsSchema.parse(result)),
+  security: (result: unknown) => securityTable(securitySchema.parse(result)),
   outcomes: (result: unknown) => outcomesTable(outcomesSchema.parse(result)),
   routine: (result: unknown) => routineTable(routineSchema.parse(result)),
   'dead-nodes': (result: unknown) => deadNodesTable(deadNodesSchema.parse(result)),

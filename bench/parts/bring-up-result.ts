@@ -9,13 +9,14 @@ export const bringUpSchema = z.object({
   on: environmentSchema,
   runs: z.array(
     z.object({
-      peer: z.enum(['trivet', 'by hand', 'earlier']),
+      peer: z.enum(['trivet', 'unsecured', 'by hand', 'earlier']),
       /** Number of the run, from 1. */
       run: z.number(),
       seconds: z.number(),
       /** After its end: Ready nodes, and the HTTP status of /readyz at the VIP. */
       readyNodes: z.number(),
       endpoint: z.number(),
+      writeMs: z.number().optional(),
       memory: peakMemorySchema,
     }),
   ),
@@ -29,6 +30,9 @@ export function bringUpTable({ on, runs }: BringUp): string {
   const times = (peer: BringUpRun['peer']) => of(peer).map((run) => run.seconds);
   const ratio = median(times('trivet')) / median(times('by hand'));
   const toEarlier = median(times('trivet')) / median(times('earlier'));
+  const toUnsecured = median(times('trivet')) / median(times('unsecured'));
+  const write = (peer: BringUpRun['peer']): number => median(of(peer).flatMap(({ writeMs }) => writeMs ?? []));
+  const slower = write('trivet') / write('unsecured');
   const complete = runs.every((run) => run.readyNodes === 4 && run.endpoint === 200);
   const own = worst(of('trivet').map((run) => run.memory.own));
   const withSsh = worst(of('trivet').map((run) => run.memory.withSsh));
@@ -47,6 +51,14 @@ export function bringUpTable({ on, runs }: BringUp): string {
         row('by hand', 'by-hand.sh'),
         row('trivet', '`trivet up`'),
         ['ratio', '', figure(ratio, 2), goal(ratio, 0.65)],
+        row('unsecured', 'with `security: none`'),
+        ['the default level, to that', '', figure(toUnsecured, 2), goal(toUnsecured, 1.05)],
+        [
+          'their median write afterwards',
+          `${figure(write('trivet'), 2)} and ${figure(write('unsecured'), 2, ' ms')}`,
+          figure(slower, 2),
+          goal(slower, 1.1),
+        ],
         ...(of('earlier').length === 0
           ? []
           : [row('earlier', 'an earlier `trivet up`'), ['ratio to it', '', figure(toEarlier, 2), goal(toEarlier, 1)]]),

@@ -97,8 +97,8 @@ async function plan(
   signal: AbortSignal,
   only?: readonly string[],
 ): Promise<{ readonly cluster: Cluster; readonly steps: readonly Step[] }> {
-  // By hand, people install packages.
-  const cluster = await bindCluster({ ...(await specOf(clusterFile)), programs: 'host', containerd: 'host' }, quiet);
+  // By hand, people install packages, and keep kubeadm's security.
+  const cluster = await bindCluster({ ...(await specOf(clusterFile)), programs: 'host', containerd: 'host', security: 'none' }, quiet);
   const connections = openConnections({ environment: process.env, prefix: enterLab(lab, []) });
   try {
     const { connect } = connections;

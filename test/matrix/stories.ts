@@ -72,6 +72,12 @@ export const stories: readonly Story[] = [
     source: ['components/{drain,maintenance}', 'addons/install', 'archive/{past,recorder}', 'operations/past', 'health/pod-traffic.ts'],
   },
   {
+    name: 'security',
+    proves: 'a cluster in use becomes strict and changes its key without a failed request; revoked access stays revoked; policies block',
+    files: ['security'],
+    source: ['*/security', 'addons/network-policy', 'components/{backup,settings}'],
+  },
+  {
     name: 'hosts',
     proves: 'hosts and networks as they really are, official releases from a mirror, the examples of the help',
     files: ['bad-hosts', 'hosts', 'real-hosts', 'pod-network', 'official-bundle', 'help-examples'],

@@ -19,8 +19,9 @@ export function measuredLab(
   schema: z.ZodObject,
   settings: Readonly<Record<string, unknown>> = {},
   result = name,
+  create = () => addonLab(name).run('up'),
 ): Record<string, unknown> {
-  const { file, set, run } = addonLab(name);
+  const { file, set } = addonLab(name);
   const figures = {};
   // For the tests that are repeated on a kept lab.
   const kept = join(dirname(file), 'figures.json');
@@ -29,7 +30,7 @@ export function measuredLab(
     await labDown(name, { emit });
     await labUp({ name, shape: { masters: 3, workers: 1, etcd: 0, lb: 0 }, bundle: await twoPatches(), emit });
     for (const [key, value] of Object.entries(settings)) set(key, value);
-    await run('up');
+    await create();
   }, 90 * 60_000);
   endLabAfterAll(name, file);
   afterAll(async () => {

@@ -186,7 +186,7 @@ async function startApplication(
   onFounder: (command: string) => Promise<string>,
 ): Promise<string> {
   const items = [
-    { apiVersion: 'v1', kind: 'Namespace', metadata: { name: namespace } },
+    { apiVersion: 'v1', kind: 'Namespace', metadata: { name: namespace, labels: { 'pod-security.kubernetes.io/enforce': 'baseline' } } },
     serviceObject(namespace),
     budgetObject(namespace),
     deploymentObject(namespace, { kind, places: [] }, { replicas: 2, version: 'v1' }),
