@@ -3,6 +3,7 @@
 import { removalEffects } from '../components/drain/drain-effects.ts';
 import { etcdAlarms } from '../components/etcd/etcd-alarms.ts';
 import { lostLabels } from '../components/kept-labels/kept-labels.ts';
+import { keysByHost } from '../components/kubeadm/security/key-steps.ts';
 import { joiningNodes } from '../components/nodes/accepts-writes.ts';
 import { withEvictions } from '../components/settings/evicting-taints.ts';
 import { batchingFactReader } from '../engine/fact-reader.ts';
@@ -90,6 +91,8 @@ export function guarded<Request, Outcome>(
       withEvictions(cluster, proposal.operation, read),
       withUnlistedAddons(cluster, read, site.emit, removedAddons),
       warnOfEndedCopies(cluster, proposal.operation, read, site.emit),
+      // For withSecurity(), in the same round trip.
+      cluster.controlPlaneFiles && keysByHost(cluster, read),
     ]);
     report(site, [...alarms, ...writes, ...drain.problems], 'the cluster would not let this operation finish');
     const secured = await withSecurity(whole, taints.operation, read);

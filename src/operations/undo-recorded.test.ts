@@ -12,6 +12,7 @@ import { up } from './up.ts';
 
 const leavesNothing: readonly (readonly [pattern: RegExp, why: string])[] = [
   [/^machine\/(modules|sysctl)$/, 'kernel modules and sysctls remain until the next boot: other programs may use them'],
+  [/^file-modes\/set$/, 'changes files that go with kubeadm'],
   [/^packages\/install$/, 'the receipt records the packages'],
   [/^endpoint\/care-runs$/, 'only prints a version'],
   [/^endpoint\/balancer-servers$/, 'changes a running load balancer'],

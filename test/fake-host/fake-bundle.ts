@@ -64,6 +64,7 @@ export async function fakeBundle(
     await packageFile('keepalived', ['libnl-3-200']),
     await packageFile('libnl-3-200', []),
     await packageFile('curl', []),
+    await packageFile('openssl', []),
   ];
   const { path, sha256, bytes } = await file('package', 'packages.tar', {});
   return {

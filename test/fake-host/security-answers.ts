@@ -1,7 +1,7 @@
 /** Simulates the keys of the Secrets, which an apiserver loads only after a while, and the other commands of a security level. */
 
 import { clusterIdPath } from '../../src/components/host/cluster-traces.ts';
-import { keysIn, keysPath } from '../../src/components/security/key-file.ts';
+import { keysIn, keysPath } from '../../src/components/kubeadm/security/key-file.ts';
 import type { FakeCluster } from './fake-cluster.ts';
 import type { Answer, FakeMachine } from './fake-machine.ts';
 import { digest } from './machine-state.ts';
@@ -24,6 +24,7 @@ export function securityAnswers(cluster: FakeCluster): Answer {
     const config = '/var/lib/kubelet/config.yaml';
     if (program === 'false') return exit(false);
     if (program === 'test' && path?.endsWith('kubelet-server-current.pem')) return exit(machine.files.has(config));
+    if (name === 'encryption-in-use') return { stdout: text(keysPath) };
     if (name === 'extensions') return { stdout: 'listed' };
     if (program === 'kubectl' && verb === 'label' && argument === 'namespaces') return {};
     if (name === 'ca-hashes')

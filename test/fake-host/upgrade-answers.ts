@@ -110,7 +110,7 @@ function replaceKubelet(
   if (cluster.badSettings.has(`kubelet ${version}`)) return { code: 1, stdout: 'panic\nthe former kubelet runs again\n' };
   if (cluster.cordoned.get(name) === undefined) throw new Error(`${name} gets another kubelet, but is not cordoned`);
   machine.put('/usr/local/bin/kubelet', { target: program, mode: 0o777 });
-  machine.put('/var/lib/kubelet/config.yaml', { content: stdin });
+  machine.put('/var/lib/kubelet/config.yaml', { ...machine.files.get('/var/lib/kubelet/config.yaml'), content: stdin });
   cluster.kubelets.set(name, version);
   cluster.restarts.push(`${name} kubelet ${version}`);
   return {};

@@ -75,7 +75,7 @@ export const stories: readonly Story[] = [
     name: 'security',
     proves: 'a cluster in use becomes strict and changes its key without a failed request; revoked access stays revoked; policies block',
     files: ['security'],
-    source: ['*/security', 'addons/network-policy', 'components/{backup,settings}'],
+    source: ['**/security', 'addons/network-policy', 'components/{access,backup,settings}'],
   },
   {
     name: 'hosts',

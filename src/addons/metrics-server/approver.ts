@@ -1,7 +1,7 @@
 /** Phases: control-plane nodes approve the serving certificates of kubelets, so that the apiservers and metrics-server can verify them. */
 
-import { withRunningSecurity } from '../../components/security/level.ts';
-import { verifiesKubelets } from '../../components/security/level-settings.ts';
+import { withRunningSecurity } from '../../components/kubeadm/security/level.ts';
+import { verifiesKubelets } from '../../components/kubeadm/security/level-settings.ts';
 import { shellProgram } from '../../components/shell-program.ts';
 import { hasAddon } from '../../model/addon.ts';
 import { masters, nodes } from '../../model/cluster.ts';

@@ -1,7 +1,7 @@
 /** Decides which objects of the past are created again in the running cluster, and in which form. Pure. */
 
 import { isIP } from 'node:net';
-import { grantLabel } from '../../components/security/grants.ts';
+import { grantLabel } from '../../components/access/grants.ts';
 import { Failure } from '../../model/failure.ts';
 import { balancerAddresses } from '../../model/readiness.ts';
 import { isCustom, isFinished, ordersRestore } from './finished.ts';

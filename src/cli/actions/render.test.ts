@@ -25,11 +25,11 @@ afterEach(async () => {
 const offline = () => render('m1', { file: join(directory, 'cluster.yaml'), offline: true });
 
 test('render --offline: shows the files of the control plane, without their content, and their mounts', async () => {
-  await writeFile(join(directory, 'audit.yaml'), 'kind: Policy\n');
+  await writeFile(join(directory, 'audit.yaml'), 'kind: Policy # of the user\n');
   await offline();
   expect(printed).toMatch(/\/etc\/kubernetes\/files\/[0-9a-f]{12}\/audit\.yaml/);
   expect(printed).toMatch(/mountPath: "?\/etc\/kubernetes\/audit\.yaml/);
-  expect(printed).not.toContain('kind: Policy');
+  expect(printed).not.toContain('# of the user');
 });
 
 test('render --offline: a missing source file is an error, as in up', async () => {

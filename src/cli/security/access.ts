@@ -1,7 +1,7 @@
 /** Implements trivet access. */
 
 import { stringify } from 'yaml';
-import { type Grant, revokedIds } from '../../components/security/grants.ts';
+import { type Grant, revokedIds } from '../../components/access/grants.ts';
 import { batchingFactReader } from '../../engine/fact-reader.ts';
 import { unlessUnreadable } from '../../model/failure.ts';
 import { alignColumns, listed, plural } from '../../model/text.ts';

@@ -1,8 +1,8 @@
 /** The phases that create a cluster on new hosts from a backup, around kubeadm init. */
 
 import type { Phase } from '../../model/phase.ts';
+import { unbindSteps } from '../access/grants.ts';
 import { undoKubeadm } from '../kubeadm/kubeadm-undo.ts';
-import { unbindSteps } from '../security/grants.ts';
 import { restoredMarker } from './backup-paths.ts';
 import {
   areReadmitted,

@@ -1,5 +1,6 @@
 /** Files of this or another cluster on a host. */
 
+import { type KeyObject, X509Certificate } from 'node:crypto';
 import type { Fact } from '../../model/fact.ts';
 import { clusterNamePath, completedMarker, receiptDirectory, receiptPath } from '../../model/receipt.ts';
 import { leftEndpointPath, moveRecordPath } from './endpoint-as-built.ts';
@@ -12,10 +13,11 @@ export const cniPath = '/etc/cni/net.d/10-trivet.conflist';
 /** A SHA-256 of ca.crt on each line, oldest first. It is beside that file, so that kubeadm reset removes both. */
 export const clusterIdPath = '/etc/kubernetes/pki/cluster-id';
 
-export const hashesCommand = `test -e /etc/kubernetes/pki/ca.crt && { cat ${clusterIdPath}; echo; sha256sum /etc/kubernetes/pki/ca.crt; }`;
+export const hashesCommand = `test -e /etc/kubernetes/pki/ca.crt && { grep -h '' ${clusterIdPath} /etc/kubernetes/pki/ca.crt; sha256sum /etc/kubernetes/pki/ca.crt; }`;
 
+/** The first is the id, the last that of the present CA. */
 export function hashesIn(text: string): readonly string[] {
-  return [...new Set(text.match(/^[0-9a-f]{64}/gm))];
+  return text.match(/^[0-9a-f]{64}/gm) ?? [];
 }
 
 /** Of all CAs that the host knows its cluster to have had. */
@@ -23,8 +25,25 @@ export function hashesOf(traces: ClusterTraces | undefined): readonly string[] {
   return traces?.caHashes ?? [traces?.caSha256 ?? []].flat();
 }
 
-export function isSameCluster(one: ClusterTraces | undefined, other: ClusterTraces | undefined): boolean {
-  return hashesOf(one).some((hash) => hashesOf(other).includes(hash));
+/** The id alone proves nothing, as a host may have kept it from a former cluster: its CA must be known too, or share a key. */
+export function isSameCluster(one: ClusterTraces | undefined, reference: ClusterTraces | undefined): boolean {
+  if (hashesOf(reference).includes(one?.caHashes?.at(-1) ?? one?.caSha256 ?? '')) return true;
+  const keys = publicKeys(reference?.caText);
+  return (
+    hashesOf(one).some((hash) => hashesOf(reference).includes(hash)) &&
+    publicKeys(one?.caText).some((key) => keys.some((other) => other.equals(key)))
+  );
+}
+
+/** Node reads only the first certificate of a file. */
+function publicKeys(text = ''): readonly KeyObject[] {
+  try {
+    return (text.match(/-----BEGIN CERTIFICATE-----[^-]*-----END CERTIFICATE-----/g) ?? []).map(
+      (pem) => new X509Certificate(pem).publicKey,
+    );
+  } catch {
+    return [];
+  }
 }
 
 export interface ClusterTraces {
@@ -37,8 +56,10 @@ export interface ClusterTraces {
   readonly cni: readonly string[];
   /** The cluster's id: the SHA-256 of the file with its first CA certificate. */
   readonly caSha256: string | undefined;
-  /** That, and those of later CAs. Absent: there were none. */
+  /** As hashesIn(). Absent: the host has no file with the id. */
   readonly caHashes?: readonly string[];
+  /** Contains the present certificates. */
+  readonly caText?: string;
   /** SHA-256 of the CA of an external etcd. Absent: the host has no member with data. */
   readonly etcdCaSha256?: string;
   /** The apiserver that the kubelet connects to. */
@@ -81,6 +102,7 @@ export const clusterTraces: Fact<ClusterTraces> = {
       cni: lines(section('cni')),
       caSha256: caHashes[0],
       ...(caHashes.length > 1 && { caHashes }),
+      ...(section('ca').includes('BEGIN') && { caText: section('ca') }),
       kubeletServer: /server:\s*(\S+)/.exec(section('server'))?.[1],
       ...(section('etcd') === '' ? {} : { etcdCaSha256: section('etcd').slice(0, 64) }),
       ...(section('endpoint') === '' ? {} : { endpoint: section('endpoint') }),

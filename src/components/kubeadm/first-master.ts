@@ -10,11 +10,11 @@ import type { Step } from '../../model/step.ts';
 import { fileSteps } from '../control-plane-files/control-plane-files.ts';
 import { hostEnvironment } from '../host/environment.ts';
 import { keptKubernetesFiles } from '../host/kept-files.ts';
-import { securitySteps } from '../security/level-steps.ts';
 import { durably } from './durably.ts';
 import { initDocuments } from './kubeadm-config.ts';
 import { undoKubeadm } from './kubeadm-undo.ts';
 import { kubernetesState } from './kubernetes-state.ts';
+import { securitySteps } from './security/level-steps.ts';
 
 /** Remains on the host as a record of the settings that the cluster was created with. */
 export const initConfigPath = '/var/lib/trivet/kubeadm-init.yaml';

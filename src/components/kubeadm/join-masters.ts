@@ -5,7 +5,6 @@ import type { Phase } from '../../model/phase.ts';
 import { Secret } from '../../model/secret.ts';
 import { fileSteps } from '../control-plane-files/control-plane-files.ts';
 import { machineId } from '../host/removal-record.ts';
-import { securitySteps } from '../security/level-steps.ts';
 import { copyCertificates } from './copy-certificates.ts';
 import { founder } from './first-master.ts';
 import { joinEtcd } from './join-etcd.ts';
@@ -17,6 +16,7 @@ import { kubeletRestartedMarker } from './kubeadm-undo.ts';
 import { kubectl } from './kubectl.ts';
 import { kubernetesState } from './kubernetes-state.ts';
 import { readmitted } from './readmission.ts';
+import { securitySteps } from './security/level-steps.ts';
 
 /**
  * In parallel, which saves the time of certificates, kubelets and images. They join etcd one after another.

@@ -8,11 +8,11 @@ import { isObject } from '../../model/json.ts';
 import { isLockedGate } from '../../versions/versions.ts';
 import { fileMounts, filesNamedIn } from '../control-plane-files/control-plane-files.ts';
 import { clientGoTimeouts } from '../kubelet/client-go-timeouts.ts';
-import { secured, verifiesKubelets } from '../security/level-settings.ts';
 import { apiserverArguments } from './apiserver-arguments.ts';
 import { failoverSettings } from './failover-settings.ts';
 import { patchesDirectory } from './kubeadm-patches.ts';
 import { merge } from './merge.ts';
+import { secured, verifiesKubelets } from './security/level-settings.ts';
 import { writeDocument } from './yaml-documents.ts';
 
 const api = 'kubeadm.k8s.io/v1beta4';

@@ -4,8 +4,8 @@ import type { Check, Problem } from '../../model/check.ts';
 import { type Cluster, type JsonObject, masters } from '../../model/cluster.ts';
 import type { Fact } from '../../model/fact.ts';
 import { isObject } from '../../model/json.ts';
-import { apiserverManifest } from '../security/level.ts';
 import { kubernetesState } from './kubernetes-state.ts';
+import { apiserverManifest } from './security/level.ts';
 
 /** kubeadm writes these itself. */
 const ofKubeadm =

@@ -9,7 +9,7 @@ import type { Step } from '../../model/step.ts';
 import { bundledPlugins } from '../binaries/bundled-plugins.ts';
 import { getsBundled } from '../containerd/bundled-containerd.ts';
 import { installedContainerd } from '../containerd/installed-containerd.ts';
-import { securityLevel } from '../security/level.ts';
+import { securityLevel } from '../kubeadm/security/level.ts';
 import { shellProgram } from '../shell-program.ts';
 import { hostPrograms } from '../tools/installed-tools.ts';
 import { scriptsSteps, toolsSteps } from '../tools/tools.ts';

@@ -1,6 +1,6 @@
 /** Phase: pins the cluster's id, which is the hash of its first CA, and adds the hashes of later ones. */
 
-import { hasOwnRecords, masters, nodes, reachableHosts } from '../../model/cluster.ts';
+import { isAdopted, masters, nodes, reachableHosts } from '../../model/cluster.ts';
 import type { Fact } from '../../model/fact.ts';
 import type { Phase } from '../../model/phase.ts';
 import { clusterIdPath, hashesCommand, hashesIn } from '../host/cluster-traces.ts';
@@ -17,7 +17,7 @@ export const clusterId: Phase = {
   name: 'cluster-id',
   summary: 'give the cluster an id that outlasts its CA',
   usualSeconds: 1,
-  hosts: (cluster) => nodes(cluster).filter((host) => hasOwnRecords(cluster, host) || (cluster.security ?? 'none') !== 'none'),
+  hosts: (cluster) => (isAdopted(cluster) && (cluster.security ?? 'none') === 'none' ? [] : nodes(cluster)),
   adopted: true,
   plan: async ({ cluster, host, read }) => {
     const lists = await Promise.all(reachableHosts(cluster, masters(cluster)).map((master) => read(master, hashes)));

@@ -8,8 +8,8 @@ import { parallel, type Stage } from '../../model/operation.ts';
 import { dueLater, type Phase, type PlanInput } from '../../model/phase.ts';
 import type { Step } from '../../model/step.ts';
 import { takeBackup } from '../backup/take-backup.ts';
-import { identity, type Key, newestOf, newKey } from './key-file.ts';
-import { askKeys, keysArgv, keysByHost, putStep } from './key-steps.ts';
+import { identity, type Key, newestOf, newKey } from '../kubeadm/security/key-file.ts';
+import { askKeys, keysArgv, keysByHost, onlyIf, putStep } from '../kubeadm/security/key-steps.ts';
 
 interface Seen extends PlanInput {
   readonly goal: Key;
@@ -84,12 +84,6 @@ function has(keys: readonly Key[], { name }: Key): boolean {
 async function areLoaded(seen: Seen): Promise<boolean> {
   const hosts = [...(await keysByHost(seen.cluster, seen.read)).keys()];
   return (await Promise.all(hosts.map((host) => askKeys({ ...seen, host }, 'loaded')))).every(({ code }) => code === 0);
-}
-
-/** A plan shows the step all the same. A run fails at it, as when --from has skipped a stage. */
-export function onlyIf(isSafe: boolean, step: Omit<Step, 'action'> & Partial<Step>): Step {
-  const hint = 'an earlier stage has not reached every apiserver: run the same command again, without --from and --only';
-  return { ...step, action: (isSafe && step.action) || { kind: 'command', argv: ['false'], check: ['false'], timeoutSeconds: 10, hint } };
 }
 
 function loadedStep(seen: Seen, phase: string): Step {

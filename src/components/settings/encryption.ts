@@ -9,7 +9,7 @@ import { Failure } from '../../model/failure.ts';
 import { fieldsOf, listOf } from '../../model/json.ts';
 import { reveal } from '../../model/secret.ts';
 import { completedMaster } from '../kubeadm/joining.ts';
-import { keysIn, keysPath } from '../security/key-file.ts';
+import { keysIn, keysPath } from '../kubeadm/security/key-file.ts';
 import { shellFunctions } from '../shell-program.ts';
 import { currentSettings } from './cluster-settings.ts';
 

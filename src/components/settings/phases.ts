@@ -8,7 +8,8 @@ import { asObject } from '../apply-difference.ts';
 import { fileSteps } from '../control-plane-files/control-plane-files.ts';
 import { keptPods } from '../drain/kept-pods.ts';
 import { kubernetesState } from '../kubeadm/kubernetes-state.ts';
-import { securitySteps } from '../security/level-steps.ts';
+import { keyFile } from '../kubeadm/security/key-file.ts';
+import { securitySteps } from '../kubeadm/security/level-steps.ts';
 import { certificateSteps } from './certificate-names.ts';
 import { type SettingsPart, settingsSteps } from './settings-steps.ts';
 
@@ -44,7 +45,8 @@ export const controlPlaneSettings: Phase = {
   adopted: true,
   plan: async (input) => {
     const { cluster, host, read } = input;
-    if (!(await read(host, kubernetesState)).completed) return [];
+    const [{ completed }] = await Promise.all([read(host, kubernetesState), read(host, keyFile)]);
+    if (!completed) return [];
     return [
       ...fileSteps(cluster, host, controlPlane.name),
       ...(await securitySteps(input, controlPlane.name)),

@@ -5,7 +5,7 @@ import { type Cluster, isAdopted, type Json, type JsonObject, masters } from '..
 import { isObject } from '../../model/json.ts';
 import { asList, asObject } from '../apply-difference.ts';
 import { type ClusterSettings, clusterSettings, ownEntries } from '../kubeadm/kubeadm-config.ts';
-import { keeping, securityIn } from '../security/level.ts';
+import { keeping, securityIn } from '../kubeadm/security/level.ts';
 
 /**
  * An update of trivet alone must not restart a control plane: what trivet would add to a new cluster today is left out where the cluster

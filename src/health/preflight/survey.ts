@@ -77,7 +77,7 @@ export function isByHand({ cluster, hosts }: Survey, { host, traces }: SurveyedH
   const leaves = cluster.leaving?.some((one) => one.host.adopted === true && one.host.address === host.address);
   if (host.adopted || leaves || traces?.byHand !== true) return false;
   if (belongs(cluster, traces)) return true;
-  return hosts.some((other) => belongs(cluster, other.traces) && isSameCluster(other.traces, traces));
+  return hosts.some((other) => belongs(cluster, other.traces) && isSameCluster(traces, other.traces));
 }
 
 /** True where the endpoint's address moves between hosts. */

@@ -2,7 +2,7 @@
 
 import { parse } from 'yaml';
 import { lines, readSections } from '../../components/host/sections.ts';
-import { askKeys } from '../../components/security/key-steps.ts';
+import { askKeys } from '../../components/kubeadm/security/key-steps.ts';
 import { shellProgram } from '../../components/shell-program.ts';
 import type { Check, Problem } from '../../model/check.ts';
 import { masters, nodes } from '../../model/cluster.ts';

@@ -1,6 +1,6 @@
 /** Finds hosts of another cluster by their CAs: two clusters may have one name. */
 
-import { type ClusterTraces, clusterTraces, hashesOf } from '../../components/host/cluster-traces.ts';
+import { type ClusterTraces, clusterTraces, hashesOf, isSameCluster } from '../../components/host/cluster-traces.ts';
 import { damagedAuthority, sameCluster } from '../../health/preflight/checks/same-cluster.ts';
 import type { CheckInput, Problem } from '../../model/check.ts';
 import type { ReadFact } from '../../model/fact.ts';
@@ -30,7 +30,10 @@ const foreign = { severity: 'error', check: 'foreign-cluster', code: 'FOREIGN_CL
 function reusedHosts(staying: readonly Traced[], leaving: readonly Traced[]): readonly Problem[] {
   const authorities = new Set(staying.flatMap(({ traces }) => hashesOf(traces)));
   return leaving
-    .filter(({ traces }) => authorities.size > 0 && traces?.caSha256 !== undefined && !authorities.has(traces.caSha256))
+    .filter(
+      ({ traces }) =>
+        authorities.size > 0 && traces?.caSha256 !== undefined && !staying.some((other) => isSameCluster(traces, other.traces)),
+    )
     .map(({ host: { name, address } }) => ({
       ...foreign,
       host: name,

@@ -2,7 +2,7 @@
 
 import { createHash } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
-import { authenticationPath, authenticationText } from '../../components/security/oidc.ts';
+import { authenticationPath, authenticationText } from '../../components/kubeadm/security/oidc.ts';
 import type { ClusterSpec, ControlPlaneFile } from '../../model/cluster.ts';
 import { Failure } from '../../model/failure.ts';
 import { fileProblem } from '../../model/file-problem.ts';

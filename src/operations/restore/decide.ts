@@ -6,7 +6,7 @@ import { readBackup } from '../../components/backup/read-backup.ts';
 import { dataDirectory } from '../../components/backup/restore-program.ts';
 import type { RestoreRecord } from '../../components/backup/restore-record.ts';
 import type { Restore } from '../../components/backup/restore-steps.ts';
-import { keeping, securityIn } from '../../components/security/level.ts';
+import { keeping, securityIn } from '../../components/kubeadm/security/level.ts';
 import { factReader } from '../../engine/fact-reader.ts';
 import { type Cluster, masters } from '../../model/cluster.ts';
 import { refuseUserEtcd } from '../backup.ts';

@@ -1,17 +1,22 @@
 /** Refuses backups that cannot be restored onto the hosts, before anything changes. */
 
 import { backupDirectory } from '../../components/backup/backup-paths.ts';
-import { hashesOf } from '../../components/host/cluster-traces.ts';
+import { hashesOf, isSameCluster } from '../../components/host/cluster-traces.ts';
 import { Failure } from '../../model/failure.ts';
 import type { Host } from '../../model/host.ts';
 import { type RestoreRequest, refused } from './restore-request.ts';
 import type { HostFacts } from './survey-restore.ts';
 
 export function refuseOtherCluster({ survey: { cluster, hosts }, backup }: RestoreRequest): void {
-  const ofBackup = [...hosts.values()].map((facts) => hashesOf(facts?.traces)).filter((hashes) => hashes.includes(backup.caSha256));
-  const known = ofBackup.flat();
+  const all = [...hosts.values()].map((facts) => facts?.traces);
+  const votes = (one: (typeof all)[number]): number =>
+    all.filter((other) => other && hashesOf(other).at(-1) === hashesOf(one).at(-1)).length;
+  const [reference] = all
+    .filter((traces) => hashesOf(traces).includes(backup.caSha256))
+    .slice(0, 9)
+    .toSorted((one, other) => votes(other) - votes(one));
   const others = [...hosts].filter(
-    ([, facts]) => facts?.traces.caSha256 !== undefined && !known.includes(facts.traces.caSha256) && !isUnpackedByHalf(facts),
+    ([, facts]) => facts?.traces.caSha256 !== undefined && !isSameCluster(facts.traces, reference) && !isUnpackedByHalf(facts),
   );
   if (others.length === 0 && backup.cluster === cluster.name) return;
   throw new Failure('BACKUP', `${backup.name} is a backup of another cluster`, {

@@ -1,7 +1,7 @@
 /** Compares the encryption configuration of a backup with the one that the apiservers have after its restore. */
 
 import type { LocalBackup } from '../../components/backup/read-backup.ts';
-import { keysIn } from '../../components/security/key-file.ts';
+import { keysIn } from '../../components/kubeadm/security/key-file.ts';
 import { lackingKeys, wantedEncryption } from '../../components/settings/encryption.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import { reveal } from '../../model/secret.ts';

@@ -19,6 +19,6 @@ test.each([
   ['a', 'view', undefined, '8'],
   ['a', 'view', undefined, '9m'],
   ['a', 'view', undefined, '366d'],
-])('accessWish refuses %j as %s in %j for %s', (...args) => {
-  expect(() => accessWish(...args)).toThrow(expect.objectContaining({ code: 'USAGE' }));
+])('accessWish refuses %j as %s in %j for %s', (name, role, namespace, time) => {
+  expect(() => accessWish(name, role, namespace, time)).toThrow(expect.objectContaining({ code: 'USAGE' }));
 });

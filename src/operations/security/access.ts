@@ -2,8 +2,8 @@
 
 import { randomBytes, X509Certificate } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
+import { type Grant, grantLabel, keepRevoked, rbacApi, readGrants, unbindSteps } from '../../components/access/grants.ts';
 import { asObject } from '../../components/apply-difference.ts';
-import { type Grant, grantLabel, keepRevoked, rbacApi, readGrants, unbindSteps } from '../../components/security/grants.ts';
 import type { KubernetesClient } from '../../kubernetes/client.ts';
 import { type Cluster, masters, reachableHosts } from '../../model/cluster.ts';
 import type { ReadFact } from '../../model/fact.ts';

@@ -2,11 +2,11 @@
 
 import { removeApprover } from '../../addons/metrics-server/approver.ts';
 import { kubernetesState } from '../../components/kubeadm/kubernetes-state.ts';
-import { newestOf } from '../../components/security/key-file.ts';
-import { keysByHost } from '../../components/security/key-steps.ts';
-import { apiserverManifests, securityIn, withRunningSecurity } from '../../components/security/level.ts';
-import { securityArguments, usesKeys, verifiesKubelets } from '../../components/security/level-settings.ts';
-import { kubeletCertificates } from '../../components/security/level-steps.ts';
+import { newestOf } from '../../components/kubeadm/security/key-file.ts';
+import { keysByHost } from '../../components/kubeadm/security/key-steps.ts';
+import { apiserverManifests, securityIn, withRunningSecurity } from '../../components/kubeadm/security/level.ts';
+import { securityArguments, usesKeys, verifiesKubelets } from '../../components/kubeadm/security/level-settings.ts';
+import { kubeletCertificates } from '../../components/security/phases.ts';
 import { refusedPods } from '../../components/security/refused-pods.ts';
 import { rotation } from '../../components/security/rotation.ts';
 import { currentSettings } from '../../components/settings/cluster-settings.ts';

@@ -2,9 +2,9 @@
 
 import { lines } from '../../components/host/sections.ts';
 import type { ClusterSettings } from '../../components/kubeadm/kubeadm-config.ts';
-import type { Key } from '../../components/security/key-file.ts';
-import { askKeys } from '../../components/security/key-steps.ts';
-import { securityArguments } from '../../components/security/level-settings.ts';
+import type { Key } from '../../components/kubeadm/security/key-file.ts';
+import { askKeys } from '../../components/kubeadm/security/key-steps.ts';
+import { securityArguments } from '../../components/kubeadm/security/level-settings.ts';
 import type { Problem } from '../../model/check.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import { argumentOf } from '../../model/component-argument.ts';

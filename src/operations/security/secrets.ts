@@ -1,10 +1,10 @@
 /** trivet secrets: with which keys etcd stores them, and the decision to rotate. */
 
 import { backups } from '../../components/backup/backups.ts';
-import { keysPath, newestOf } from '../../components/security/key-file.ts';
-import { askKeys, keysByHost } from '../../components/security/key-steps.ts';
-import { apiserverManifests, securityIn, withRunningSecurity } from '../../components/security/level.ts';
-import { hasOwnEncryption } from '../../components/security/level-settings.ts';
+import { keysPath, newestOf } from '../../components/kubeadm/security/key-file.ts';
+import { askKeys, keysByHost } from '../../components/kubeadm/security/key-steps.ts';
+import { apiserverManifests, securityIn, withRunningSecurity } from '../../components/kubeadm/security/level.ts';
+import { hasOwnEncryption } from '../../components/kubeadm/security/level-settings.ts';
 import { rotation } from '../../components/security/rotation.ts';
 import { currentSettings } from '../../components/settings/cluster-settings.ts';
 import { controlPlaneSettings } from '../../components/settings/phases.ts';

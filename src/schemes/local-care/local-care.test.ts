@@ -83,7 +83,8 @@ describe('the scheme local-care', () => {
   test('apiservers shut down gracefully, and their certificate contains the address', () => {
     const cluster = clusterWith('local-care');
     const [first] = masters(cluster);
-    const configuration = first === undefined ? undefined : parseAllDocuments(initDocuments(cluster, first, environment))[1]?.toJS();
+    const configuration =
+      first === undefined ? undefined : parseAllDocuments(initDocuments({ ...cluster, security: 'none' }, first, environment))[1]?.toJS();
     expect(configuration).toMatchObject({
       controlPlaneEndpoint: 'apiserver.cluster.local:6443',
       networking: { serviceSubnet: '10.96.0.0/16' },

@@ -43,23 +43,61 @@ apiServer:
       value: 5s
     - name: shutdown-send-retry-after
       value: "true"
+    - name: encryption-provider-config
+      value: /etc/kubernetes/pki/secret-keys.yaml
+    - name: encryption-provider-config-automatic-reload
+      value: "true"
+    - name: profiling
+      value: "false"
+    - name: admission-control-config-file
+      value: /etc/kubernetes/trivet-standard/admission.yaml
+    - name: audit-policy-file
+      value: /etc/kubernetes/trivet-standard/audit.yaml
+    - name: audit-log-path
+      value: /var/log/trivet-audit/audit.log
+    - name: audit-log-maxsize
+      value: "100"
+    - name: audit-log-maxbackup
+      value: "10"
+    - name: audit-log-maxage
+      value: "30"
+    - name: audit-log-compress
+      value: "true"
+    - name: kubelet-certificate-authority
+      value: /etc/kubernetes/pki/ca.crt
   extraEnvs:
     - name: HTTP2_READ_IDLE_TIMEOUT_SECONDS
       value: "3"
     - name: HTTP2_PING_TIMEOUT_SECONDS
       value: "3"
+  extraVolumes:
+    - name: trivet-policies
+      hostPath: /etc/kubernetes/trivet-standard
+      mountPath: /etc/kubernetes/trivet-standard
+      readOnly: true
+      pathType: Directory
+    - name: trivet-audit
+      hostPath: /var/log/trivet-audit
+      mountPath: /var/log/trivet-audit
+      pathType: DirectoryOrCreate
 controllerManager:
   extraEnvs:
     - name: HTTP2_READ_IDLE_TIMEOUT_SECONDS
       value: "3"
     - name: HTTP2_PING_TIMEOUT_SECONDS
       value: "3"
+  extraArgs:
+    - name: profiling
+      value: "false"
 scheduler:
   extraEnvs:
     - name: HTTP2_READ_IDLE_TIMEOUT_SECONDS
       value: "3"
     - name: HTTP2_PING_TIMEOUT_SECONDS
       value: "3"
+  extraArgs:
+    - name: profiling
+      value: "false"
 etcd:
   external:
     endpoints:
@@ -71,6 +109,7 @@ etcd:
 apiVersion: kubelet.config.k8s.io/v1beta1
 kind: KubeletConfiguration
 cgroupDriver: systemd
+serverTLSBootstrap: true
 ---
 apiVersion: kubeproxy.config.k8s.io/v1alpha1
 kind: KubeProxyConfiguration

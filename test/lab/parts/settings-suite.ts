@@ -40,13 +40,16 @@ export function settingsSuite({ step, cluster }: SettingsSuite): void {
     const file = await variant('settings.yaml', changedSettings, 'extraSANs: [api.example.org], ');
     const { steps } = JSON.parse(await trivetOk('plan', '-f', file, '-o', 'json'));
     expect(steps.map(({ host, title }: { host: string; title: string }) => `${host} ${title}`)).toEqual(
-      expect.arrayContaining([expect.stringMatching(/^m3 change kube-apiserver: .*--profiling=false/), 'w1 change kubelet: maxPods: 200']),
+      expect.arrayContaining([
+        expect.stringMatching(/^m3 change kube-apiserver: .*--contention-profiling=false/),
+        'w1 change kubelet: maxPods: 200',
+      ]),
     );
     const { gapMs } = await whileProbed(lab(), file, () => trivetOk('up', '-f', file, '-y'));
     // The budget of planned work. If the VIP stayed, clients would wait for the whole restart of an apiserver.
     expect(gapMs).toBeLessThan(10_000);
     for (const host of masters) {
-      expect(await apiserver(host)).toContain('--profiling=false');
+      expect(await apiserver(host)).toContain('--contention-profiling=false');
       await outputOf(
         lab(),
         host,
@@ -68,9 +71,9 @@ export function settingsSuite({ step, cluster }: SettingsSuite): void {
         1,
         expect.stringMatching(/unknown flag: --no-such-flag[\s\S]*runs with its former settings again/),
       ]);
-      for (const host of masters) expect(await apiserver(host)).toContain('--profiling=false');
+      for (const host of masters) expect(await apiserver(host)).toContain('--contention-profiling=false');
       await trivetOk('up', '-f', cluster().file, '-y');
-      for (const host of masters) expect(await apiserver(host)).not.toContain('--profiling');
+      for (const host of masters) expect(await apiserver(host)).not.toContain('--contention-profiling');
       await expectNothingToChange(cluster().file);
     },
   );
@@ -115,7 +118,7 @@ const changedSettings = `    files: [{ path: /etc/kubernetes/audit.yaml, source:
       clusterConfiguration:
         apiServer:
           extraArgs:
-            - { name: profiling, value: "false" }
+            - { name: contention-profiling, value: "false" }
             - { name: audit-policy-file, value: /etc/kubernetes/audit.yaml }
             - { name: audit-log-path, value: "-" }
       kubeletConfiguration: { maxPods: 200 }

@@ -101,7 +101,8 @@ test('restoreOntoNewHosts: the reinstalled control-plane node of an adopted clus
   const fake = clusterByHand(records);
   // As preflight advises: without its mark.
   const text = adopted(records).file.replace('roles: [ master ], adopted: true', 'roles: [ master ]');
-  const cluster = bind(specOf(text), await fakeBundle(directory));
+  // The decision takes the level from the backup.
+  const cluster = bind({ ...specOf(text), security: 'none' }, await fakeBundle(directory));
   const [first] = cluster.hosts;
   if (first === undefined || first.adopted) throw new Error('no new host');
   fake.members.clear();

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
 import { clusterIdPath } from '../../../src/components/host/cluster-traces.ts';
-import { keysPath } from '../../../src/components/security/key-file.ts';
+import { keysPath } from '../../../src/components/kubeadm/security/key-file.ts';
 import { runOperation } from '../../../src/engine/run-operation.ts';
 import type { Bundle } from '../../../src/model/bundle.ts';
 import type { Site } from '../../../src/operations/decision.ts';

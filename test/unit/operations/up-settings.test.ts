@@ -34,7 +34,7 @@ const plain = clusterFile({ masters: 3, workers: 1 });
 const kubernetes = 'kubernetes: {';
 const withKubernetes = (more: string) => plain.replace(kubernetes, `${kubernetes} ${more},`);
 const withArguments = (text: string) => withKubernetes(`kubeadm: { clusterConfiguration: { apiServer: { extraArgs: [${text}] } } }`);
-const profiling = withArguments('{ name: profiling, value: "false" }');
+const profiling = withArguments('{ name: contention-profiling, value: "false" }');
 
 async function living(file = plain) {
   const fake = fakeCluster();
@@ -68,15 +68,17 @@ describe('up with a changed cluster file', () => {
   test('an argument: the plan shows it, one node after another gets it, and a second run changes nothing', async () => {
     const { run, apiservers, fake } = await living();
     const { result } = await run(profiling, 'plan');
-    expect(result?.planned.map(({ host, title }) => `${host} ${title}`)).toContain('m3 change kube-apiserver: --profiling=false');
+    expect(result?.planned.map(({ host, title }) => `${host} ${title}`)).toContain(
+      'm3 change kube-apiserver: --contention-profiling=false',
+    );
     expect(fake.restarts).toEqual([]);
     const applied = await run(profiling);
     expect([applied.error, applied.restarts]).toEqual([undefined, everywhere('kube-apiserver')]);
-    expect(apiservers().every((manifest) => manifest.includes('--profiling=false'))).toBe(true);
+    expect(apiservers().every((manifest) => manifest.includes('--contention-profiling=false'))).toBe(true);
     expect((await run(profiling)).result?.changed).toBe(0);
     const removed = await run(plain);
     expect(removed.restarts).toEqual(everywhere('kube-apiserver'));
-    expect(apiservers().some((manifest) => manifest.includes('profiling'))).toBe(false);
+    expect(apiservers().some((manifest) => manifest.includes('contention-profiling'))).toBe(false);
     expect((await run(plain)).result?.changed).toBe(0);
   });
 
@@ -123,16 +125,16 @@ describe('up with a changed cluster file', () => {
     });
     fake.badSettings.add('namespace: m2');
     expect((await run(profiling)).error).toMatchObject({ host: 'm2' });
-    expect(apiservers().map((text) => text.includes('profiling'))).toEqual([true, false, false]);
+    expect(apiservers().map((text) => text.includes('contention-profiling'))).toEqual([true, false, false]);
     fake.badSettings.clear();
     expect((await run(plain)).restarts).toEqual(['m1 kube-apiserver.yaml']);
-    expect(apiservers().some((text) => text.includes('profiling'))).toBe(false);
+    expect(apiservers().some((text) => text.includes('contention-profiling'))).toBe(false);
     expect((await run(plain)).result?.changed).toBe(0);
   });
 
   test('after crashes at any calls, the next run gives every node the settings of its file, whichever that is', async () => {
     const both = withKubernetes(
-      'kubeadm: { clusterConfiguration: { apiServer: { extraArgs: [{ name: profiling, value: "false" }] } }, kubeletConfiguration: { maxPods: 200 } }',
+      'kubeadm: { clusterConfiguration: { apiServer: { extraArgs: [{ name: contention-profiling, value: "false" }] } }, kubeletConfiguration: { maxPods: 200 } }',
     );
     const { run, text, apiservers } = await living();
     const crash = fc.record({
@@ -144,7 +146,7 @@ describe('up with a changed cluster file', () => {
       await run(first ? both : plain, 'apply', [], (machine) => (machine.host.name === host ? crashing(machine, n, when) : machine));
       const wanted = last ? both : plain;
       expect((await run(wanted)).error).toBeUndefined();
-      expect(apiservers().map((manifest) => manifest.includes('profiling'))).toEqual([last, last, last]);
+      expect(apiservers().map((manifest) => manifest.includes('contention-profiling'))).toEqual([last, last, last]);
       const kubelets = ['m1', 'm2', 'm3', 'w1'].map((name) => text(name, '/var/lib/kubelet/config.yaml').includes('maxPods'));
       expect(kubelets).toEqual([last, last, last, last]);
       expect((await run(wanted)).result?.changed).toBe(0);
@@ -160,7 +162,7 @@ describe('up with a changed cluster file', () => {
     expect((await run(profiling, 'apply', ['m3'])).result?.changed).toBe(0);
     if (kubelet !== undefined) kubelet.active = true;
     expect((await run(profiling)).restarts).toEqual(['m3 kube-apiserver.yaml']);
-    expect(apiservers().every((manifest) => manifest.includes('--profiling=false'))).toBe(true);
+    expect(apiservers().every((manifest) => manifest.includes('--contention-profiling=false'))).toBe(true);
     expect((await run(profiling)).result?.changed).toBe(0);
   });
 
@@ -196,7 +198,7 @@ describe('up with a changed cluster file', () => {
     expect((await run(plain)).result?.changed).toBe(0);
     expect((await run(profiling)).restarts).toEqual(everywhere('kube-apiserver'));
     for (const [name, [key, line]] of Object.entries(edits)) expect(data(name)[key]).toContain(line);
-    expect(data('kubeadm-config').ClusterConfiguration).toContain('profiling');
+    expect(data('kubeadm-config').ClusterConfiguration).toContain('contention-profiling');
   });
 
   test('a list is stored whole and in its order, also if it had the default of kubeadm', async () => {

@@ -27,6 +27,8 @@ import { decideReplace } from '../../../src/operations/members/decide-replace.ts
 import { decidePastRestore } from '../../../src/operations/past/decide.ts';
 import { decideReset } from '../../../src/operations/reset/decide.ts';
 import { decideDeleteOldData, decideRestore } from '../../../src/operations/restore/decide.ts';
+import { decideRevoke } from '../../../src/operations/security/access.ts';
+import { decideRotation } from '../../../src/operations/security/secrets.ts';
 import { decideUp } from '../../../src/operations/up/decide.ts';
 import { decideRollback, decideUpgrade } from '../../../src/operations/upgrade/decide.ts';
 import { versionsToBuild } from '../../../src/versions/versions.ts';
@@ -46,6 +48,8 @@ const answers: Answer = ([program, , script = '', name, ...args], { host }) => {
   if (script.includes(' reach; {')) return sections({ reach: 'open' });
   if (script.includes('apiserver-loopback-client')) return sections({ now: String(Date.now()), served: certificate });
   if (program === 'stat' && [script, name, ...args].some((word) => word?.endsWith('/snap/db'))) return { stdout: '20480' };
+  if (args[0]?.includes('rolebindings?'))
+    return { stdout: '{"items":[{"metadata":{"labels":{"trivet.dev/access":"0123456789ab"}}}]}\n==list listed\n' };
   if (name === 'maintenance') return { stdout: 'boot\n0\ncrictl\n\n' };
   if (name === 'backup')
     return { stdout: args.includes('lost-objects') ? 'complete\n' : `state 1001 801 20480 a 2 ${host.name === 'm1' ? 9 : 8}\n` };
@@ -93,6 +97,8 @@ const commands: Record<string, (site: Site) => Promise<unknown>> = {
   stop: (site) => decideStop(site, { days: 30 }),
   start: (site) => decideStart(site, { ...leave, without: [] }),
   'etcd defrag': (site) => decideDefrag(site, undefined),
+  'secrets rotate': (site) => decideRotation(site, undefined),
+  'access revoke': (site) => decideRevoke(site, '0123456789ab'),
   reset: (site) => decideReset(site, { deleteBackups: false }),
   'past restore': (site) => {
     const resource = { name: 'namespaces', kind: 'Namespace', namespaced: false, apiVersion: 'v1', group: '', verbs: [], shortNames: [] };

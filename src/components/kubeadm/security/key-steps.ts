@@ -1,15 +1,16 @@
 /** The verbs of secret-keys.sh as facts and steps. */
 
 import { hash } from 'node:crypto';
-import type { Cluster } from '../../model/cluster.ts';
-import type { RunResult } from '../../model/connection.ts';
-import type { ReadFact } from '../../model/fact.ts';
-import { Failure } from '../../model/failure.ts';
-import type { Host } from '../../model/host.ts';
-import type { PlanInput } from '../../model/phase.ts';
-import type { Secret } from '../../model/secret.ts';
-import type { Step } from '../../model/step.ts';
-import { shellProgram } from '../shell-program.ts';
+import type { Cluster } from '../../../model/cluster.ts';
+import { masters, reachableHosts } from '../../../model/cluster.ts';
+import type { RunResult } from '../../../model/connection.ts';
+import type { ReadFact } from '../../../model/fact.ts';
+import { Failure } from '../../../model/failure.ts';
+import type { Host } from '../../../model/host.ts';
+import type { PlanInput } from '../../../model/phase.ts';
+import type { Secret } from '../../../model/secret.ts';
+import type { Step } from '../../../model/step.ts';
+import { shellProgram } from '../../shell-program.ts';
 import { identity, type Key, keyFile, keysIn, keysPath, keysText, newKey } from './key-file.ts';
 import { apiserverManifests, securityIn } from './level.ts';
 
@@ -18,7 +19,7 @@ type Place = Pick<PlanInput, 'cluster' | 'host'>;
 export function keysArgv({ cluster, host }: Place, ...args: readonly string[]): readonly string[] {
   const { endpoints, caFile: ca, certFile: cert, keyFile: key } = cluster.etcd.access(cluster, host);
   const parameters = { file: keysPath, address: host.internalAddress, endpoints: endpoints.join(), ca, cert, key };
-  return ['sh', '-c', shellProgram('components/security/secret-keys.sh', parameters), 'secret-keys', ...args];
+  return ['sh', '-c', shellProgram('components/kubeadm/security/secret-keys.sh', parameters), 'secret-keys', ...args];
 }
 
 export function askKeys(input: PlanInput, verb: 'loaded' | 'count' | 'try'): Promise<RunResult> {
@@ -33,8 +34,11 @@ export function askKeys(input: PlanInput, verb: 'loaded' | 'count' | 'try'): Pro
 
 /** Of the control-plane nodes that have joined, as keysIn(). */
 export async function keysByHost(cluster: Cluster, read: ReadFact): Promise<ReadonlyMap<Host, readonly Key[] | undefined>> {
-  const hosts = [...(await apiserverManifests(cluster, read)).keys()];
-  return new Map(await Promise.all(hosts.map(async (host) => [host, keysIn((await read(host, keyFile)).reveal())] as const)));
+  const files = reachableHosts(cluster, masters(cluster)).map(
+    async (host) => [host, keysIn((await read(host, keyFile)).reveal())] as const,
+  );
+  const [joined, all] = await Promise.all([apiserverManifests(cluster, read), Promise.all(files)]);
+  return new Map(all.filter(([host]) => joined.has(host)));
 }
 
 /** A command, of which the engine keeps no former content. A cluster that was adopted needs its keys after a reset too. */
@@ -70,4 +74,10 @@ export async function firstKeySteps(input: PlanInput, phase: string, isEmpty: bo
     });
   }
   return [putStep(input, `${phase}/keys`, 'install the keys of the Secrets', isEmpty ? [newKey(1)] : [identity, newKey(1)])];
+}
+
+/** A plan shows the step all the same. A run fails at it, as when --from has skipped a stage. */
+export function onlyIf(isSafe: boolean, step: Omit<Step, 'action'> & Partial<Step>): Step {
+  const hint = 'an earlier stage has not reached every apiserver: run the same command again, without --from and --only';
+  return { ...step, action: (isSafe && step.action) || { kind: 'command', argv: ['false'], check: ['false'], timeoutSeconds: 10, hint } };
 }

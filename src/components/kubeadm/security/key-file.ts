@@ -1,7 +1,7 @@
 /** The file with the keys of the Secrets. Each provider has one line, so that a restore can join two such files. */
 
-import type { Fact } from '../../model/fact.ts';
-import { Secret } from '../../model/secret.ts';
+import type { Fact } from '../../../model/fact.ts';
+import { Secret } from '../../../model/secret.ts';
 
 /** In a directory that the apiserver mounts, and that kubeadm reset empties. */
 export const keysPath = '/etc/kubernetes/pki/secret-keys.yaml';

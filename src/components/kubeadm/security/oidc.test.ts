@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { clusterFile, specOf } from '../../../test/fake-host/rehearsal.ts';
+import { clusterFile, specOf } from '../../../../test/fake-host/rehearsal.ts';
 import { authenticationText } from './oidc.ts';
 
 const spec = specOf(clusterFile({ masters: 1, workers: 0 }));

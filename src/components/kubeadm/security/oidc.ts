@@ -1,15 +1,15 @@
 /** spec.oidc: the apiserver's AuthenticationConfiguration, and a check of the issuer. */
 
 import { parse } from 'yaml';
-import type { Check, Problem } from '../../model/check.ts';
-import { type ClusterSpec, masters, type OidcOptions } from '../../model/cluster.ts';
-import { argumentOf } from '../../model/component-argument.ts';
-import type { Fact } from '../../model/fact.ts';
-import { Failure } from '../../model/failure.ts';
-import { fieldsOf, parseJson } from '../../model/json.ts';
-import { lastLine } from '../../model/text.ts';
-import { asList, asObject } from '../apply-difference.ts';
-import { writeDocument } from '../kubeadm/yaml-documents.ts';
+import type { Check, Problem } from '../../../model/check.ts';
+import { type ClusterSpec, masters, type OidcOptions } from '../../../model/cluster.ts';
+import { argumentOf } from '../../../model/component-argument.ts';
+import type { Fact } from '../../../model/fact.ts';
+import { Failure } from '../../../model/failure.ts';
+import { fieldsOf, parseJson } from '../../../model/json.ts';
+import { lastLine } from '../../../model/text.ts';
+import { asList, asObject } from '../../apply-difference.ts';
+import { writeDocument } from '../yaml-documents.ts';
 import { apiserverManifest } from './level.ts';
 
 export function authenticationPath({ kubernetes }: ClusterSpec): string {

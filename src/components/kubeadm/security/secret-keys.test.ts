@@ -2,12 +2,19 @@ import { mkdtempSync, readFileSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { runProgram } from '../../../test/fake-host/run-program.ts';
-import { shellProgram } from '../shell-program.ts';
+import { runProgram } from '../../../../test/fake-host/run-program.ts';
+import { shellProgram } from '../../shell-program.ts';
 import { identity, keysIn, keysText, newKey } from './key-file.ts';
 
 const file = join(mkdtempSync(join(tmpdir(), 'trivet-keys-')), 'keys.yaml');
-const program = shellProgram('components/security/secret-keys.sh', { file, address: 'a', endpoints: 'e', ca: 'c', cert: 'c', key: 'k' });
+const program = shellProgram('components/kubeadm/security/secret-keys.sh', {
+  file,
+  address: 'a',
+  endpoints: 'e',
+  ca: 'c',
+  cert: 'c',
+  key: 'k',
+});
 const run = (args: string[], etcdctl = '') =>
   runProgram(`exec << 'END'\n${keysText([identity, newKey(2)]).reveal()}END\n${program}`, args, { etcdctl });
 const page = (name: string, value: string, more: boolean) =>

@@ -1,0 +1,63 @@
+/** What a security level puts on the hosts: policies and keys, before an apiserver starts with them. */
+
+import { hostScript } from '../../../local/host-script.ts';
+import type { SecurityLevel } from '../../../model/cluster.ts';
+import type { Fact } from '../../../model/fact.ts';
+import type { PlanInput } from '../../../model/phase.ts';
+import type { Step } from '../../../model/step.ts';
+import { fileStep, stepsOf } from '../../steps.ts';
+import { writeDocument } from '../yaml-documents.ts';
+import { keyFile } from './key-file.ts';
+import { firstKeySteps, hasContent, onlyIf } from './key-steps.ts';
+import { apiserverManifest, policiesOf, securityIn, withRunningSecurity } from './level.ts';
+import { auditDirectory, hasOwnEncryption, usesKeys } from './level-settings.ts';
+
+const isRestored: Fact<boolean> = {
+  name: 'is-restored',
+  argv: ['test', '-e', '/var/lib/trivet-backup/restored'],
+  parse: ({ code }) => code === 0,
+};
+
+/** `phase`: which creates or changes the control plane on the host. */
+export async function securitySteps(input: PlanInput, phase: string): Promise<readonly Step[]> {
+  const { host, read } = input;
+  const [cluster, keys, manifest] = await Promise.all([
+    withRunningSecurity(input.cluster, read),
+    read(host, keyFile),
+    read(host, apiserverManifest),
+  ]);
+  const { security = 'standard' } = cluster;
+  const policies =
+    security === 'none'
+      ? {}
+      : { 'audit.yaml': hostScript('components/kubeadm/security/audit.yaml'), 'admission.yaml': admission(security) };
+  const files = Object.entries(policies).map(([name, stdin]): Step => {
+    const path = `${policiesOf(security)}/${name}`;
+    const step = fileStep(host, `${security}-${name}`, path, stdin, { mode: 0o600 });
+    if (!host.adopted) return { ...step, undo: { removes: [auditDirectory] } };
+    // Without a receipt: that apiserver outlives a reset.
+    const argv = ['sh', '-c', 'umask 077 && mkdir -p "$(dirname "$1")" && cat > "$1" && sync "$1"', 'write-file', path];
+    return { ...step, action: { kind: 'command', argv, stdin, check: hasContent(path, stdin), timeoutSeconds: 60 } };
+  });
+  const losesKeys = hasOwnEncryption(cluster) && securityIn(manifest).encrypts && keys.reveal().includes('secretbox');
+  return [
+    ...stepsOf(phase, files),
+    ...(usesKeys(cluster) ? await firstKeySteps(input, phase, phase === 'first-master' && !(await read(host, isRestored))) : []),
+    ...(losesKeys ? [onlyIf(false, { id: `${phase}/keys`, host: host.name, title: "give up trivet's keys" })] : []),
+  ];
+}
+
+function admission(level: SecurityLevel): string {
+  const [enforce, warn] = level === 'strict' ? ['restricted', 'restricted'] : ['privileged', 'baseline'];
+  const configuration = {
+    apiVersion: 'pod-security.admission.config.k8s.io/v1',
+    kind: 'PodSecurityConfiguration',
+    defaults: { enforce, warn, audit: warn },
+    exemptions: { namespaces: ['kube-system'] },
+  };
+  return writeDocument({
+    apiVersion: 'apiserver.config.k8s.io/v1',
+    kind: 'AdmissionConfiguration',
+    plugins: [{ name: 'PodSecurity', configuration }],
+  });
+}
