@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../schema/cluster.v1alpha1.json
-# Your own pod network (Calico, Cilium, flannel, …). The built-in one does not enforce NetworkPolicies.
+# Your own pod network (Calico, Cilium, flannel, …).
 apiVersion: trivet.dev/v1alpha1
 kind: Cluster
 metadata:

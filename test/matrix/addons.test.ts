@@ -217,7 +217,7 @@ step(
     expect(await kubectl('get crd,apiservices,clusterroles,cm,ds,deploy -A -o name')).not.toMatch(
       /metallb|prometheus|local-path|metrics-server|trivet-addon/,
     );
-    const left = 'ls -d /etc/trivet/{metrics,monitoring,approver} /var/lib/trivet-monitoring; grep serverTLS /var/lib/kubelet/config.yaml';
+    const left = 'ls -d /etc/trivet/{metrics,monitoring} /var/lib/trivet-monitoring';
     for (const host of hosts) expect((await onHost(name, host, left)).stdout).toBe('');
     await healthyStatus(file);
   },

@@ -3,6 +3,8 @@
 import { createHash, X509Certificate } from 'node:crypto';
 import { certificateKey, clusterCa, joinToken } from '../../components/kubeadm/join-secrets.ts';
 import { uploadCertsDocuments } from '../../components/kubeadm/kubeadm-config.ts';
+import { keysPath } from '../../components/kubeadm/security/key-file.ts';
+import { apiserverManifest, policiesOf, securityIn } from '../../components/kubeadm/security/level.ts';
 import { type Cluster, isNodeLocal } from '../../model/cluster.ts';
 import type { ReadFact } from '../../model/fact.ts';
 import { Failure } from '../../model/failure.ts';
@@ -37,9 +39,12 @@ export async function printedJoin(cluster: Cluster, master: Host, role: 'worker'
     ...(network.podNetwork.kind === 'builtin' ? ['the pod network'] : []),
     ...(scheme.nodeLocal ? [`the highly available endpoint instead of ${master.name}`] : []),
   ];
+  const { level, encrypts } = securityIn(role === 'master' ? await read(master, apiserverManifest) : '');
+  const copies = [...(encrypts ? [keysPath] : []), ...(level === 'none' ? [] : [policiesOf(level)])];
   const needs = [
     `containerd, kubelet and kubeadm ${kubernetes.version}`,
     'network plugins in /opt/cni/bin',
+    ...copies.map((path) => `a copy of ${path} from ${master.name}`),
     ...(isNodeLocal(cluster) && !scheme.nodeLocal
       ? [`your load balancer at ${endpoint.address}:${endpoint.port}, like the other nodes`]
       : []),
