@@ -31,6 +31,7 @@ spec:
       serviceAccountName: firewall
       hostNetwork: true
       priorityClassName: system-node-critical
+      nodeSelector: { kubernetes.io/os: linux }
       tolerations: [{ operator: Exists }]
       containers:
         - name: kube-router
@@ -70,6 +71,7 @@ spec:
     spec:
       automountServiceAccountToken: false
       terminationGracePeriodSeconds: 1
+      nodeSelector: { kubernetes.io/os: linux }
       tolerations: [{ operator: Exists }]
       containers:
         - name: target
