@@ -1,5 +1,6 @@
 /** Steps of schemes: write a file, run a unit, and remove either. */
 
+import { hash } from 'node:crypto';
 import type { Host } from '../model/host.ts';
 import type { Step } from '../model/step.ts';
 import { undoUser } from './undo.ts';
@@ -57,4 +58,14 @@ export function userStep(host: Host, id: string, user: string, home: string): St
     action: { kind: 'command', argv, check: ['getent', 'passwd', user], timeoutSeconds: 60 },
     undo: undoUser(user),
   };
+}
+
+export function hasContent(path: string, content: string): readonly string[] {
+  return ['sh', '-c', 'test "$(sha256sum < "$1")" = "$2  -"', 'has-content', path, hash('sha256', content)];
+}
+
+/** Writes a file for root alone, which no receipt has and no reset removes. */
+export function lastingFile(path: string, stdin: string): Step['action'] {
+  const script = 'umask 077 && mkdir -p "$(dirname "$1")" && cat > "$1.new" && sync "$1.new" && mv -f "$1.new" "$1"';
+  return { kind: 'command', argv: ['sh', '-c', script, 'write-file', path], stdin, check: hasContent(path, stdin), timeoutSeconds: 60 };
 }

@@ -24,7 +24,7 @@ export function securityAnswers(cluster: FakeCluster): Answer {
     const config = '/var/lib/kubelet/config.yaml';
     if (program === 'false') return exit(false);
     if (program === 'test' && path?.endsWith('kubelet-server-current.pem')) return exit(machine.files.has(config));
-    if (name === 'encryption-in-use') return { stdout: text(keysPath) };
+    if (name === 'encryption-in-use') return { stdout: `# ${keysPath}\n${text(keysPath)}` };
     if (name === 'extensions') return { stdout: 'listed' };
     if (program === 'kubectl' && verb === 'label' && argument === 'namespaces') return {};
     if (name === 'ca-hashes')

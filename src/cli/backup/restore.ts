@@ -8,7 +8,7 @@ import { refuseWithoutStorage, type StorageWish, storageWish } from '../../opera
 import { up } from '../actions/up.ts';
 import { changeCluster, type Report, type RunOptions } from '../change-cluster.ts';
 import { printWarning } from '../print-result.ts';
-import { restoredAccessText } from '../security/access.ts';
+import { withRestoredAccess } from '../security/access.ts';
 import { withDecrypted } from './decrypted-copy.ts';
 import { recoverClusterFile } from './recover-cluster-file.ts';
 import { keptData, lossText, restoreText } from './restore-text.ts';
@@ -68,10 +68,8 @@ async function restoreFrom(name: string | undefined, options: RestoreOptions, st
         shows: 'explanation',
       };
     },
-    report: async (decided, { seconds }, session) => {
-      const { text, json } = report(decided, seconds, session.logFile);
-      return { text: text + (await restoredAccessText({ ...session, cluster: decided.cluster })), json };
-    },
+    report: (decided, { seconds }, session) =>
+      withRestoredAccess(report(decided, seconds, session.logFile), { ...session, cluster: decided.cluster }),
   });
   if (!options.dryRun && decision.onto === 'existing' && decision.joining.length > 0) await up(options);
 }

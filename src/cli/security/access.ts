@@ -10,7 +10,7 @@ import { refuseOtherCluster } from '../../operations/guard/file-fits.ts';
 import { adminKubeconfig } from '../../operations/kubeconfig/admin-kubeconfig.ts';
 import { withLivingApi } from '../../operations/kubeconfig/living-api.ts';
 import { accessWish, decideRevoke, findGrants, grantAccess } from '../../operations/security/access.ts';
-import { changeCluster, type RunOptions } from '../change-cluster.ts';
+import { changeCluster, type Report, type RunOptions } from '../change-cluster.ts';
 import { fitTerminal } from '../fit-terminal.ts';
 import { clusterAccess } from '../kubeconfig/cluster-access.ts';
 import { printResult, printWarning } from '../print-result.ts';
@@ -105,12 +105,12 @@ export async function revokeAccess(name: string, options: RunOptions): Promise<v
 }
 
 /** After a restore: the hosts that knew of a revocation may be gone. */
-export async function restoredAccessText(session: Session): Promise<string> {
-  const valid = (await unlessUnreadable(findGrants(session.cluster, batchingFactReader(session))))?.grants.filter(isValid) ?? [];
-  return valid.length === 0
-    ? ''
-    : `  these have access, as in the backup: ${listed(
-        valid.map(({ name }) => name),
-        20,
-      )}; see trivet access list\n`;
+export async function withRestoredAccess({ text, json }: Report, session: Session): Promise<Report> {
+  const access = (await unlessUnreadable(findGrants(session.cluster, batchingFactReader(session))))?.grants.filter(isValid) ?? [];
+  const names = access.map(({ name }) => name);
+  if (names.length === 0) return { text, json };
+  return {
+    text: `${text}  these have access, as in the backup: ${listed(names, 20)}; see trivet access list\n`,
+    json: { ...json, access },
+  };
 }

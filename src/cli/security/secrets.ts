@@ -33,7 +33,7 @@ export async function rotateSecrets(options: RunOptions): Promise<void> {
     decide: (session) => decideRotation(session, undefined),
     present: ({ cluster, outcome }) => ({
       explanation: `${explanations[outcome]}\nInterrupted? All Secrets stay readable, and the same command continues.\n`,
-      question: `Back up ${cluster.name}, and rewrite its Secrets?`,
+      question: `Rewrite the Secrets of ${cluster.name}?`,
       shows: 'explanation',
     }),
     report: async ({ cluster }, { seconds }, session) => {

@@ -9,6 +9,7 @@ import type { Phase, PlanInput } from '../../model/phase.ts';
 import type { Step } from '../../model/step.ts';
 import { apiList, itemsOf } from '../kubeadm/api-list.ts';
 import { kubectlAt } from '../kubeadm/kubectl.ts';
+import { lastingFile } from '../steps.ts';
 
 /** Its value is the id. The annotations are this with -name and -until. */
 export const grantLabel = 'trivet.dev/access';
@@ -39,21 +40,21 @@ export async function readGrants(master: Host, read: ReadFact): Promise<readonly
   return grants.filter(({ id }) => /^[0-9a-f]{12}$/.test(id)).toSorted((one, other) => one.name.localeCompare(other.name));
 }
 
-/** An id on each line. */
-const revokedPath = '/var/lib/trivet/revoked-access';
+/** An id on each line. Beside the backups, it outlasts a reset as they do. */
+const revokedPath = ({ roles }: Host): string => `/var/lib/${roles.includes('master') ? 'trivet-backup' : 'trivet'}/revoked-access`;
 
-const revokedOn: Fact<readonly string[]> = {
+const revokedOn = (host: Host): Fact<readonly string[]> => ({
   name: 'revoked-access',
   lasting: true,
-  argv: ['cat', revokedPath],
+  argv: ['cat', revokedPath(host)],
   parse: ({ stdout }) => stdout.match(/^[0-9a-f]{12}$/gm) ?? [],
-};
+});
 
 /** Workers may be all that is left. */
 const keepers = (cluster: Cluster): readonly Host[] => [...masters(cluster), ...workers(cluster).slice(0, 3)];
 
 export async function revokedIds(cluster: Cluster, read: ReadFact): Promise<readonly string[]> {
-  const lists = await Promise.all(reachableHosts(cluster, keepers(cluster)).map((host) => unlessUnreadable(read(host, revokedOn))));
+  const lists = await Promise.all(reachableHosts(cluster, keepers(cluster)).map((host) => unlessUnreadable(read(host, revokedOn(host)))));
   return [...new Set(lists.flatMap((ids = []) => ids))].sort();
 }
 
@@ -66,8 +67,8 @@ export function keepRevoked(more: readonly string[]): Phase {
     adopted: true,
     plan: async ({ cluster, host, read }) => {
       const ids = [...new Set([...(await revokedIds(cluster, read)), ...more])].sort();
-      const action = { kind: 'file', path: revokedPath, content: `${ids.join('\n')}\n`, mode: 0o600, owner: 'root:root' } as const;
-      return ids.length === 0 ? [] : [{ id: 'revoked-access/list', host: host.name, title: `write ${revokedPath}`, action }];
+      const action = lastingFile(revokedPath(host), `${ids.join('\n')}\n`);
+      return ids.length === 0 ? [] : [{ id: 'revoked-access/list', host: host.name, title: `write ${revokedPath(host)}`, action }];
     },
   };
 }

@@ -45,12 +45,14 @@ export function rotation(generation: number): readonly Stage[] {
     ),
     phase('share-key', `let every apiserver read Secrets with ${subject}`, 60, async (seen) => {
       const { own, all, goal } = seen;
-      const step = putStep(seen, 'share-key/put', `read Secrets with ${subject} too`, has(own, goal) ? own : [...own, goal]);
+      // A host may have missed a restore, and with it the keys of that backup.
+      const keys = new Map([...own, ...all.flat(), goal].map((key) => [key.name, key]));
+      const step = putStep(seen, 'share-key/put', `read Secrets with ${subject} too`, [...keys.values()]);
       return [onlyIf(own.length > 0 && has(all.flat(), goal), step), loadedStep(seen, 'share-key')];
     }),
     // The moments of the archive that follow get their keys from this backup.
     phase('key-backup', 'back up etcd with both keys', 5, async (seen) =>
-      seen.all.some((keys) => has(keys.slice(0, 1), seen.goal))
+      seen.cluster.etcd.name === 'foreign' || seen.all.some((keys) => has(keys.slice(0, 1), seen.goal))
         ? []
         : takeBackup({ at: new Date(), reason: 'before changing the key of the Secrets', fresh: true }).plan(seen),
     ),
@@ -65,17 +67,33 @@ export function rotation(generation: number): readonly Stage[] {
         const [argv = [], check = []] = ['rewrite', 'only'].map((verb) => keysArgv(seen, verb, seen.goal.name));
         const hint = 'all Secrets can still be read. Let the webhook or policy above admit them; the same command continues';
         const action = { kind: 'command', argv, check, timeoutSeconds: 6 * 3600, hint } as const;
-        return seen.isFirst ? [{ id: 'rewrite-secrets/all', host: seen.host.name, title: 'store every Secret anew', action }] : [];
+        return seen.isFirst
+          ? [
+              {
+                id: 'rewrite-secrets/all',
+                host: seen.host.name,
+                title: 'store every Secret anew',
+                action,
+                ...warnings[seen.cluster.etcd.name],
+              },
+            ]
+          : [];
       }),
     ),
     phase('drop-keys', 'remove the former keys, once no value in etcd has one', 5, async (seen) => {
       const { all, goal } = seen;
       const step = putStep(seen, 'drop-keys/put', 'remove the former keys', [goal], ['keep', goal.name]);
-      const hasBegun = all.some(({ length }) => length === 1);
-      return [onlyIf(all.every((keys) => has(keys.slice(0, 1), goal)) && (hasBegun || (await areLoaded(seen))), step)];
+      return [onlyIf(all.every((keys) => has(keys.slice(0, 1), goal)) && (await areLoaded(seen)), step)];
     }),
-  ].map((one) => parallel(one.name === 'key-backup' ? { ...one, hosts: takeBackup({ at: new Date(), reason: '' }).hosts } : one));
+  ].map((one) => parallel(one));
 }
+
+/** Such an etcd outlives the control-plane nodes, and then needs today's key. */
+const warnings = {
+  stacked: {},
+  hosted: { warning: 'only the control-plane nodes have the new key: keep a backup elsewhere afterwards, by trivet backup now' },
+  foreign: { warning: 'only the control-plane nodes have the new key: save /etc/kubernetes/pki again with the backups of your etcd' },
+};
 
 function has(keys: readonly Key[], { name }: Key): boolean {
   return keys.some((one) => one.name === name);

@@ -14,7 +14,7 @@ import { shellFunctions } from '../shell-program.ts';
 import { currentSettings } from './cluster-settings.ts';
 
 /** As the running apiserver sees the file: on the host it may have another path, or have been replaced. Empty without one. */
-const inUse: Fact<{ readonly runs: boolean; readonly text: string }> = {
+const inUse: Fact<{ readonly runs: boolean; readonly text: string; readonly isOurs: boolean }> = {
   name: 'encryption-in-use',
   argv: [
     'sh',
@@ -22,11 +22,16 @@ const inUse: Fact<{ readonly runs: boolean; readonly text: string }> = {
     `${shellFunctions('processes.sh')}pid=$(processes kube-apiserver | head -n 1)
 [ -n "$pid" ] || exit 1
 path=$(tr '\\0' '\\n' < /proc/$pid/cmdline | sed -n 's/^--encryption-provider-config=//p' | tail -n 1)
+[ -z "$path" ] || echo "# $path"
 [ -z "$path" ] || cat "/proc/$pid/root$path"`,
     'encryption-in-use',
   ],
   secret: true,
-  parse: ({ code, stdout }) => ({ runs: code === 0, text: stdout }),
+  parse: ({ code, stdout }) => ({
+    runs: code === 0,
+    text: stdout,
+    isOurs: keysIn(stdout.replace(`# ${keysPath}\n`, ''))?.[0] !== undefined,
+  }),
 };
 
 /** Of the user's own configuration. */
@@ -56,9 +61,12 @@ export const encryptionKeys: Check = {
       throw error;
     }
     // They differ after an interrupted change.
-    const texts = new Set((await Promise.all(control.map((host) => read(host, inUse)))).flatMap(({ runs, text }) => (runs ? [text] : [])));
-    // Before trivet gives up its own keys, it decrypts the Secrets.
-    return [...texts].flatMap((text) => encryptionProblems(keysIn(text) ? '' : text, wanted, control.length));
+    const running = (await Promise.all(control.map((host) => read(host, inUse)))).filter(({ runs }) => runs);
+    return [...new Map(running.map(({ text, isOurs }) => [text, isOurs]))].flatMap(([text, isOurs]) =>
+      encryptionProblems(isOurs ? '' : text, wanted, control.length).map((problem) =>
+        isOurs ? { ...problem, message: `trivet decrypts before it gives up its key, and then ${problem.message}` } : problem,
+      ),
+    );
   },
 };
 

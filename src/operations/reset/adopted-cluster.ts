@@ -1,13 +1,17 @@
 /** What must happen before trivet leaves a cluster that existed before it. */
 
+import { securityIn } from '../../components/kubeadm/security/level.ts';
 import { type Cluster, isAdopted } from '../../model/cluster.ts';
 import { Failure } from '../../model/failure.ts';
 
 /**
  * An adopted cluster goes on without trivet. Throws UNSAFE_REMOVAL if it would lose members of etcd, or its endpoint, on the way. `moving`: the
- * former endpoint still serves, and clients may use it.
+ * former endpoint still serves, and clients may use it. `manifests`: of its apiservers.
  */
-export function refuseAdopted(cluster: Cluster, { moving }: { readonly moving: boolean }): void {
+export function refuseAdopted(
+  cluster: Cluster,
+  { moving, manifests = '' }: { readonly moving: boolean; readonly manifests?: string },
+): void {
   if (!isAdopted(cluster)) {
     refuseByHand(cluster);
     return;
@@ -18,9 +22,14 @@ export function refuseAdopted(cluster: Cluster, { moving }: { readonly moving: b
     ...(cluster.scheme.balancer === 'user'
       ? []
       : ['its clients use the endpoint that trivet keeps: first trivet endpoint move --to external']),
-    ...((cluster.security ?? 'none') === 'none'
+    ...(securityIn(manifests).level === 'none'
       ? []
       : ["trivet renews its kubelets' certificates: first set spec.security to none, and run trivet up"]),
+    ...(/\/etc\/kubernetes\/files\/[0-9a-f]{12}\//.test(manifests)
+      ? [
+          'its apiservers mount files of trivet: first remove spec.oidc, mount copies of your own in place of spec.kubernetes.files, and run trivet up',
+        ]
+      : []),
     ...(moving && cluster.scheme.balancer === 'user' ? ['its former endpoint still serves: first trivet endpoint retire'] : []),
   ];
   if (reasons.length === 0) return;

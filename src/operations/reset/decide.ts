@@ -1,6 +1,8 @@
 /** Decides what `trivet reset` does. */
 
 import { deletedBackups } from '../../components/backup/backups.ts';
+import { apiserverManifests } from '../../components/kubeadm/security/level.ts';
+import { isAdopted } from '../../model/cluster.ts';
 import { Failure } from '../../model/failure.ts';
 import type { Host } from '../../model/host.ts';
 import { parallel } from '../../model/operation.ts';
@@ -25,7 +27,8 @@ export const decideReset = guarded(
   async ({ cluster, emit }, { deleteBackups, onlyWhole }: ResetRequest, read): Promise<Guarded<ResetOutcome>> => {
     if (onlyWhole && (await hasMoreHosts(cluster, read))) throw onlySomeHosts(cluster.hosts.map(({ name }) => name));
     const { moving, balancers, warnings } = await unlistedHosts(cluster, read);
-    refuseAdopted(cluster, { moving });
+    const manifests = isAdopted(cluster) ? [...(await apiserverManifests(cluster, read)).values()].join() : '';
+    refuseAdopted(cluster, { moving, manifests });
     for (const message of warnings) emit({ kind: 'warning', message });
     await reportKept({ cluster, emit }, cluster.hosts, read);
     const operation = resetWith(balancers);

@@ -25,7 +25,7 @@ import { type Offer, refused, type Source } from './restore-request.ts';
 import { momentName, refuseLivingCluster, type StorageWish } from './stored-source.ts';
 import { surveyRestore } from './survey-restore.ts';
 import { survivingDisks } from './surviving-disks.ts';
-import { unreadableSecrets } from './unreadable-secrets.ts';
+import { refuseFormerKeys, unreadableSecrets } from './unreadable-secrets.ts';
 
 export interface RestoreWish {
   /** Of a backup, or the path of its file; undefined: the newest state, in a backup or on a disk. */
@@ -47,7 +47,7 @@ export interface RestoreOutcome {
   readonly warning: string;
 }
 
-export const decideRestore = guarded(async (site, wish: RestoreWish): Promise<Guarded<RestoreOutcome>> => {
+export const decideRestore = guarded(async (site, wish: RestoreWish, read): Promise<Guarded<RestoreOutcome>> => {
   const { agreedState, ...choice } = await choose(site, wish);
   const { restoring, decision, unfinished } = choice;
   // On existing hosts a restore needs none of these files, and must work without them.
@@ -65,6 +65,7 @@ export const decideRestore = guarded(async (site, wish: RestoreWish): Promise<Gu
   // New hosts need the bundle, which a restore onto existing ones does not wait for.
   const bound = { ...(await site.files.bind(await site.files.spec())), hosts: site.cluster.hosts };
   const cluster = keeping(bound, securityIn(restoring.backup.files.join()));
+  if (decision.keepsData) await refuseFormerKeys(cluster, restoring.backup, read);
   const operation = restoreOntoNewHosts(restoring);
   if (unfinished === undefined) await runPreflight({ ...site, cluster }, operation);
   return { operation, cluster, agreedState, outcome, exempt: { ...everyCheck('the hosts are new'), authority } };

@@ -2,8 +2,12 @@
 
 import type { LocalBackup } from '../../components/backup/read-backup.ts';
 import { keysIn } from '../../components/kubeadm/security/key-file.ts';
+import { askKeys } from '../../components/kubeadm/security/key-steps.ts';
 import { lackingKeys, wantedEncryption } from '../../components/settings/encryption.ts';
 import type { Cluster } from '../../model/cluster.ts';
+import { etcdHosts } from '../../model/cluster.ts';
+import type { ReadFact } from '../../model/fact.ts';
+import { unlessUnreadable } from '../../model/failure.ts';
 import { reveal } from '../../model/secret.ts';
 import type { RestoreDecision } from './judge-restore.ts';
 import { refused } from './restore-request.ts';
@@ -27,4 +31,16 @@ export function unreadableSecrets(
   const source = stored === '' ? '' : "; the backup's own configuration is in its files.tar";
   if (onto === 'new') throw refused(what, `add it there${source}: docs/settings.md`);
   return `warning: ${what}. They are unreadable until you add it there, and run trivet up${source}\n`;
+}
+
+/** An external etcd keeps its data, whose key may be newer than the backup. Throws RESTORE_REFUSED. */
+export async function refuseFormerKeys(cluster: Cluster, { encryption }: Pick<LocalBackup, 'encryption'>, read: ReadFact): Promise<void> {
+  const counts = await Promise.all(etcdHosts(cluster).map((host) => unlessUnreadable(askKeys({ cluster, host, read }, 'count'))));
+  const used = new Set(counts.flatMap((count) => count?.stdout.match(/\bkey\d+-[0-9a-f]{8}$/gm) ?? []));
+  const lacking = [...used].filter((name) => !`${reveal(encryption ?? '')}${wantedEncryption(cluster)}`.includes(name));
+  if (lacking.length === 0) return;
+  throw refused(
+    `etcd has Secrets with ${lacking.join(', ')}, which this backup lacks`,
+    'use a backup from after the last change of the key: trivet backup list',
+  );
 }

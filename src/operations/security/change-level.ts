@@ -15,11 +15,12 @@ import { wantedSettings } from '../../components/settings/settings.ts';
 import { servingChecks } from '../../health/checks.ts';
 import type { Problem } from '../../model/check.ts';
 import type { Cluster } from '../../model/cluster.ts';
+import { masters, reachableHosts, rejoins } from '../../model/cluster.ts';
 import type { ReadFact } from '../../model/fact.ts';
 import { type Operation, parallel, rolling, type Stage, tenthOfWorkers } from '../../model/operation.ts';
 import type { Phase } from '../../model/phase.ts';
 import { refuse } from '../preflight/run-preflight.ts';
-import { argumentsByHand, isUnfinished, rewriteProblems, securityError } from './obstacles.ts';
+import { argumentsByHand, isUnfinished, rewriteProblems, securityError, unsignedKubelets } from './obstacles.ts';
 
 interface Secured {
   readonly cluster: Cluster;
@@ -32,38 +33,52 @@ export async function withSecurity(given: Cluster, operation: Operation | undefi
   const [cluster, manifests] = await Promise.all([withRunningSecurity(given, read), apiserverManifests(given, read)]);
   const same = { cluster, operation, destroys: [] };
   const [master] = manifests.keys();
+  if (master === undefined && verifiesKubelets(cluster)) refuse(await unsignedKubelets(cluster, undefined, read));
   if (master === undefined || operation.name === 'secrets rotate') return same;
   const texts = [...manifests.values()].filter((text) => text !== '');
-  const changesLevel = given.security !== undefined && texts.some((text) => securityIn(text).level !== given.security);
-  const changesKeys = texts.some((text) => securityIn(text).encrypts !== usesKeys(cluster));
   const keys = await keysByHost(cluster, read);
   const isWhole = operation.stages.some(({ phases }) => phases.includes(controlPlaneSettings)) && (cluster.skipped ?? []).length === 0;
+  const changesKeys = texts.some((text) => securityIn(text).encrypts !== usesKeys(cluster));
+  const levels = [...new Set(texts.map((text) => securityIn(text).level))];
+  const changesLevel = given.security !== undefined && levels.some((level) => level !== given.security);
   const encrypts = isWhole && operation.name !== 'remove' && usesKeys(cluster) && (changesKeys || isUnfinished(keys));
   const decrypts = changesKeys && !usesKeys(cluster) && [...keys.values()].flat().some((key) => key?.generation);
-  const problems: Problem[] = [];
-  if (changesLevel || changesKeys || cluster.oidc) {
+  const reorders = changesLevel && texts.some((text) => text.includes('--kubelet-certificate-authority') !== verifiesKubelets(cluster));
+  const mayChange = isWhole && operation.name === 'up';
+  const stop = (problems: readonly Problem[]): void => refuse(problems, 'the security of the cluster cannot change');
+  if ((changesLevel || decrypts) && !mayChange)
+    stop([
+      securityError(
+        'the level and the encryption change only by trivet up, with every host',
+        'take that change out of the cluster file until then',
+      ),
+    ]);
+  const joinsBlind =
+    !isWhole &&
+    (manifests.size < reachableHosts(cluster, masters(cluster)).length || masters(cluster).some((host) => rejoins(cluster, host)));
+  if (changesLevel || changesKeys || joinsBlind || cluster.oidc) {
     const before = await currentSettings(cluster, master, read);
-    problems.push(...argumentsByHand(cluster, before, manifests));
+    stop(argumentsByHand(cluster, before, manifests));
     if (changesLevel && before.kubelet.nodeLeaseDurationSeconds !== wantedSettings(cluster, before).kubelet.nodeLeaseDurationSeconds)
-      problems.push(
+      stop([
         securityError(
           'security and nodeFailover restart the kubelets in different orders',
           'change one of them, run trivet up, then the other',
         ),
-      );
+      ]);
+    // As after a restore. A node joins with the stored settings, which stay while a host is off.
+    if (joinsBlind && usesKeys(cluster) && !securityIn(JSON.stringify(before)).encrypts)
+      stop([securityError('a new apiserver would not read the Secrets', 'first switch on or remove the hosts that are off')]);
   }
-  if ((changesLevel || decrypts) && !(isWhole && operation.name === 'up'))
-    problems.push(
-      securityError(
-        'the security level and the encryption change only by trivet up, with every host',
-        'take that change out of the cluster file until then',
-      ),
-    );
-  else if (changesKeys && (encrypts || decrypts)) problems.push(...(await rewriteProblems({ cluster, host: master, read })));
-  refuse(problems, 'the security of the cluster cannot change');
+  if (given.security === undefined && levels.length > 1) {
+    if (mayChange) stop([securityError(`the apiservers have different levels: ${levels.join(', ')}`, 'choose one as spec.security')]);
+    // Each host keeps its own.
+    return { ...same, cluster: { ...cluster, security: undefined } };
+  }
+  if (changesKeys && (encrypts || decrypts)) stop(await rewriteProblems({ cluster, host: master, read }));
+  if (reorders && verifiesKubelets(cluster)) stop(await unsignedKubelets(cluster, master, read));
   const enforces = changesLevel && cluster.security === 'strict' && 'admission-control-config-file' in securityArguments(cluster);
-  const reorders = texts.some((text) => text.includes('--kubelet-certificate-authority') !== verifiesKubelets(cluster));
-  const first = [...(decrypts ? rotation(0) : []), ...(reorders && changesLevel ? ordered(verifiesKubelets(cluster)) : [])];
+  const first = [...(decrypts ? rotation(0) : []), ...(reorders ? ordered(verifiesKubelets(cluster)) : [])];
   const moved = new Set(first.flatMap(({ phases }) => phases));
   const without = (stage: Stage): Stage => ({ ...stage, phases: stage.phases.filter((phase: Phase) => !moved.has(phase)) });
   const generation = Math.max(1, newestOf([...keys.values()].flatMap((own = []) => own)).generation);

@@ -1,13 +1,17 @@
 /** What keeps a cluster from another security level or another key. */
 
 import { lines } from '../../components/host/sections.ts';
+import { apiList, itemsOf } from '../../components/kubeadm/api-list.ts';
+import { hasAuthorityWithoutKey } from '../../components/kubeadm/authority-key.ts';
 import type { ClusterSettings } from '../../components/kubeadm/kubeadm-config.ts';
 import type { Key } from '../../components/kubeadm/security/key-file.ts';
 import { askKeys } from '../../components/kubeadm/security/key-steps.ts';
-import { securityArguments } from '../../components/kubeadm/security/level-settings.ts';
+import { securityArguments, usesKeys } from '../../components/kubeadm/security/level-settings.ts';
 import type { Problem } from '../../model/check.ts';
 import type { Cluster } from '../../model/cluster.ts';
+import { masters } from '../../model/cluster.ts';
 import { argumentOf } from '../../model/component-argument.ts';
+import type { ReadFact } from '../../model/fact.ts';
 import type { Host } from '../../model/host.ts';
 import type { PlanInput } from '../../model/phase.ts';
 import { lastLine } from '../../model/text.ts';
@@ -38,9 +42,33 @@ export function argumentsByHand(cluster: Cluster, before: ClusterSettings, manif
 }
 
 export async function rewriteProblems(input: PlanInput): Promise<readonly Problem[]> {
+  const reload = 'encryption-provider-config-automatic-reload';
+  if (usesKeys(input.cluster) && String(argumentOf(input.cluster.kubernetes.kubeadm.cluster.apiServer, reload)) === 'false')
+    return [securityError('the apiservers would not load a new key', `remove the argument ${reload}, and run trivet up`)];
   const [tried, counted] = await Promise.all([askKeys(input, 'try'), askKeys(input, 'count')]);
   const failed = [tried, counted].find(({ code }) => code !== 0);
   if (failed) return [securityError(`the Secrets cannot be listed: ${lastLine(failed.stderr)}`, 'trivet doctor', input.host)];
   const remedy = 'repair that webhook or policy, or let it admit updates that change nothing; or delete the Secret';
   return lines(tried.stdout).map((line) => securityError(`a Secret cannot be rewritten: ${line}`, remedy));
+}
+
+/** Kubelets that would get no certificate, and so serve no logs. `master`: undefined in a new cluster. */
+export async function unsignedKubelets(cluster: Cluster, master: Host | undefined, read: ReadFact): Promise<readonly Problem[]> {
+  const remedy = 'to leave kubelets unverified, set serverTLSBootstrap: false in spec.kubernetes.kubeadm.kubeletConfiguration';
+  const host = master ?? masters(cluster)[0];
+  if (host && (await read(host, hasAuthorityWithoutKey)))
+    return [securityError("without the CA's key, nothing signs for the kubelets", remedy, host)];
+  const found = master ? itemsOf(await read(master, apiList<AddressedNode>('/api/v1/nodes')), 'the nodes') : [];
+  const byName = new Map(cluster.hosts.map((one) => [one.name, [one.name, one.address, one.internalAddress]]));
+  return found.flatMap(({ metadata: { name }, status }) => {
+    const others = (status?.addresses ?? []).flatMap(({ address }) => (byName.get(name)?.includes(address) ? [] : address));
+    return others.length === 0
+      ? []
+      : securityError(`the node ${name} would get no certificate, as the cluster file lacks ${others.join(', ')}`, remedy);
+  });
+}
+
+interface AddressedNode {
+  readonly metadata: { readonly name: string };
+  readonly status?: { readonly addresses?: readonly { readonly address: string }[] };
 }

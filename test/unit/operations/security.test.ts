@@ -8,13 +8,16 @@ import { clusterIdPath } from '../../../src/components/host/cluster-traces.ts';
 import { keysPath } from '../../../src/components/kubeadm/security/key-file.ts';
 import { runOperation } from '../../../src/engine/run-operation.ts';
 import type { Bundle } from '../../../src/model/bundle.ts';
+import { Secret } from '../../../src/model/secret.ts';
 import type { Site } from '../../../src/operations/decision.ts';
 import { controlPlaneFile } from '../../../src/operations/local-files/control-plane-files.ts';
+import { refuseFormerKeys } from '../../../src/operations/restore/unreadable-secrets.ts';
 import { decideRotation } from '../../../src/operations/security/secrets.ts';
 import { decideUp } from '../../../src/operations/up/decide.ts';
 import { defaultKubernetesVersion } from '../../../src/versions/versions.ts';
 import { killedAt } from '../../fake-host/crash.ts';
 import { carryOut, largeBundle, largeCluster, largeClusterFile } from '../../fake-host/large-cluster.ts';
+import { bind, specOf } from '../../fake-host/rehearsal.ts';
 import { keysOn, secretsOf } from '../../fake-host/security-answers.ts';
 
 const manifest = '/etc/kubernetes/manifests/kube-apiserver.yaml';
@@ -148,4 +151,23 @@ test('hosts with another CA keep the id, and one that has only the new CA gets i
   masters()[0]?.files.delete(clusterIdPath);
   await up();
   expect(text(clusterIdPath)).toMatch(new RegExp(`^${id}[0-9a-f]{64}\n$`));
+});
+
+test('one manifest without the level does not lower the others', async () => {
+  const { up, masters, text } = await created('strict');
+  masters()[2]?.put(manifest, { content: text(manifest).replaceAll('trivet-strict', 'other') });
+  await expect(up()).rejects.toMatchObject(refusal('different levels'));
+});
+
+test('a restore beside an external etcd refuses a backup without its key', async () => {
+  const cluster = bind(
+    specOf(largeClusterFile(3).replace('  hosts:', '  etcd: external\n$&').replaceAll('[master]', '[master, etcd]')),
+    undefined,
+  );
+  const restore = (name: string) =>
+    refuseFormerKeys(cluster, { encryption: new Secret(name) }, async (_, fact) =>
+      fact.parse({ code: 0, stdout: '  7 key2-0123abcd\n', stderr: '' }),
+    );
+  await restore('key2-0123abcd');
+  await expect(restore('key1-0123abcd')).rejects.toMatchObject({ code: 'RESTORE_REFUSED' });
 });

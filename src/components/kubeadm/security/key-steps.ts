@@ -1,6 +1,5 @@
 /** The verbs of secret-keys.sh as facts and steps. */
 
-import { hash } from 'node:crypto';
 import type { Cluster } from '../../../model/cluster.ts';
 import { masters, reachableHosts } from '../../../model/cluster.ts';
 import type { RunResult } from '../../../model/connection.ts';
@@ -11,6 +10,7 @@ import type { PlanInput } from '../../../model/phase.ts';
 import type { Secret } from '../../../model/secret.ts';
 import type { Step } from '../../../model/step.ts';
 import { shellProgram } from '../../shell-program.ts';
+import { hasContent } from '../../steps.ts';
 import { identity, type Key, keyFile, keysIn, keysPath, keysText, newKey } from './key-file.ts';
 import { apiserverManifests, securityIn } from './level.ts';
 
@@ -53,10 +53,6 @@ export function putStep(place: Place, id: string, title: string, keys: readonly 
     action: { kind: 'command', argv: keysArgv(place, ...verb), stdin, check, timeoutSeconds: 900, hint },
     ...(!place.host.adopted && { undo: { removes: [keysPath, `${keysPath}.new`] } }),
   };
-}
-
-export function hasContent(path: string, content: string): readonly string[] {
-  return ['sh', '-c', 'test "$(sha256sum < "$1")" = "$2  -"', 'has-content', path, hash('sha256', content)];
 }
 
 /** Gives a host the keys of the others before its apiserver needs them; the first host makes one. `isEmpty`: etcd has no Secret yet. */

@@ -20,12 +20,15 @@ export function usesKeys(cluster: Cluster): boolean {
 }
 
 export function verifiesKubelets({ security, kubernetes: { kubeadm } }: Cluster): boolean {
-  return security !== 'none' && kubeadm.kubelet.serverTLSBootstrap !== false && !kubeadm.kubelet.tlsCertFile;
+  // The approver would not know the addresses that such a kubelet asks for.
+  const hasOtherAddresses = /"(node-ip|cloud-provider)"/.test(JSON.stringify([kubeadm.init, kubeadm.join]));
+  return security !== 'none' && !hasOtherAddresses && kubeadm.kubelet.serverTLSBootstrap !== false && !kubeadm.kubelet.tlsCertFile;
 }
 
 export function securityArguments(cluster: Cluster): Readonly<Record<string, string>> {
   const { security = 'standard' } = cluster;
-  const audits = security !== 'none' && ownArgument(cluster, 'audit-policy-file') === undefined;
+  const has = (name: string): boolean => ownArgument(cluster, name) !== undefined;
+  const audits = security !== 'none' && !(has('audit-policy-file') && (has('audit-log-path') || has('audit-webhook-config-file')));
   const all = {
     ...(usesKeys(cluster) && { 'encryption-provider-config': keysPath, 'encryption-provider-config-automatic-reload': 'true' }),
     ...(security !== 'none' && { profiling: 'false', 'admission-control-config-file': `${policiesOf(security)}/admission.yaml` }),
@@ -41,7 +44,7 @@ export function securityArguments(cluster: Cluster): Readonly<Record<string, str
     ...(security === 'strict' && { 'service-account-extend-token-expiration': 'false' }),
     ...(cluster.oidc && { 'authentication-config': authenticationPath(cluster) }),
   };
-  return Object.fromEntries(Object.entries(all).filter(([name]) => ownArgument(cluster, name) === undefined));
+  return Object.fromEntries(Object.entries(all).filter(([name]) => !has(name)));
 }
 
 /** `settings`: with those of the user, whose empty list must not remove the keys of the Secrets. */
@@ -65,7 +68,11 @@ export function secured(cluster: Cluster, settings: JsonObject): JsonObject {
   const unprofiled = (name: string): JsonObject => adding(asObject(settings[name]), 'extraArgs', [{ name: 'profiling', value: 'false' }]);
   return {
     ...settings,
-    apiServer: adding(apiServer, 'extraVolumes', 'audit-log-path' in values ? [policies, log] : [policies]),
+    apiServer: adding(
+      apiServer,
+      'extraVolumes',
+      String(argumentOf(apiServer, 'audit-log-path')).startsWith(`${auditDirectory}/`) ? [policies, log] : [policies],
+    ),
     controllerManager: unprofiled('controllerManager'),
     scheduler: unprofiled('scheduler'),
   };

@@ -5,10 +5,10 @@ import type { SecurityLevel } from '../../../model/cluster.ts';
 import type { Fact } from '../../../model/fact.ts';
 import type { PlanInput } from '../../../model/phase.ts';
 import type { Step } from '../../../model/step.ts';
-import { fileStep, stepsOf } from '../../steps.ts';
+import { fileStep, lastingFile, stepsOf } from '../../steps.ts';
 import { writeDocument } from '../yaml-documents.ts';
-import { keyFile } from './key-file.ts';
-import { firstKeySteps, hasContent, onlyIf } from './key-steps.ts';
+import { keyFile, keysIn } from './key-file.ts';
+import { firstKeySteps, onlyIf } from './key-steps.ts';
 import { apiserverManifest, policiesOf, securityIn, withRunningSecurity } from './level.ts';
 import { auditDirectory, hasOwnEncryption, usesKeys } from './level-settings.ts';
 
@@ -35,11 +35,11 @@ export async function securitySteps(input: PlanInput, phase: string): Promise<re
     const path = `${policiesOf(security)}/${name}`;
     const step = fileStep(host, `${security}-${name}`, path, stdin, { mode: 0o600 });
     if (!host.adopted) return { ...step, undo: { removes: [auditDirectory] } };
-    // Without a receipt: that apiserver outlives a reset.
-    const argv = ['sh', '-c', 'umask 077 && mkdir -p "$(dirname "$1")" && cat > "$1" && sync "$1"', 'write-file', path];
-    return { ...step, action: { kind: 'command', argv, stdin, check: hasContent(path, stdin), timeoutSeconds: 60 } };
+    // That apiserver outlives a reset.
+    return { ...step, action: lastingFile(path, stdin) };
   });
-  const losesKeys = hasOwnEncryption(cluster) && securityIn(manifest).encrypts && keys.reveal().includes('secretbox');
+  const losesKeys =
+    hasOwnEncryption(cluster) && securityIn(manifest).encrypts && keysIn(keys.reveal())?.some(({ generation }) => generation > 0);
   return [
     ...stepsOf(phase, files),
     ...(usesKeys(cluster) ? await firstKeySteps(input, phase, phase === 'first-master' && !(await read(host, isRestored))) : []),

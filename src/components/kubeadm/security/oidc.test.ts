@@ -14,5 +14,6 @@ test("authenticationText keeps the user's anonymous rules and issuers, and refus
   };
   const added = { issuer: { audiences: ['1'] }, claimMappings: { groups: { prefix: 'oidc:' } } };
   expect(parse(authenticationText(spec, oidc, JSON.stringify(own)))).toMatchObject({ ...own, jwt: [...own.jwt, added] });
-  expect(() => authenticationText(spec, oidc, 'kind: Policy')).toThrow('no AuthenticationConfiguration');
+  for (const bad of ['kind: Policy', 'a: *b', `kind: ${own.kind}\nanonymous:\n\tenabled: false`])
+    expect(() => authenticationText(spec, oidc, bad)).toThrow('no valid AuthenticationConfiguration');
 });

@@ -1,13 +1,14 @@
 /** spec.oidc: the apiserver's AuthenticationConfiguration, and a check of the issuer. */
 
-import { parse } from 'yaml';
+import { parseDocument } from 'yaml';
 import type { Check, Problem } from '../../../model/check.ts';
-import { type ClusterSpec, masters, type OidcOptions } from '../../../model/cluster.ts';
+import { type ClusterSpec, type JsonObject, masters, type OidcOptions } from '../../../model/cluster.ts';
 import { argumentOf } from '../../../model/component-argument.ts';
 import type { Fact } from '../../../model/fact.ts';
 import { Failure } from '../../../model/failure.ts';
 import { fieldsOf, parseJson } from '../../../model/json.ts';
 import { lastLine } from '../../../model/text.ts';
+import { asGoReads } from '../../../model/yaml-style.ts';
 import { asList, asObject } from '../../apply-difference.ts';
 import { writeDocument } from '../yaml-documents.ts';
 import { apiserverManifest } from './level.ts';
@@ -21,20 +22,34 @@ export function authenticationText(spec: ClusterSpec, oidc: OidcOptions, own: st
   const has = (name: string): boolean => argumentOf(spec.kubernetes.kubeadm.cluster.apiServer, name) !== undefined;
   const refusal = (what: string, remedy: string): Failure =>
     new Failure('CLUSTER_FILE', `spec.oidc cannot be combined with ${what}`, { remedy });
-  if (has('oidc-issuer-url')) throw refusal("the apiserver's oidc arguments", 'remove one of them');
+  if (
+    ['issuer-url', 'client-id', 'username-claim', 'groups-claim', 'ca-file', 'username-prefix', 'groups-prefix'].some((name) =>
+      has(`oidc-${name}`),
+    )
+  )
+    throw refusal("the apiserver's oidc arguments", 'remove one of them');
   if (has('authentication-config') && own === undefined)
     throw refusal('an authentication-config that only the hosts have', 'list that file in spec.kubernetes.files');
-  const base =
-    own === undefined
-      ? { apiVersion: 'apiserver.config.k8s.io/v1', kind: 'AuthenticationConfiguration' }
-      : asObject(parse(own, { logLevel: 'silent' }));
+  const base = own === undefined ? { apiVersion: 'apiserver.config.k8s.io/v1', kind: 'AuthenticationConfiguration' } : parsed(own);
   if (base.kind !== 'AuthenticationConfiguration')
-    throw refusal(`${authenticationPath(spec)}, which is no AuthenticationConfiguration`, 'correct that file');
+    throw refusal(`${authenticationPath(spec)}, which is no valid AuthenticationConfiguration`, 'correct that file');
   const { issuer: url, clientId, usernameClaim = 'sub', groupsClaim = 'groups', certificate } = oidc;
+  if (JSON.stringify(base).includes(`"url":"${url}"`))
+    throw refusal(`the same issuer in ${authenticationPath(spec)}`, 'remove one of them');
   // With the prefix, no provider can name system:masters.
   const claimMappings = { username: { claim: usernameClaim, prefix: 'oidc:' }, groups: { claim: groupsClaim, prefix: 'oidc:' } };
   const issuer = { url, audiences: [clientId], ...(certificate && { certificateAuthority: certificate }) };
   return writeDocument({ ...base, jwt: [...asList(asObject(base).jwt), { issuer, claimMappings }] });
+}
+
+/** Empty for a text that is not valid YAML. */
+function parsed(text: string): JsonObject {
+  const document = parseDocument(text, asGoReads);
+  try {
+    return document.errors.length === 0 ? asObject(document.toJS()) : {};
+  } catch {
+    return {};
+  }
 }
 
 /** An apiserver is ready without its issuer. One that is in use already holds up no repair. */
