@@ -1,6 +1,6 @@
 #!/bin/sh
 # maintenance.sh VERB [ARGUMENT...]: takes this host out of service, and back. Each verb is a function below, and may be repeated.
-# uses: apiserver-ready.sh nft-key.sh static-pod.sh upgrade/restarts.sh users-environment.sh
+# uses: apiserver-ready.sh hold-connections.sh static-pod.sh upgrade/restarts.sh users-environment.sh
 set -u
 : "${record:?}" "${address:?of this host}" "${services?units that it runs for the cluster}" "${holds:?paths of drop-ins}"
 : "${apiserver?shared, only, or empty}" "${member?address of its etcd member, or empty}" "${run?identifies a reboot}"
@@ -38,20 +38,11 @@ release_lease() {
   admin_kubectl patch "$@" --type=json -p "[{\"op\":\"test\",$field:\"$holder\"},{\"op\":\"replace\",$field:\"\"}]"
 }
 
-# A request that is under way when the address moves is never answered. So none begins just before: TCP tries again after a second, and
-# reaches the next holder. The rule expires by itself.
 pass_vip() {
-  if [ -n "$(ip -o address show to "$vip")" ]; then
-    nft -f - << END && sleep 0.7
-table ip trivet-hand-over {
-  set held { $(nft_key 'ip daddr' ipv4_addr); flags timeout; elements = { $vip timeout 4s }; }
-  chain input { type filter hook input priority -10; ip daddr @held tcp flags & (syn | ack) == syn drop; }
-}
-END
-  fi
+  hold_connections "$vip" && sleep 0.7
   stop_unit keepalived
   stopped=$?
-  nft delete table ip trivet-hand-over 2> /dev/null
+  admit_connections
   return $stopped
 }
 

@@ -1,7 +1,7 @@
 #!/bin/sh
 # Replaces a configuration file of a component, and waits until the component runs with it. If it does not, restores the former file and
 # fails. Standard input: the new file.
-# uses: apiserver-ready.sh upgrade/restarts.sh settings/running-manifest.sh
+# uses: hold-connections.sh apiserver-ready.sh upgrade/restarts.sh settings/running-manifest.sh
 set -u
 : "${component:?kubelet, etcd, or another component of the control plane}" "${file:?}" "${address:?of this host}"
 former=${file%/*}/.${file##*/}.trivet-former
@@ -71,8 +71,11 @@ put() {
   else
     outdated=$(cat "$first" && { cmp -s "$1" "$file" || instances; })
   fi
+  # The virtual IP, if it goes with the apiserver, leaves about a second after that begins to end.
+  held=$([ -n "${vip:-}" ] && ! cmp -s "$1" "$file" && hold_connections "$vip" && echo yes)
   mv -f -- "$1" "$file"
   sync -- "$file"
+  [ -z "$held" ] || { retry 3 0.2 has_passed; admit_connections; }
   if [ "$component" = kubelet ]; then
     restarted=$(restarts)
     systemctl restart kubelet
@@ -93,6 +96,7 @@ put() {
     fi
   done
 }
+has_passed() { ! holds_address "$vip"; }
 has_new() { [ -z "$outdated" ] || ! echo "$now" | cut -d ' ' -f 2 | grep -qxF -- "$outdated"; }
 
 # A kubelet that has reached no apiserver since it started never ends the former pod, so it does not start the new one either. And it waits up

@@ -13,6 +13,8 @@ export interface NewFile {
   readonly component: string;
   readonly path: string;
   readonly content: string;
+  /** Moves to another host when the component ends. */
+  readonly vip?: string;
 }
 
 export interface ReplaceFileInput extends NewFile {
@@ -48,8 +50,8 @@ export function replaceFileStep(host: Host, { id, changes, title, hint, ...file 
 }
 
 /** A program for sh, which reads the new file from its standard input. */
-export function replaceProgram({ internalAddress }: Host, { component, path }: Omit<NewFile, 'content'>): string {
-  return shellProgram('components/settings/replace-file.sh', { component, file: path, address: internalAddress });
+export function replaceProgram({ internalAddress }: Host, { component, path, vip }: Omit<NewFile, 'content'>): string {
+  return shellProgram('components/settings/replace-file.sh', { component, file: path, address: internalAddress, ...(vip && { vip }) });
 }
 
 /** Returns argv that exits 0 if the components run with these files. */

@@ -2,6 +2,7 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import type { Json } from '../../model/cluster.ts';
+import { masters } from '../../model/cluster.ts';
 import type { Fact } from '../../model/fact.ts';
 import type { Host } from '../../model/host.ts';
 import type { PlanInput } from '../../model/phase.ts';
@@ -59,7 +60,8 @@ export async function settingsSteps({ cluster, host, read }: PlanInput, part: Se
     const isNew = !isDeepStrictEqual(live, wanted);
     if (!isNew && !interrupted) return [];
     const content = isNew ? writeDocument(wanted ?? null) : `${text}\n`;
-    return [{ id: `${part.name}/${component}`, component, path, content, changes }];
+    const movesVip = component === 'kube-apiserver' && cluster.scheme.balancer === undefined && masters(cluster).length > 1;
+    return [{ ...(movesVip && { vip: cluster.endpoint.address }), id: `${part.name}/${component}`, component, path, content, changes }];
   });
   await refuseCopies(cluster, changed, read);
   const replacements = changed.map((file) => replaceFileStep(host, file));
