@@ -83,6 +83,7 @@ test('the level holds, and the lab and drills work under it', async () => {
   for (const node of ['m1', 'm2', 'm3', 'w1']) expect(await kubectl(`get --raw /api/v1/nodes/${node}/proxy/healthz`)).toBe('ok');
   const audit = (await onAll('grep -F /secrets/password /var/log/trivet-audit/audit.log; true')).join();
   expect(audit).toMatch(/^(?!.*(requestObject|responseObject)).*"verb":"patch"/s);
+  expect((await ask('logs', 'm1', 'audit')).stdout).toContain('"auditID"');
   const key = 'sed -n \'s/.*secret: "\\(.*\\)".*/\\1/p\' /etc/kubernetes/pki/secret-keys.yaml';
   const copies = await onAll(`${key} | grep -rlsF -D skip -f - /etc /var/log /var/lib/trivet /run/trivet* | xargs stat -c '%a %n'`);
   expect(new Set(copies)).toEqual(new Set(['600 /etc/kubernetes/pki/secret-keys.yaml']));

@@ -45,7 +45,7 @@ export const networkPolicy: NamedAddon = {
         ? []
         : addonProblem('error', name, `the kernel of ${host.name} cannot enforce policies: it lacks ${modules}`, remedy);
     });
-    const woken = (await policiesOf(input)).map((names) =>
+    const woken = (await policiesOf(input, true)).map((names) =>
       addonProblem('warning', name, `these policies take effect: ${names}`, 'kubectl get networkpolicies -A'),
     );
     return [...(await Promise.all(kernels)).flat(), ...woken];
@@ -69,9 +69,9 @@ export const networkPolicy: NamedAddon = {
   },
 };
 
-/** One list, or none. */
-async function policiesOf(input: AddonInput): Promise<readonly string[]> {
+/** One list, or none. `dormant`: none if the add-on is installed. */
+async function policiesOf(input: AddonInput, dormant = false): Promise<readonly string[]> {
   const found = await getObjects(input, ['networkpolicies.networking.k8s.io', '--all-namespaces']);
   const names = found.flatMap(({ metadata }) => (metadata.namespace === namespace ? [] : `${metadata.namespace}/${metadata.name}`));
-  return names.length === 0 ? [] : [listed(names, 50)];
+  return names.length === 0 || (dormant && names.length < found.length) ? [] : [listed(names, 50)];
 }

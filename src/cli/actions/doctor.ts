@@ -26,10 +26,17 @@ export async function doctor({ fix: fixes = false, security, ...options }: Docto
   if (fixes) return fixCluster(options);
   await withCluster(options, { bundle: false, finds: true, everyHost: true }, async (session) => {
     const found = await diagnose(session, security ? securityChecks : doctorChecks);
-    await printResult(options.output, { data: doctorJson(found), text: () => fitTerminal(doctorText(found), process.stdout) });
+    await printResult(options.output, {
+      data: doctorJson(found),
+      text: () => fitTerminal(doctorText(found) + (security ? examined : ''), process.stdout),
+    });
     process.exitCode = doctorExitCode(found.problems);
   });
 }
+
+const examined = `  checked on the hosts of the cluster file: the automated rules of the CIS Kubernetes Benchmark 1.12, Pod Security, the Secrets in etcd, NetworkPolicies
+  the manual rules, and what is not protected: docs/security.md
+`;
 
 async function fixCluster(options: RunOptions): Promise<void> {
   await changeCluster(options, {

@@ -1,7 +1,7 @@
 #!/bin/sh
 # logs.sh COMPONENT LINES [--follow]: prints the log of a pod in kube-system from the kubelet's files, or the journal of a unit.
 # Exits with 3, and lists the components on standard error, if the host has no such one.
-# uses: processes.sh
+# uses: processes.sh static-pod.sh
 name=$1 lines=$2 follow=${3:-}
 
 # The oldest first: why a container crashed is in the file before the last.
@@ -21,6 +21,8 @@ pod_log() {
   done
 }
 
+audit=$(flag_of kube-apiserver audit-log-path 2> /dev/null)
+[ "$name" != audit ] || [ ! -f "$audit" ] || exec tail -n "$lines" ${follow:+-F} "$audit"
 for component in "$name" "kube-$name"; do
   [ -n "$(newest)" ] || continue
   pod_log | sed ${follow:+-u} 's/^[^ ]* std[a-z]* [FP] //'
@@ -31,6 +33,7 @@ for unit in "trivet-$name" "$name"; do
     exec journalctl --no-pager --output=short-iso --unit="$unit" --lines="$lines" ${follow:+--follow}
 done
 {
+  [ ! -f "$audit" ] || echo audit
   systemctl list-unit-files --no-legend --type=service 'trivet-*' kubelet.service containerd.service keepalived.service | sed 's/^trivet-//; s/\.service.*//'
   for directory in /var/log/pods/kube-system_*/*; do [ -z "$(pod_logs "${directory##*/}")" ] || echo "${directory##*/}"; done
 } | sort -u >&2

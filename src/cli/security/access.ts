@@ -49,6 +49,10 @@ export async function addAccess(name: string, options: AddOptions): Promise<void
       });
       if (grant.role !== 'view' && (grant.namespace ?? 'kube-system') === 'kube-system')
         printWarning('with this role, its owner can take over the cluster, and make credentials that no revoke ends');
+      const others = (await unlessUnreadable(findGrants(cluster, batchingFactReader(session))))?.grants ?? [];
+      for (const other of others)
+        if (other.name === grant.name && other.id !== grant.id && isValid(other))
+          printWarning(`${other.id} stays valid too, for ${grantLine(other)}`);
       const text = `${grantLine(grant)}\n  to take it back: trivet access revoke ${grant.id}\n`;
       if (file === '-') process.stderr.write(text);
       else

@@ -52,7 +52,7 @@ export async function grantAccess(
   const id = randomBytes(6).toString('hex');
   const user = `trivet:${name}:${id}`;
   if (namespace !== undefined && (await client.get(`/api/v1/namespaces/${namespace}`)) === undefined)
-    throw new Failure('USAGE', `there is no namespace ${namespace}`, { remedy: `kubectl create namespace ${namespace}` });
+    throw new Failure('USAGE', `there is no namespace ${namespace}`, { remedy: 'kubectl get namespaces lists them' });
   const apiGroup = 'rbac.authorization.k8s.io';
   const bind = (until: string, query = '') =>
     client.create(`${rbacApi}/${namespace === undefined ? 'cluster' : `namespaces/${namespace}/`}rolebindings${query}`, {
@@ -66,7 +66,8 @@ export async function grantAccess(
     });
   await bind('', '?dryRun=All');
   const { key, request } = signingRequest(user);
-  const certificate = await signed(client, `trivet-access-${id}`, request, seconds);
+  // The signer dates a certificate of 8 hours or more back by five minutes, and its end too.
+  const certificate = await signed(client, `trivet-access-${id}`, request, seconds + (seconds < 8 * 3600 ? 0 : 300));
   // The signer may allow less.
   const until = new Date(new X509Certificate(Buffer.from(certificate, 'base64')).validTo).toISOString().replace('.000', '');
   const issued = { id, name, role, namespace, until, user, certificate, key };

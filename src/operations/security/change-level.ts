@@ -15,7 +15,7 @@ import { wantedSettings } from '../../components/settings/settings.ts';
 import { servingChecks } from '../../health/checks.ts';
 import type { Problem } from '../../model/check.ts';
 import type { Cluster } from '../../model/cluster.ts';
-import { masters, reachableHosts, rejoins } from '../../model/cluster.ts';
+import { masters, reachableHosts, rejoins, type SecurityLevel } from '../../model/cluster.ts';
 import type { ReadFact } from '../../model/fact.ts';
 import { type Operation, parallel, rolling, type Stage, tenthOfWorkers } from '../../model/operation.ts';
 import type { Phase } from '../../model/phase.ts';
@@ -89,7 +89,20 @@ export async function withSecurity(given: Cluster, operation: Operation | undefi
     ...(changesLevel && cluster.security === 'none' ? [parallel(removeApprover)] : []),
     ...(encrypts ? rotation(generation) : []),
   ];
-  return { cluster, operation: { ...operation, stages }, destroys: enforces ? await refusedPods(master, read) : [] };
+  return {
+    cluster,
+    operation: { ...operation, stages },
+    destroys: enforces ? await refusedPods(master, read) : changesLevel ? levels.flatMap((level) => lostWith(level, cluster.security)) : [],
+  };
+}
+
+function lostWith(former: SecurityLevel, next: SecurityLevel | undefined): readonly string[] {
+  return [
+    ...(former === 'strict' && next !== 'strict'
+      ? ['the protection of strict: namespaces without a label admit privileged pods again']
+      : []),
+    ...(former !== 'none' && next === 'none' ? ['the protection of standard: no more audit log, and no verified kubelets'] : []),
+  ];
 }
 
 /** No apiserver demands a signed certificate while a kubelet lacks one. */

@@ -71,6 +71,7 @@ export async function secretsStatus(given: Cluster, read: ReadFact): Promise<Sec
 const cannot = 'the key of the Secrets cannot change';
 
 export const decideRotation = guarded(async (site, _: undefined, read): Promise<Guarded<'encrypt' | 'continue' | 'rotate'>> => {
+  site.emit({ kind: 'progress', task: 'preflight', message: 'checking the hosts, and the Secrets in a dry run', usualSeconds: 5 });
   const present = await withoutSilent(site.cluster, site.cluster.hosts, read);
   const absent = (hosts: readonly Host[]) =>
     hosts.map((host) =>

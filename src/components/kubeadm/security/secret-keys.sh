@@ -54,7 +54,7 @@ touch_all() {
   shift
   sed "s|\(.*\)/\(.*\)|url = https://kubernetes:6443/api/v1/namespaces/\1/secrets/\2$query|" |
     own_api -K - "$@" -X PATCH -d '{}' -H 'Content-Type: application/merge-patch+json' -w '\n== %{http_code} %{url_effective}\n' \
-      -H 'Accept: application/json;as=PartialObjectMetadata;g=meta.k8s.io;v=v1' | awk '
+      -H 'Accept: application/json;as=PartialObjectMetadata;g=meta.k8s.io;v=v1, application/json' | awk '
       /^\{"kind":"Status"/ { why = $0; sub(/.*"status":"Failure","message":"/, "", why); sub(/","[a-z]*":.*/, "", why); gsub(/\\/, "", why) }
       $1 == "==" { split($3, url, "[/?]"); if ($2 != 200 && $2 != 404) { print url[7] "/" url[9] ": " (why ? why : "no answer"); if (++count == 3) exit } why = "" }'
 }
