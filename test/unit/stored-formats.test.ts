@@ -23,7 +23,9 @@ import { describeBackup, readBackup } from '../../src/components/backup/read-bac
 import { restoreState } from '../../src/components/backup/restore-record.ts';
 import { noteKey, noteOn } from '../../src/components/drain/workloads.ts';
 import { leftEndpoint, moveRecord } from '../../src/components/endpoint-move/move-record.ts';
+import { clusterTraces } from '../../src/components/host/cluster-traces.ts';
 import { absenceOf } from '../../src/components/host/maintenance-record.ts';
+import { keysIn } from '../../src/components/kubeadm/security/key-file.ts';
 import { upgradeRecord } from '../../src/components/kubeadm/upgrade-record.ts';
 import { parseStoredSettings } from '../../src/components/settings/cluster-settings.ts';
 import { settingsOnHost } from '../../src/components/settings/settings-steps.ts';
@@ -186,6 +188,15 @@ test.each(samples('workloads.json'))('the note of the workloads of a node, %s', 
   const read = (text: string) => noteOn({ metadata: { name: 'w1', annotations: { [noteKey]: text } }, spec: {} });
   expect(read(textOf(sample))).toEqual(JSON.parse(textOf(sample)));
   expect(() => read(later(textOf(sample)))).toThrow(expect.objectContaining(newer));
+});
+
+test.each(samples('secret-keys.txt'))('the keys of the Secrets, %s', (sample) => {
+  expect(keysIn(textOf(sample))?.map(({ name }) => name)).toEqual(textOf(sample).match(/key\d+-\w+/g));
+});
+
+test.each(samples('cluster-id'))("the cluster's id, %s", (sample) => {
+  const stdout = `\n==section ca\n${textOf(sample)}${'0'.repeat(64)}  ca.crt`;
+  expect(clusterTraces.parse({ code: 0, stdout, stderr: '' }).caSha256).toBe(textOf(sample).slice(0, 64));
 });
 
 test.each(samples('storage'))('the archive and the cluster file in %s', async (sample) => {
