@@ -188,12 +188,13 @@ test('10,000 Secrets get another key beside other writes', async () => {
   });
 });
 
-test('with a reissued CA beside the first, a backup with the first key is restored, and the revoked stay out', async () => {
+test('with a reissued CA, a backup with the first key is restored, and the revoked stay out', async () => {
   const reissued = await outputOf(name, 'm1', 'cd /etc/kubernetes/pki && openssl x509 -in ca.crt -key ca.key -days 5000');
   const add = `cd /etc/kubernetes/pki && { echo '${reissued}'; cat ca.crt; } > both && mv both ca.crt`;
   await onAll(add, ['m1', 'w1']);
   await run('up');
-  await onAll(add, ['m2', 'm3']);
+  // A controller manager does not start with two.
+  await onAll(`echo '${reissued}' > /etc/kubernetes/pki/ca.crt`);
   const [newest] = (await secrets()).hosts[0].keys;
   expect(await run('restore', noted('first-key-backup'), '--discard-changes')).toMatch(/as in the backup: bo(, bo)*;/);
   await healthyStatus(file);

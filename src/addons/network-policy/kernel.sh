@@ -15,7 +15,7 @@ case $1 in
     done
     ;;
   remove)
-    retry 60 1 has_ended || { echo 'kube-router still runs on this host' >&2 && exit 1; }
+    retry 60 1 has_ended || { echo 'kube-router still runs on this host: trivet status shows whether the controllers work' >&2 && exit 1; }
     for program in iptables iptables-nft iptables-legacy; do
       found=$(rules $program) || continue
       {
