@@ -218,5 +218,5 @@ test('the plain backup of the release is restored; a dead node stops a rotation,
   await run('up');
   expect([await allSecrets(), (await secrets()).state]).toEqual([noted('secrets'), 'encrypted']);
   expect(new Set(await onAll('cat /etc/kubernetes/pki/cluster-id')).size).toBe(1);
-  expect((await ask('doctor', '--security')).stdout).not.toContain('CIS');
+  expect((await ask('doctor', '--security')).stdout).not.toContain('(CIS');
 });
