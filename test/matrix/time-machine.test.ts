@@ -30,11 +30,11 @@ import { olderPatch, twoPatches } from '../lab/parts/two-patches.ts';
 const name = 'time-machine';
 const masters = ['m1', 'm2', 'm3'];
 const { file, set, run, kubectl, refusal, given, follow } = outcomeLab(name);
-const encryption = '/etc/kubernetes/encryption.yaml';
+const policy = '/etc/kubernetes/audit.yaml';
 const figures = measuredLab(name, timeMachineSchema, {
   'kubernetes.version': olderPatch,
-  'kubernetes.files': [{ path: encryption, source: join(packageRoot(), 'test/lab/parts/encryption.yaml') }],
-  'kubernetes.kubeadm.clusterConfiguration.apiServer.extraArgs': [{ name: 'encryption-provider-config', value: encryption }],
+  'kubernetes.files': [{ path: policy, source: join(packageRoot(), 'src/components/kubeadm/security/audit.yaml') }],
+  'kubernetes.kubeadm.clusterConfiguration.apiServer.extraArgs': [{ name: 'audit-policy-file', value: policy }],
 });
 const { startMinio, storedRevision, storedFiles, etcdWithoutWatch, reachEtcd, withArchive } = archiveLab(name);
 const key = join(dirname(file), 'backup.key');
@@ -239,15 +239,20 @@ test("an upgrade refuses the user's own kube-proxy if that is too old", async ()
 
 test('hashes are equal across an upgrade', () => hashed(() => lagDuring(() => run('upgrade', defaultKubernetesVersion))));
 
-test('restore --at goes back to a moment, and the archive continues after it', async () => {
+test('after a change of the key, the past is read, restore --at goes back to it, and the archive continues after it', async () => {
   const mark = (value: string) => kubectl(`annotate --overwrite namespace default moment=${value}`);
   await mark('before');
   const at = await archivedNow(file);
   await mark('after');
+  await run('secrets', 'rotate');
+  const greeting = ['-n', 'shop', 'get', 'secret', 'web', '-o', 'jsonpath={..greeting}'];
+  for (const moment of [at, await archivedNow(file)])
+    expect(await trivetOk('past', '--at', moment, '-f', file, '--', 'kubectl', ...greeting)).toBe(btoa('hello'));
   expect(await refusal('restore', '--at', at)).toContain('--discard-changes');
   await run('restore', '--at', at, '--discard-changes');
   await healthyStatus(file);
   expect(await kubectl("get namespace default -o 'jsonpath={..moment}'")).toBe('before');
+  expect(await kubectl(greeting.join(' '))).toBe(btoa('hello'));
   await hashed(() => lagDuring(() => delay(15_000)));
 });
 

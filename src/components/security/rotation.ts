@@ -105,7 +105,7 @@ async function areLoaded(seen: Seen): Promise<boolean> {
 }
 
 function loadedStep(seen: Seen, phase: string): Step {
-  const hint = `trivet logs apiserver --on ${seen.host.name} shows why it does not; the same command continues`;
+  const hint = `trivet logs ${seen.host.name} apiserver shows why it does not; the same command continues`;
   return {
     id: `${phase}/loaded`,
     host: seen.host.name,

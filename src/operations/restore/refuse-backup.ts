@@ -11,6 +11,7 @@ export function refuseOtherCluster({ survey: { cluster, hosts }, backup }: Resto
   const all = [...hosts.values()].map((facts) => facts?.traces);
   const votes = (one: (typeof all)[number]): number =>
     all.filter((other) => other && hashesOf(other).at(-1) === hashesOf(one).at(-1)).length;
+  // One with the commonest CA. A few candidates are enough among thousands of hosts.
   const [reference] = all
     .filter((traces) => hashesOf(traces).includes(backup.caSha256))
     .slice(0, 9)

@@ -6,6 +6,7 @@ import { newestOf } from '../../components/kubeadm/security/key-file.ts';
 import { keysByHost } from '../../components/kubeadm/security/key-steps.ts';
 import { apiserverManifests, securityIn, withRunningSecurity } from '../../components/kubeadm/security/level.ts';
 import { securityArguments, usesKeys, verifiesKubelets } from '../../components/kubeadm/security/level-settings.ts';
+import { authenticationPath } from '../../components/kubeadm/security/oidc.ts';
 import { kubeletCertificates } from '../../components/security/phases.ts';
 import { refusedPods } from '../../components/security/refused-pods.ts';
 import { rotation } from '../../components/security/rotation.ts';
@@ -56,7 +57,9 @@ export async function withSecurity(given: Cluster, operation: Operation | undefi
   const joinsBlind =
     !isWhole &&
     (manifests.size < reachableHosts(cluster, masters(cluster)).length || masters(cluster).some((host) => rejoins(cluster, host)));
-  if (changesLevel || changesKeys || joinsBlind || cluster.oidc) {
+  const addsOidc = cluster.oidc && texts.some((text) => !text.includes(authenticationPath(cluster)));
+  // No other run needs the API here: it may be the one that repairs the endpoint.
+  if (changesLevel || changesKeys || joinsBlind || addsOidc) {
     const before = await currentSettings(cluster, master, read);
     stop(argumentsByHand(cluster, before, manifests));
     if (changesLevel && before.kubelet.nodeLeaseDurationSeconds !== wantedSettings(cluster, before).kubelet.nodeLeaseDurationSeconds)
