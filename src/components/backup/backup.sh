@@ -34,7 +34,7 @@ begin() {
 }
 
 end() {
-  [ -z "${turn:-}" ] || kill "$turn" 2> /dev/null || true
+  [ -z "${turn:-}" ] || end_turn
   scratch_stop
   unmount_image
   rm -rf -- "$work"
@@ -151,7 +151,14 @@ wait_for_turn() {
   turn=$!
   retry 900 1 has_turn || true
 }
-has_turn() { [ -s "$work/turn" ] || ! kill -0 "$turn" 2> /dev/null; }
+# If a process outlives the unit, systemd may lose track of its cgroup, and the next backup cannot start.
+end_turn() {
+  kill "$turn" 2> /dev/null || return 0
+  retry 5 0.1 has_no_holder || kill -KILL "$turn" || true
+  wait "$turn" || true
+}
+has_no_holder() { ! kill -0 "$turn" 2> /dev/null; }
+has_turn() { [ -s "$work/turn" ] || has_no_holder; }
 
 take() {
   mkdir -p "$directory/snapshots"
