@@ -38,6 +38,8 @@ async function removeOld(current) {
   const dayAgo = started.getTime() - 24 * 3600 * 1000;
   for (const name of await readdir(dist)) {
     const path = join(dist, name);
-    if (!current.has(name) && /\.js/.test(name) && (await stat(path)).mtimeMs < dayAgo) await rm(path, { force: true });
+    if (current.has(name) || !/\.js/.test(name)) continue;
+    // Another build may just have renamed it.
+    if ((await stat(path).catch(() => undefined))?.mtimeMs < dayAgo) await rm(path, { force: true });
   }
 }
