@@ -164,6 +164,8 @@ export interface ClusterSpec {
   readonly reservedMemory?: string | undefined;
   /** Absent: standard for a new cluster; a running one stays as it is. */
   readonly security?: SecurityLevel | undefined;
+  /** `security` is that of the hosts, and no copy of the cluster file gets it. */
+  readonly keepsLevel?: true;
   readonly oidc?: OidcOptions | undefined;
   /** How new control-plane nodes receive the cluster's keys: in a Secret encrypted by kubeadm, or copied over SSH. */
   readonly certificates: 'upload' | 'copy';

@@ -34,7 +34,7 @@ export function clusterFileData(spec: ClusterSpec, shared: Partial<Ssh> = common
       ...(spec.nodeFailover && { nodeFailover: spec.nodeFailover }),
       ...(spec.controlPlaneFirst !== undefined && { controlPlaneFirst: spec.controlPlaneFirst }),
       ...(spec.reservedMemory && { reservedMemory: spec.reservedMemory }),
-      ...(spec.security && { security: spec.security }),
+      ...(spec.security && !spec.keepsLevel && { security: spec.security }),
       ...(spec.oidc && { oidc: spec.oidc }),
       certificates: spec.certificates,
       dns: spec.dns,

@@ -4,6 +4,7 @@ import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
+import { packedClusterFile } from '../../../src/archive/packed-cluster-file.ts';
 import { clusterIdPath } from '../../../src/components/host/cluster-traces.ts';
 import { keysPath } from '../../../src/components/kubeadm/security/key-file.ts';
 import { runOperation } from '../../../src/engine/run-operation.ts';
@@ -170,4 +171,10 @@ test('a restore beside an external etcd refuses a backup without its key', async
     );
   await restore('key2-0123abcd');
   await expect(restore('key1-0123abcd')).rejects.toMatchObject({ code: 'RESTORE_REFUSED' });
+});
+
+test('the level of the hosts gets into no copy of the cluster file, which an upgrade would take for a change', async () => {
+  const { site } = await created();
+  const { cluster } = await decideUp(site(), { drainSeconds: 60 });
+  expect([cluster.security, packedClusterFile(cluster)]).toEqual(['standard', packedClusterFile(site().cluster)]);
 });

@@ -23,7 +23,7 @@ export function securityIn(text: string): Security {
 
 /** What the cluster file leaves open stays as it is. */
 export function keeping(cluster: Cluster, { level, encrypts }: Security): Cluster {
-  return { ...cluster, security: cluster.security ?? level, ...(encrypts && { encrypts }) };
+  return { ...cluster, ...(cluster.security === undefined && { security: level, keepsLevel: true }), ...(encrypts && { encrypts }) };
 }
 
 export const apiserverManifest: Fact<string> = {
