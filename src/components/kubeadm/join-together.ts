@@ -27,11 +27,11 @@ export async function joinTogether({ cluster, host, read }: PlanInput): Promise<
       title: `wait until ${names} can join etcd too`,
       action: {
         kind: 'wait',
-        // Any answer: a kubelet refuses anonymous clients.
+        // Any answer: a kubelet refuses anonymous clients, and every handshake (35) until its certificate is signed, after the join.
         argv: [
           'sh',
           '-c',
-          'for address; do curl -sk --noproxy "*" -o /dev/null --max-time 2 "https://$address:10250/healthz" || { echo "no kubelet answers at $address:10250"; exit 1; }; done',
+          'for address; do curl -sk --noproxy "*" -o /dev/null --max-time 2 "https://$address:10250/healthz" || [ $? = 35 ] || { echo "no kubelet answers at $address:10250"; exit 1; }; done',
           'kubelets-answer',
           ...others.map(({ internalAddress }) => internalAddress),
         ],
