@@ -9,7 +9,7 @@ const run = z.object({ seconds: z.number(), requests: z.number(), failed: z.numb
 export const outcomesSchema = z.object({
   on: environmentSchema,
   reboot: z.object({ checked: run, unchecked: run }),
-  archive: z.object({ lagSeconds: z.number() }),
+  archive: z.object({ filesInMinute: z.number(), lagSeconds: z.number() }),
   deletedWithMs: z.object({ small: z.number(), large: z.number() }),
 });
 
@@ -33,6 +33,12 @@ export function outcomesTable({
       figure(large, 0, ' ms'),
       `5,000: ${figure(small, 0, ' ms')}`,
       ...ratio(large / small, 12),
+    ],
+    [
+      'files that an idle cluster stores in a minute',
+      String(archive.filesInMinute),
+      'one a second',
+      ...ratio(archive.filesInMinute / 60, 0.1),
     ],
     ["until a user's change is stored, worst of five", figure(archive.lagSeconds, 1, ' s'), '', '', goal(archive.lagSeconds, 2, ' s')],
   ];

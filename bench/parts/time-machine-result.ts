@@ -16,7 +16,6 @@ export const timeMachineSchema = z.object({
   firstAnswer: number,
   namespace: z.object({ objects: number, seconds: number }),
   idle: z.object({ percent: number, megabytes: number, own: number }),
-  filesInMinute: number,
   hashes: number,
 });
 
@@ -44,13 +43,6 @@ export function timeMachineTable(result: z.infer<typeof timeMachineSchema>): str
     row(`a namespace of ${namespace.objects} objects is back`, namespace.seconds, 25, ' s'),
     row('idle recorder with its rclone: share of a core', idle.percent, 2, ' %'),
     row('their memory', idle.megabytes, 80, ' MB', ` (${figure(idle.own, 0)} without the pages of their programs)`),
-    row(
-      'files that an idle cluster stores, to one a second',
-      result.filesInMinute / 60,
-      0.1,
-      ' ×',
-      ` (${figure(result.filesInMinute, 1)} a minute)`,
-    ),
     ['rebuilt revisions with the hash of the cluster', `${result.hashes} of ${result.hashes}`, 'all'],
   ];
   return `${markdownTable(['', 'measured', 'goal'], rows)}\n\n${describeEnvironment(result.on)}`;

@@ -36,7 +36,7 @@ const figures = measuredLab(name, timeMachineSchema, {
   'kubernetes.files': [{ path: policy, source: join(packageRoot(), 'src/components/kubeadm/security/audit.yaml') }],
   'kubernetes.kubeadm.clusterConfiguration.apiServer.extraArgs': [{ name: 'audit-policy-file', value: policy }],
 });
-const { startMinio, storedRevision, storedFiles, etcdWithoutWatch, reachEtcd, withArchive } = archiveLab(name);
+const { startMinio, storedRevision, etcdWithoutWatch, reachEtcd, withArchive } = archiveLab(name);
 const key = join(dirname(file), 'backup.key');
 let minio: ChildProcess;
 let etcd: EtcdClient;
@@ -114,10 +114,8 @@ test('what the recorder costs', async () => {
 ticks() { for p in $all; do cat /proc/$p/stat; done | awk '{ n += $14 + $15 } END { print n }'; }
 before=$(ticks); sleep 125; echo $(($(ticks) - before))
 for field in Pss Pss_Anon; do for p in $all; do grep ^$field: /proc/$p/smaps_rollup; done | awk '{ n += $2 } END { print n }'; done`;
-  const stored = storedFiles();
   const [ticks = 0, all = 0, own = 0] = (await outputOf(name, await recorder(), script)).split('\n').map(Number);
   figures.idle = { percent: ticks / 125, megabytes: all * 0.001024, own: own * 0.001024 };
-  figures.filesInMinute = (storedFiles().filter((one) => !stored.includes(one)).length * 60) / 125;
   expect(Math.min(ticks, own)).toBeGreaterThan(0);
 });
 

@@ -54,7 +54,6 @@ export function archiveLab(name: string) {
     /** MinIO has a directory for each object. */
     storedRevision: () =>
       Math.max(0, ...readdirSync(join(bucket, 'of the lab/recent')).map((file) => Number(/_\d+-(\d+)_/.exec(file)?.[1] ?? 0))),
-    storedFiles: () => readdirSync(join(bucket, 'of the lab/recent')),
     async reachEtcd() {
       const [ca, cert, key] = await Promise.all(
         ['ca.crt', 'healthcheck-client.crt', 'healthcheck-client.key'].map((file) =>

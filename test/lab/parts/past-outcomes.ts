@@ -2,6 +2,7 @@
 
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { etcdctl } from '../../../bench/parts/cluster-state.ts';
 import { outputOf, trivetOk, until } from '../on-lab.ts';
@@ -12,7 +13,7 @@ import { archivedNow, archiveOnWorker } from './past-suite.ts';
 export function pastOutcomes(name: string, figures: Record<string, unknown>): void {
   const { file, set, run, kubectl, refusal, given, follow } = outcomeLab(name);
 
-  test('a change of a user is stored', async () => {
+  test('an idle cluster stores few files, and a change of a user at once', async () => {
     const key = join(dirname(file), 'backup.key');
     if (!existsSync(key)) await trivetOk('backup', 'key', key);
     await archiveOnWorker(name);
@@ -20,6 +21,8 @@ export function pastOutcomes(name: string, figures: Record<string, unknown>): vo
     await run('up');
     await until('a backup is copied', 120, async () => (await outputOf(name, 'w1', 'ls /srv/copies/backups')) !== '');
     await archivedNow(file);
+    await delay(60_000);
+    const filesInMinute = Number(await outputOf(name, 'w1', 'find /srv/copies/recent -type f -mmin -1 | wc -l'));
     const lags: number[] = [];
     for (const index of [1, 2, 3, 4, 5]) {
       const change = `annotate --overwrite namespace default lag=${index} -o 'jsonpath={.metadata.resourceVersion}'; date '+ %s.%N'`;
@@ -30,8 +33,8 @@ export function pastOutcomes(name: string, figures: Record<string, unknown>): vo
         return found !== undefined && lags.push(Number(found[3]) - at) > 0;
       });
     }
-    figures.archive = { lagSeconds: Math.max(...lags) };
-    expect(lags).toHaveLength(5);
+    figures.archive = { filesInMinute, lagSeconds: Math.max(...lags) };
+    expect(filesInMinute).toBeGreaterThan(0);
   });
 
   test('a namespace runs as before, and a claim that was made anew finds its way back', async () => {
