@@ -7,6 +7,7 @@ import { batchingFactReader } from '../../engine/fact-reader.ts';
 import { addonStates } from '../../health/addon-status.ts';
 import { type Addon, withPaths } from '../../model/addon.ts';
 import { Failure } from '../../model/failure.ts';
+import { quote } from '../../model/quote.ts';
 import { alignColumns } from '../../model/text.ts';
 import { planFileChange, withFileChange } from '../../operations/local-files/edit-cluster-file.ts';
 import type { AddonRequest } from '../../operations/up/addons.ts';
@@ -24,6 +25,9 @@ interface AddOptions extends RunOptions {
   readonly values?: readonly string[];
   readonly namespace?: string;
   readonly addresses?: readonly string[];
+  readonly address?: string;
+  readonly repo?: string;
+  readonly version?: string;
   readonly again?: boolean;
 }
 
@@ -53,12 +57,26 @@ export function addonList(options: RunOptions): Promise<void> {
 
 export async function addonAdd(
   names: readonly string[],
-  { manifest, chart, values, namespace, addresses, again, ...options }: AddOptions,
+  { manifest, repo, chart = repo && names[0], version, values, namespace, addresses, address, again, ...options }: AddOptions,
 ): Promise<void> {
   const file = clusterFileOf(options) ?? 'cluster.yaml';
-  const settings = Object.entries({ manifests: manifest, chart, valuesFiles: values, namespace, addresses }).filter(
-    ([, value]) => value !== undefined,
-  );
+  const path = names.find((name) => /\/|\.(ya?ml|json|tgz)$/.test(name));
+  if (path !== undefined) {
+    const flag = /\.(ya?ml|json)$/.test(path) ? '--manifest' : '--chart';
+    throw new Failure('USAGE', 'an add-on needs a name before its path', { remedy: `trivet addon add NAME ${flag} ${quote([path])}` });
+  }
+  if (repo !== undefined && version === undefined)
+    throw new Failure('USAGE', '--repo needs the exact version of the chart', { remedy: 'add it, as in --version 1.2.3' });
+  const settings = Object.entries({
+    manifests: manifest,
+    chart,
+    repository: repo,
+    version,
+    valuesFiles: values,
+    namespace,
+    addresses,
+    address,
+  }).filter(([, value]) => value !== undefined);
   if (names.length > 1 && settings.length > 0)
     throw new Failure('USAGE', 'these flags describe one add-on', { remedy: 'add one at a time' });
   const { addons = [] } = await readClusterSpec(options, () => undefined);

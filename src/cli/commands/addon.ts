@@ -28,10 +28,13 @@ const add: Subcommand = {
         ),
       )
       .option('--manifest <path>', 'a file or directory with manifests (repeatable)', flags.list)
-      .option('--chart <chart>', 'a Helm chart: a directory or a .tgz file')
+      .option('--chart <chart>', 'a Helm chart: a directory or a .tgz file, or its name in --repo (default there: the name of the add-on)')
+      .option('--repo <url>', 'repository of the chart')
+      .option('--version <version>', 'of the chart in --repo')
       .option('--values <file>', 'values of the chart, or receivers of monitoring (repeatable)', flags.list)
       .option('-n, --namespace <name>', 'for the chart or the manifests')
       .option('--addresses <range>', 'for metallb: FIRST-LAST or a subnet (repeatable)', flags.commaList)
+      .option('--address <ip>', 'for ingress: one of the addresses of metallb (default: ports 80 and 443 of two nodes)')
       .option('--again', 'apply it although it has not changed, which restores its objects')
       .option('--dry-run', 'show what would be changed')
       .action(async (names, options) => (await actions()).addonAdd(names, options)),
@@ -51,7 +54,7 @@ const remove: Subcommand = {
 
 export const addon: Subcommand = {
   name: 'addon',
-  summary: 'monitoring, storage, load balancers, and your own charts',
+  summary: 'monitoring, storage, ingress, load balancers, and your own charts',
   examples: ['trivet addon list', 'trivet addon add metrics-server'],
   subcommands: [list, add, remove],
 };
