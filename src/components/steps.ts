@@ -69,3 +69,8 @@ export function lastingFile(path: string, stdin: string): Step['action'] {
   const script = 'umask 077 && mkdir -p "$(dirname "$1")" && cat > "$1.new" && sync "$1.new" && mv -f "$1.new" "$1"';
   return { kind: 'command', argv: ['sh', '-c', script, 'write-file', path], stdin, check: hasContent(path, stdin), timeoutSeconds: 60 };
 }
+
+/** For the ExecStart of a oneshot, which may have no Restart= before systemd 244. */
+export function retried(command: string): string {
+  return `/bin/sh -c 'for attempt in 1 2 3 4 5 6 7 8 9 10; do ${command} && exit; sleep 1; done; exit 1'`;
+}

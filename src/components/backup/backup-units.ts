@@ -4,6 +4,7 @@ import { withoutProxies } from '../without-proxies.ts';
 
 export const backupTimerName = 'trivet-backup.timer';
 export const backupServiceName = 'trivet-backup.service';
+export const backupRetryName = 'trivet-backup-retry.timer';
 
 /** Repeats a failed backup every ten minutes. The program's own limits follow the size of the data; this one suffices for 8 GB. */
 export function backupService(program: string): string {
@@ -16,8 +17,8 @@ StartLimitIntervalSec=0
 Type=oneshot
 ${withoutProxies}
 ExecStart=${program} timer
-Restart=on-failure
-RestartSec=10min
+# Before systemd 244, a oneshot may have no Restart=.
+ExecStopPost=-/bin/sh -c 'systemctl stop ${backupRetryName} 2> /dev/null; [ "$$SERVICE_RESULT" = success ] || systemd-run --quiet --collect --no-block --unit=${backupRetryName} --on-active=10min systemctl start --no-block %n'
 TimeoutStartSec=5h
 Slice=trivet.slice
 Nice=19

@@ -6,7 +6,7 @@ import type { Step } from '../../model/step.ts';
 import { undoScript } from '../undo.ts';
 import { backupDirectory } from './backup-paths.ts';
 import { backupProgram } from './backup-program.ts';
-import { backupService, backupServiceName, backupTimer, backupTimerName } from './backup-units.ts';
+import { backupRetryName, backupService, backupServiceName, backupTimer, backupTimerName } from './backup-units.ts';
 
 const program = '/usr/local/lib/trivet/backup';
 
@@ -28,7 +28,7 @@ export const backups: Phase = {
       title,
       action: { kind: 'service', unit: backupTimerName, enabled: wanted, active: wanted },
       undo: undoScript(
-        `systemctl stop ${backupServiceName} 2> /dev/null`,
+        `systemctl stop ${backupServiceName} 2> /dev/null; systemctl stop ${backupRetryName} 2> /dev/null; systemctl reset-failed ${backupServiceName} 2> /dev/null`,
         `if systemctl -q is-active ${backupServiceName}; then echo 'unit ${backupServiceName}'; fi`,
       ),
     });

@@ -1,5 +1,6 @@
 /** systemd units of keepalived, the VIP watcher and the VRRP filter. */
 
+import { retried } from '../steps.ts';
 import { distributionPrograms, type HostPrograms } from '../tools/installed-tools.ts';
 import { vrrpFilterTable } from './vrrp-filter.ts';
 
@@ -75,9 +76,7 @@ StartLimitIntervalSec=0
 [Service]
 Type=oneshot
 RemainAfterExit=yes
-Restart=on-failure
-RestartSec=1s
-ExecStart=${sbin}/nft -f ${rules}
+ExecStart=${retried(`${sbin}/nft -f ${rules}`)}
 ExecReload=${sbin}/nft -f ${rules}
 ExecStop=${sbin}/nft delete table inet ${vrrpFilterTable}
 

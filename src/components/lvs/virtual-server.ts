@@ -3,6 +3,7 @@
 import type { UndoCommand } from '../../model/step.ts';
 import type { Backend } from '../balancer/haproxy.ts';
 import { shellProgram } from '../shell-program.ts';
+import { retried } from '../steps.ts';
 import { distributionPrograms, type HostPrograms } from '../tools/installed-tools.ts';
 import { tableLeft, undoScript } from '../undo.ts';
 
@@ -79,9 +80,7 @@ StartLimitIntervalSec=0
 [Service]
 Type=oneshot
 RemainAfterExit=yes
-Restart=on-failure
-RestartSec=1s
-ExecStart=${program}
+ExecStart=${retried(program)}
 ExecReload=${program}
 ExecStop=-${sbin}/nft delete table ip ${table}
 

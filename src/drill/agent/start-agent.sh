@@ -15,7 +15,7 @@ fail() {
   exit 1
 }
 systemd-run --quiet --collect --unit="$unit" --description='trivet drill: probes on this host' \
-  --property=Type=exec --property=RuntimeMaxSec="$seconds" --property=TimeoutStopSec=5 \
+  --property=RuntimeMaxSec="$seconds" --property=TimeoutStopSec=5 \
   --property=RuntimeDirectory="trivet-drill/$id" --property=RuntimeDirectoryMode=0700 --property=UMask=0077 \
   --property=MemoryMax=300M --property=OOMScoreAdjust=500 \
   "$program" drill-agent --directory "$directory" || fail

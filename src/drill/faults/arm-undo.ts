@@ -86,6 +86,8 @@ Description=trivet: undoes drill ${id} even without its operator
 [Timer]
 # Restarted after a reboot.
 OnActiveSec=${limitSeconds}s
+# Until an undo succeeds, which stops this timer.
+OnUnitInactiveSec=3s
 AccuracySec=100ms
 
 [Install]
@@ -104,8 +106,6 @@ StartLimitIntervalSec=0
 Type=oneshot
 ExecStart=/bin/sh ${drillDirectory(id)}/undo timer
 TimeoutStartSec=90s
-Restart=on-failure
-RestartSec=3s
 `;
 }
 
@@ -124,6 +124,7 @@ echo "healed $healed" > ${recoveredFile(id)}
 systemctl stop ${unit}.timer
 # Not itself.
 [ "\${1:-}" = timer ] || systemctl stop ${unit}.service 2> /dev/null
+systemctl reset-failed ${unit}.service 2> /dev/null
 rm -f ${wants}/${unit}.timer /etc/systemd/system/${unit}.timer /etc/systemd/system/${unit}.service
 rm -rf ${directory}
 rmdir ${drillsDirectory} 2> /dev/null
