@@ -7,6 +7,7 @@ import * as z from 'zod';
 import { withPaths } from '../model/addon.ts';
 import type { ClusterSpec } from '../model/cluster.ts';
 import { Failure } from '../model/failure.ts';
+import { withExtrasPaths } from '../model/host-extras.ts';
 import { withStoragePaths } from '../model/storage.ts';
 import { recordText, storedValue } from '../model/stored-format.ts';
 import { yamlStyle } from '../model/yaml-style.ts';
@@ -27,7 +28,8 @@ export function packedClusterFile(spec: ClusterSpec): string {
     bytes += statSync(source).size;
     if (bytes > limitBytes) {
       throw new Failure('CLUSTER_FILE', `with ${source}, the files that the cluster file names exceed the 8 MB that a copy can hold`, {
-        remedy: 'move what the add-ons do not need out of their folders, or pack their charts: helm package',
+        remedy:
+          'move what the add-ons do not need out of their folders, or pack their charts: helm package; let a hook fetch a large file of spec.files',
       });
     }
     files[target] = readFileSync(source).toString('base64');
@@ -54,6 +56,7 @@ export function packedClusterFile(spec: ClusterSpec): string {
       login: login?.password.kind === 'file' ? { ...login, password: { ...login.password, path: packed(login.password.path) } } : login,
     })),
     backup: { ...backup, ...(storage && { storage: withStoragePaths(storage, packed) }) },
+    ...withExtrasPaths(spec, packed),
     ...(spec.addons && { addons: spec.addons.map((addon) => withPaths(addon, packed)) }),
   };
   files['cluster.yaml'] = Buffer.from(stringify(JSON.parse(JSON.stringify(clusterFileData(moved))), yamlStyle)).toString('base64');

@@ -12,6 +12,7 @@ import { Secret } from '../model/secret.ts';
 import type { LocalFiles } from '../operations/decision.ts';
 import { readControlPlaneFiles } from '../operations/local-files/control-plane-files.ts';
 import { readEtcdCertificates } from '../operations/local-files/etcd-certificates.ts';
+import { readExtras } from '../operations/local-files/read-extras.ts';
 import { readRegistries } from '../operations/local-files/read-registries.ts';
 import { schemeOf } from '../schemes/schemes.ts';
 
@@ -35,7 +36,12 @@ export async function bindCluster(spec: ClusterSpec, emit: Emit, { plans = false
     careExecutable: plans && (scheme.balancer === 'trivet-care' || storage) ? await findCareExecutable(emit) : undefined,
     podNetworkManifest: files ? await readManifest(spec) : undefined,
     ...(plans
-      ? { controlPlaneFiles: await readControlPlaneFiles(spec), registries: await readRegistries(spec), keptFile: await keptFile(spec) }
+      ? {
+          controlPlaneFiles: await readControlPlaneFiles(spec),
+          registries: await readRegistries(spec),
+          extras: await readExtras(spec),
+          keptFile: await keptFile(spec),
+        }
       : {}),
   };
 }

@@ -8,7 +8,7 @@ import { runSync } from '../../test/fake-host/lasting-shell.ts';
 import { podRoutes, podRoutesProgram } from './pod-network/pod-routes.ts';
 
 test('podRoutesProgram is a script for sh', () => {
-  expect(runSync('sh', ['-n'], { input: podRoutesProgram('/etc/trivet/pod-routes') })).toMatchObject({
+  expect(runSync('sh', ['-n'], { input: podRoutesProgram('/etc/trivet/pod-routes', 8472) })).toMatchObject({
     status: 0,
     stderr: '',
   });
@@ -32,7 +32,7 @@ describe('podRoutesProgram', () => {
         { podCidr: '10.244.1.0/24', via: '192.0.2.12' },
       ]),
     );
-    writeFileSync(at('program'), podRoutesProgram(at('routes')));
+    writeFileSync(at('program'), podRoutesProgram(at('routes'), 8472));
     writeFileSync(at('log'), '');
     writeFileSync(at('chains'), chains);
     const shown = '10.244.1.0/24 via 192.0.2.12 dev eth0\n10.244.9.0/24 via 192.0.2.19 dev eth0\n';

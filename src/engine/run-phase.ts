@@ -84,7 +84,7 @@ async function runRolling(run: Run, stage: RollingStage): Promise<StageResult> {
           run.shared.results = undefined;
           if (!open || phase.gated) await passGate(run, stage, host);
           // A drain takes minutes: the gate is passed again before the host itself changes.
-          open ||= phase.delegate === undefined;
+          open ||= phase.delegate === undefined && !phase.preliminary;
           outdated = begun = changed = true;
           start = run.clock.now();
         }).finally(() => spent.set(phase, (spent.get(phase) ?? 0) + secondsSince(run.clock, start)));

@@ -4,6 +4,7 @@
  */
 
 import { expiredCertificates } from '../components/certificates/expired-certificates.ts';
+import { proxyServes } from '../components/containerd/proxy.ts';
 import { dataDirectories } from '../components/data-directories/data-directories.ts';
 import { etcdHasRoom } from '../components/etcd/etcd-alarms.ts';
 import { vrrpPeers } from '../components/keepalived/vrrp-peers.ts';
@@ -149,6 +150,7 @@ export const componentChecks: readonly Check[] = [
   authorityKey,
   borrowedAddresses,
   tunnelReady,
+  proxyServes,
   proxyMode,
   dataDirectories,
 ];

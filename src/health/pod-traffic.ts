@@ -3,7 +3,7 @@
 import { cniPath } from '../components/host/cluster-traces.ts';
 import { type Reach, reachable } from '../components/host/reachable.ts';
 import { apiList } from '../components/kubeadm/api-list.ts';
-import { tunnelDevice, tunnelPeers, tunnelPort } from '../components/pod-network/tunnel.ts';
+import { onVmware, tunnelDevice, tunnelPeers, tunnelPort } from '../components/pod-network/tunnel.ts';
 import { shellProgram } from '../components/shell-program.ts';
 import { hasAddon } from '../model/addon.ts';
 import type { Check, CheckInput, Problem } from '../model/check.ts';
@@ -35,7 +35,7 @@ const traffic = (inFull: boolean): Check => ({
     if (pods.length === 0) return [];
     const found = answering.map(async (host) => {
       const others = pods.filter((pod) => pod.host !== host).slice(0, 3);
-      const problems = await problemsOn(host, others, service, read);
+      const problems = await problemsOn(host, others, service, input);
       return inFull && problems.length === 0 && others.length > 0 ? lostPackets(host, others, read) : problems;
     });
     return (await Promise.all(found)).flat();
@@ -91,7 +91,12 @@ async function dnsOf({ cluster, hosts, read }: CheckInput): Promise<{ pods: read
   return { pods, service: pods.length < ready.length ? [] : services.map(({ spec }) => spec.clusterIP) };
 }
 
-async function problemsOn(host: Host, pods: readonly DnsPod[], service: readonly string[], read: ReadFact): Promise<readonly Problem[]> {
+async function problemsOn(
+  host: Host,
+  pods: readonly DnsPod[],
+  service: readonly string[],
+  { cluster, read }: CheckInput,
+): Promise<readonly Problem[]> {
   const outcomes = await valueOrReason(read(host, fromPod([...pods.map(({ address }) => address), ...service])));
   if (typeof outcomes === 'string') return [];
   if ('refusal' in outcomes) {
@@ -111,8 +116,8 @@ async function problemsOn(host: Host, pods: readonly DnsPod[], service: readonly
   const lost = pods.find(({ address }) => outcomeOf(address) === 'silent');
   if (lost !== undefined) {
     const remedy = (await read(host, tunnelPeers)).has(lost.host.internalAddress)
-      ? `admit UDP port ${tunnelPort} between the nodes, in their firewalls and security groups: it carries the tunnel ${tunnelDevice}`
-      : `if the network drops packets with the addresses of pods, as clouds do, set spec.network.tunnel: always, admit UDP port ${tunnelPort} between the nodes, and run trivet up; trivet doctor finds firewalls on the hosts`;
+      ? `admit UDP port ${tunnelPort(cluster)} between the nodes, in their firewalls and security groups: it carries the tunnel ${tunnelDevice}. ${onVmware}`
+      : `if the network drops packets with the addresses of pods, as clouds do, set spec.network.tunnel: always, admit UDP port ${tunnelPort(cluster)} between the nodes, and run trivet up; trivet doctor finds firewalls on the hosts`;
     return [{ ...common, message: `its pods do not reach those on ${lost.host.name} (${lost.address}, port 53)`, remedy, lasting: true }];
   }
   return service

@@ -4,7 +4,8 @@ import type { Addon } from './addon.ts';
 import type { Bundle, BundleTrust } from './bundle.ts';
 import type { EtcdTopology } from './etcd-topology.ts';
 import type { Failure } from './failure.ts';
-import type { Host, PasswordSource, Role } from './host.ts';
+import type { Host, Role } from './host.ts';
+import type { ExtrasContent, HostExtras, Login } from './host-extras.ts';
 import type { Scheme, SchemeOptions } from './scheme.ts';
 import type { Secret } from './secret.ts';
 import type { ClusterStep } from './step.ts';
@@ -112,7 +113,7 @@ export interface RegistryOptions {
   readonly host: string;
   /** URL of the registry that has them, with a path if they are below one; undefined: the host itself. */
   readonly mirror: string | undefined;
-  readonly login: { readonly username: string; readonly password: Exclude<PasswordSource, { readonly kind: 'prompt' }> } | undefined;
+  readonly login: Login | undefined;
   /** CA certificate, a file on the operator's computer. */
   readonly caFile: string | undefined;
 }
@@ -139,7 +140,7 @@ export interface OidcOptions {
 }
 
 /** The cluster file as plain data. All paths are absolute. */
-export interface ClusterSpec {
+export interface ClusterSpec extends HostExtras {
   readonly name: string;
   readonly hosts: readonly Host[];
   readonly kubernetes: {
@@ -178,6 +179,8 @@ export interface ClusterSpec {
     readonly podNetwork: PodNetwork;
     /** Of the built-in pod network. Absent: only between nodes that are not neighbours. */
     readonly tunnel?: 'always';
+    /** UDP. Absent: 8472. */
+    readonly tunnelPort?: number;
   };
   /** Directory or tar of an offline bundle; undefined: the hosts have all programs and images installed. */
   readonly bundle: string | undefined;
@@ -252,6 +255,8 @@ export interface Cluster extends ClusterSpec {
   readonly controlPlaneFiles?: readonly ControlPlaneFile[];
   /** Absent: none, or they were not read because nothing is planned. */
   readonly registries?: readonly Registry[];
+  /** Absent: not read, because nothing is planned. */
+  readonly extras?: ExtrasContent;
   /** The cluster file without credentials, which `up` keeps in the cluster. Absent: this run keeps none. */
   readonly keptFile?: string;
   /** Secrets get trivet's keys, whatever the level is. */

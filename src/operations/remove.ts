@@ -26,7 +26,7 @@ import { addons } from '../components/kubeadm-addons/addons.ts';
 import { acceptsWrites } from '../components/nodes/accepts-writes.ts';
 import { finishRemoval } from '../components/nodes/finish.ts';
 import { leaveEtcd } from '../components/nodes/leave-etcd.ts';
-import { awaitWorkloads, cordon, deleteNodes, detachVolumes, drain } from '../components/nodes/leaving-nodes.ts';
+import { awaitWorkloads, cordon, deleteNodes, detachVolumes, drain, leavingHooks } from '../components/nodes/leaving-nodes.ts';
 import { registeredNodes } from '../components/nodes/registered-nodes.ts';
 import { packages } from '../components/packages/packages.ts';
 import { podNetwork } from '../components/pod-network/pod-network.ts';
@@ -45,6 +45,7 @@ const { undo, proveGone } = undoEverything(({ leaving = [] }) =>
 
 /** The cluster's `leaving` hosts leave it. Each stage does nothing for a host that has passed it. */
 const leave: readonly Stage[] = [
+  rolling([leavingHooks], []),
   parallel(cordon),
   { ...rolling([drain, detachVolumes, awaitWorkloads], []), atOnce: tenthOfWorkers },
   parallel(acceptsWrites, keepLabels),

@@ -16,6 +16,7 @@ import { etcdAccess, etcdAuthority, etcdCertificates, etcdMembers } from '../com
 import { etcdRedundancy } from '../components/etcd/etcd-redundancy.ts';
 import { fencedBalancers } from '../components/fencing/balancer-fencing.ts';
 import { fencing, joinersFencing } from '../components/fencing/fencing.ts';
+import { beforeJoin, ownFiles } from '../components/hooks/hooks.ts';
 import { machine } from '../components/host/host.ts';
 import { restoreLabels } from '../components/kept-labels/kept-labels.ts';
 import { kernelState, restoredKernelState } from '../components/kernel-state/kernel-state.ts';
@@ -63,6 +64,7 @@ export const up: Operation = {
   settled: [...settledChecks, podTraffic, enforcedPolicies],
   proof: podTraffic,
   stages: [
+    { ...rolling([ownFiles, beforeJoin], []), atOnce: tenthOfWorkers },
     parallel(machine),
     parallel(mountDirectories),
     parallel(packages, binaries),

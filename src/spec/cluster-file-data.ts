@@ -3,6 +3,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { ClusterSpec, PodNetwork, RegistryOptions } from '../model/cluster.ts';
 import type { Host, PasswordSource, Ssh } from '../model/host.ts';
+import type { Login } from '../model/host-extras.ts';
 
 /** `shared`: the SSH settings that hosts do not repeat; every host must have these keys. */
 export function clusterFileData(spec: ClusterSpec, shared: Partial<Ssh> = commonSsh(spec.hosts)) {
@@ -18,6 +19,9 @@ export function clusterFileData(spec: ClusterSpec, shared: Partial<Ssh> = common
       programs: spec.programs,
       directories: spec.directories,
       registries: optional((spec.registryOptions ?? []).map(registry)),
+      ...(spec.proxy && { proxy: { ...spec.proxy, login: loginToFile(spec.proxy.login) } }),
+      ...(spec.files && { files: spec.files }),
+      ...(spec.hooks && { hooks: spec.hooks }),
       lab: spec.lab,
       ssh: sshToFile(shared),
       hosts: spec.hosts.map((host) => hostToFile(host, shared)),
@@ -45,6 +49,7 @@ export function clusterFileData(spec: ClusterSpec, shared: Partial<Ssh> = common
         dnsDomain: network.dnsDomain,
         cni: cni(network.podNetwork),
         ...(network.tunnel === undefined ? {} : { tunnel: network.tunnel }),
+        ...(network.tunnelPort && { tunnelPort: network.tunnelPort }),
       },
       drill: { budgets: spec.drillBudgets },
       addons: spec.addons,
@@ -77,8 +82,11 @@ function bundle({ bundle: path, bundleTrust }: ClusterSpec) {
 }
 
 function registry({ host, mirror, login, caFile }: RegistryOptions) {
-  const { username, password } = login ?? {};
-  return { host, mirror, login: password === undefined ? undefined : { username, password: passwordToFile(password) }, caFile };
+  return { host, mirror, login: loginToFile(login), caFile };
+}
+
+function loginToFile(login: Login | undefined): object | undefined {
+  return login && { username: login.username, password: passwordToFile(login.password) };
 }
 
 function backup({ everyHours, copies, storage, ...rest }: ClusterSpec['backup']) {

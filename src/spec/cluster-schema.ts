@@ -7,6 +7,7 @@ import { addons } from './addon-schema.ts';
 import { backup } from './backup-schema.ts';
 import { drill } from './drill-schema.ts';
 import { etcd } from './etcd-schema.ts';
+import { files, hooks, proxy } from './extras-schema.ts';
 import { host, ssh } from './host-schema.ts';
 import { bundle, registries } from './registry-schema.ts';
 import {
@@ -168,8 +169,11 @@ const network = z.strictObject(
       .enum(['auto', 'always'], expects('auto or always'))
       .default('auto')
       .describe(
-        'Where the built-in pod network uses its VXLAN tunnel (UDP port 8472). auto: between nodes that are not on one subnet. always: between all nodes, for networks that drop packets with the addresses of pods, as clouds do.',
+        'Where the built-in pod network uses its VXLAN tunnel. auto: between nodes that are not on one subnet. always: between all nodes, for networks that drop packets with the addresses of pods, as clouds do.',
       ),
+    tunnelPort: port()
+      .optional()
+      .describe('UDP port of the tunnel. Default: 8472, which VMware may drop. A change interrupts the tunnel for a moment.'),
   },
   map(),
 );
@@ -199,6 +203,9 @@ export const clusterSchema = z
               ),
             directories,
             registries,
+            proxy,
+            files,
+            hooks,
             lab: dnsLabel().optional().describe('Name of the trivet lab that these hosts belong to.'),
             ssh: ssh('SSH login for all hosts. Each host can override it. Users other than root need sudo.'),
             hosts: z

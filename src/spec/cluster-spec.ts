@@ -6,6 +6,7 @@ import type { ClusterSpec, EtcdOptions, PodNetwork, RegistryOptions } from '../m
 import { readBudgetValue } from '../model/drill-budgets.ts';
 import { Failure } from '../model/failure.ts';
 import type { Host, PasswordSource, Ssh } from '../model/host.ts';
+import { type Login, withExtrasPaths } from '../model/host-extras.ts';
 import type { Scheme } from '../model/scheme.ts';
 import { withStoragePaths } from '../model/storage.ts';
 import { schemeOf } from '../schemes/schemes.ts';
@@ -75,6 +76,7 @@ export function toClusterSpec(file: ClusterFile, context: PathContext): ClusterS
       dnsDomain: spec.network.dnsDomain,
       podNetwork: toPodNetwork(spec.network.cni, path),
       ...(spec.network.tunnel === 'always' ? { tunnel: 'always' } : {}),
+      ...(spec.network.tunnelPort && { tunnelPort: spec.network.tunnelPort }),
     },
     ...toBundle(spec.bundle, path),
     containerd: spec.containerd,
@@ -82,6 +84,8 @@ export function toClusterSpec(file: ClusterFile, context: PathContext): ClusterS
     directories: spec.directories,
     ...(spec.registries.length === 0 ? {} : { registryOptions: spec.registries.map((registry) => toRegistry(registry, path)) }),
     ...(spec.addons?.length ? { addons: spec.addons.map((one) => withPaths(typeof one === 'string' ? { name: one } : one, path)) } : {}),
+    ...withExtrasPaths({ files: spec.files, proxy: spec.proxy && { ...spec.proxy, login: toLogin(spec.proxy.login, path) } }, path),
+    ...(spec.hooks && { hooks: spec.hooks }),
     lab: spec.lab,
     drillBudgets: toBudgets(spec.drill.budgets),
   };
@@ -136,6 +140,10 @@ function toStoredPassword(password: Exclude<FilePassword, { prompt: true }>, pat
   return { kind: 'file', path: path(password.file) } as const;
 }
 
+function toLogin(login: FileRegistry['login'], path: (text: string) => string): Login | undefined {
+  return login && { username: login.username, password: toStoredPassword(login.password, path) };
+}
+
 function toBundle(bundle: ClusterFile['spec']['bundle'], path: (text: string) => string): Pick<ClusterSpec, 'bundle' | 'bundleTrust'> {
   if (bundle === undefined) return { bundle: undefined };
   if (typeof bundle === 'string') return { bundle: path(bundle) };
@@ -151,7 +159,7 @@ function toRegistry({ host, mirror, login, caFile }: FileRegistry, path: (text: 
   return {
     host,
     mirror: mirror?.replace(/\/$/, ''),
-    login: login === undefined ? undefined : { username: login.username, password: toStoredPassword(login.password, path) },
+    login: toLogin(login, path),
     caFile: caFile === undefined ? undefined : path(caFile),
   };
 }

@@ -10,6 +10,7 @@ import { masterFindings } from './check-masters.ts';
 import { networkFindings } from './check-network.ts';
 import { roleFindings } from './check-roles.ts';
 import { readDraft } from './draft.ts';
+import { extrasFindings } from './extras-schema.ts';
 import type { Meaning } from './finding.ts';
 
 export function meaningFindings(data: unknown, allowEven: boolean): Meaning {
@@ -17,6 +18,7 @@ export function meaningFindings(data: unknown, allowEven: boolean): Meaning {
   const masters = masterFindings(draft, allowEven);
   const etcd = etcdFindings(draft, allowEven);
   const kubeadm = kubeadmFindings(draft);
+  const extras = extrasFindings(data, draft);
   return {
     findings: [
       ...hostFindings(draft),
@@ -29,7 +31,8 @@ export function meaningFindings(data: unknown, allowEven: boolean): Meaning {
       ...reservedTwice(data, draft),
       ...addonFindings(data, draft),
       ...backupFindings(data),
+      ...extras.findings,
     ],
-    warnings: [...masters.warnings, ...etcd.warnings, ...kubeadm.warnings],
+    warnings: [...masters.warnings, ...etcd.warnings, ...kubeadm.warnings, ...extras.warnings],
   };
 }

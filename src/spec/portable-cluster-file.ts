@@ -5,6 +5,7 @@ import { stringify } from 'yaml';
 import { definitionOf } from '../addons/named-addons.ts';
 import { type Addon, withPaths } from '../model/addon.ts';
 import type { ClusterSpec, EtcdOptions, Json, JsonObject } from '../model/cluster.ts';
+import { withExtrasPaths } from '../model/host-extras.ts';
 import { isObject } from '../model/json.ts';
 import { withStoragePaths } from '../model/storage.ts';
 import { yamlStyle } from '../model/yaml-style.ts';
@@ -26,6 +27,7 @@ export function portableClusterFile(spec: ClusterSpec): string {
     registryOptions: (spec.registryOptions ?? []).map((registry) => ({ ...registry, login: undefined, caFile: undefined })),
     lab: undefined,
     backup: { ...backup, ...(backup.storage && { storage: withStoragePaths(backup.storage, basename) }) },
+    ...withExtrasPaths(spec, basename),
     ...(spec.addons && { addons: spec.addons.map(portableAddon) }),
   };
   // JSON drops the keys without a value.

@@ -29,7 +29,7 @@ export const bundle = z
   .describe('Offline bundle: a directory or a .tar file, relative to this file; or a map that also says which bundles to accept.');
 
 const passwordText = '{env: VARIABLE} or {file: PATH}';
-const login = z.strictObject(
+export const login = z.strictObject(
   {
     username: text('a user name without a colon', /^[^\p{Cc}:]+$/u).describe('User name.'),
     password: z

@@ -44,7 +44,7 @@ async function linesOf(script: string): Promise<readonly string[]> {
     const others = nodes.filter((one) => one !== own).map((one) => ({ ...one, tunnel: own.id === 3 || one.id === 3 }));
     const ranges = { podSubnet: '10.244.0.0/16', serviceSubnet: '10.96.0.0/12' };
     writeFileSync(join(directory, `routes${own.id}`), podRoutes(ranges, own.podCidr, others, { address: own.via, mtu: 1450 }));
-    writeFileSync(join(directory, `program${own.id}`), podRoutesProgram(`routes${own.id}`));
+    writeFileSync(join(directory, `program${own.id}`), podRoutesProgram(`routes${own.id}`, 8472));
   }
   const isolated = ['unshare', '--net', '--mount-proc', '--pid', '--kill-child'];
   const { code, stdout, stderr } = await runLocal([...isolated, 'sh', '-ec', `${network}\n${script}`, 'sh', process.execPath], {

@@ -10,6 +10,7 @@ import type { ReadFact } from '../../model/fact.ts';
 import { Failure } from '../../model/failure.ts';
 import { unknownHost } from '../../model/unknown-host.ts';
 import { readControlPlaneFiles } from '../../operations/local-files/control-plane-files.ts';
+import { readExtras } from '../../operations/local-files/read-extras.ts';
 import { readRegistries } from '../../operations/local-files/read-registries.ts';
 import { up } from '../../operations/up.ts';
 import { withoutBundleWarning } from '../../versions/versions.ts';
@@ -64,6 +65,7 @@ async function show(
       openBundle: await manifestOf(bundle, cluster.kubernetes.version),
       careExecutable: placeholderExecutable,
       controlPlaneFiles: await readControlPlaneFiles(cluster),
+      extras: await readExtras(cluster),
       registries: await readRegistries(cluster),
     },
     host,

@@ -12,6 +12,7 @@ import { isTooOldToReplace, wantedDirectory } from './bundled-containerd.ts';
 import { bundledContainerdConfig, containerdConfig } from './containerd-config.ts';
 import { containerdDropIn, containerdUnit } from './containerd-unit.ts';
 import { type InstalledContainerd, installedContainerd } from './installed-containerd.ts';
+import { proxySteps } from './proxy.ts';
 import { registryLogins, registrySteps } from './registry-files.ts';
 
 /** On a node that has joined, the containerd that it has: see replacedRuntime. */
@@ -52,7 +53,7 @@ export const replacedRuntime: Phase = {
 /** `directory`: of the bundle's containerd; undefined: the host has its own. */
 async function runtimeSteps(
   { cluster, host, read }: PlanInput,
-  { other }: InstalledContainerd,
+  { other, proxy }: InstalledContainerd,
   directory: string | undefined,
 ): Promise<readonly Step[]> {
   const { appArmor, insideContainer } = await read(host, hostEnvironment);
@@ -71,6 +72,7 @@ async function runtimeSteps(
   });
   return [
     ...registrySteps(cluster, host),
+    ...proxySteps(cluster, host, proxy === true),
     // The unit comes first: containerd 2 also reads the other configuration, but 1.7 not that of 2.
     ...(directory === undefined ? [configFile, dropIn(host)] : [ownUnit(host, directory, other !== undefined), configFile]),
     // For operators. containerd itself finds its shim and runc beside it.

@@ -4,8 +4,9 @@ import type { Check } from '../../model/check.ts';
 import { type Cluster, masters } from '../../model/cluster.ts';
 import type { Host } from '../../model/host.ts';
 import { type RollingStage, rolling } from '../../model/operation.ts';
-import type { Phase } from '../../model/phase.ts';
-import { apiFor, list } from './cluster-objects.ts';
+import type { Phase, PlanInput } from '../../model/phase.ts';
+import { afterUncordon, beforeDrain } from '../hooks/hooks.ts';
+import { apiFor, list, nodeNamed } from './cluster-objects.ts';
 import { cordonMark, cordonPhase, type DrainRules, drainPhase, nodePhase, workloadsPhase } from './drain-phases.ts';
 import { hasCondition, type KubeNode } from './objects.ts';
 import { noteOn } from './workloads.ts';
@@ -31,10 +32,12 @@ export function nodeTurns({ change, concerns, drainSeconds, gate, atOnce }: Node
     remedy: ({ name }) =>
       `${name} stays cordoned. Correct what keeps these pods (kubectl get pdb -A), and run trivet upgrade again; with --drain-timeout 0, pods stay while the kubelets restart`,
   };
-  const stage = rolling(
-    [cordonPhase('cordon-nodes', rules), drainPhase('drain-nodes', rules), change, uncordonPhase(rules), workloadsPhase(rules, false)],
-    gate,
-  );
+  const isDue = async (input: PlanInput): Promise<boolean> => {
+    const node = await nodeNamed(await apiFor(input), input.host.name);
+    return node !== undefined && concerns(node);
+  };
+  const leave = [beforeDrain(rules.hosts, isDue), cordonPhase('cordon-nodes', rules), drainPhase('drain-nodes', rules)];
+  const stage = rolling([...leave, change, uncordonPhase(rules), afterUncordon(rules.hosts, isDue), workloadsPhase(rules, false)], gate);
   const unfinished: RollingStage['unfinished'] = async (cluster, read) => {
     const [host] = change.hosts(cluster);
     const all = host === undefined ? [] : await list<KubeNode>(await apiFor({ cluster, host, read }), '/api/v1/nodes');

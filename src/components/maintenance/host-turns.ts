@@ -14,6 +14,7 @@ import {
   workloadsPhase,
 } from '../drain/drain-phases.ts';
 import { type Pod, podsOn } from '../drain/pods.ts';
+import { afterUncordon, beforeDrain } from '../hooks/hooks.ts';
 import { maintenanceMark } from '../host/maintenance-record.ts';
 import { packageManagerStep } from '../packages/packages.ts';
 import { successorOf } from '../upgrade/successor.ts';
@@ -70,7 +71,7 @@ export function leavePhases({ hosts, undrained, drainSeconds }: Turns, run = '')
   // A host that only reboots is back sooner than many a pod.
   const awaits: Phase['awaits'] = async (input) =>
     run === '' && rules.hosts(input.cluster).includes(input.host) ? notedWorkloads(input, false) : undefined;
-  return [cordonPhase('cordon-nodes', rules), drainPhase('drain-nodes', rules), { ...handOver, awaits }];
+  return [beforeDrain(rules.hosts), cordonPhase('cordon-nodes', rules), drainPhase('drain-nodes', rules), { ...handOver, awaits }];
 }
 
 /** Before the whole cluster stops. A power cut does not wait, so it may fail. */
@@ -175,5 +176,5 @@ export function returnPhases(
       request({ id: '', title: `let ${name} accept pods again`, attempt: 'uncordon', goal: 'uncordoned', seconds: 120, hint }),
     ];
   });
-  return [servePhase(hosts, seconds), uncordon];
+  return [servePhase(hosts, seconds), uncordon, afterUncordon(uncordon.hosts, async () => isAwaited !== undefined)];
 }

@@ -6,7 +6,9 @@ import { list } from '../drain/cluster-objects.ts';
 import { cordonPhase, type DrainRules, drainPhase, nodePhase, workloadsPhase } from '../drain/drain-phases.ts';
 import { claimOf, hasCondition, type Volume } from '../drain/objects.ts';
 import { podsOn } from '../drain/pods.ts';
+import { beforeDrain } from '../hooks/hooks.ts';
 import { removalRecord } from '../host/removal-record.ts';
+import { kubernetesState } from '../kubeadm/kubernetes-state.ts';
 import { shellProgram } from '../shell-program.ts';
 import { answeringCluster } from './living-cluster.ts';
 
@@ -18,6 +20,8 @@ const rules: DrainRules = {
   remedy: ({ name }) =>
     `correct what keeps these pods (kubectl get pdb -A) and run the same command again, or stop them without an eviction: --drain-timeout 0. To keep the node: kubectl uncordon ${name}`,
 };
+
+export const leavingHooks: Phase = beforeDrain(rules.hosts, async ({ host, read }) => (await read(host, kubernetesState)).completed);
 
 /** All of them before the first drain, so that no pod moves twice. */
 export const cordon: Phase = cordonPhase('cordon', rules);

@@ -16,7 +16,7 @@ import { manifestSteps } from './network-manifest.ts';
 import { routesToOthers } from './other-nodes.ts';
 import { cniConfig, podRoutes, podRoutesProgram, podRoutesUnit, undoPodNetwork } from './pod-routes.ts';
 import { serviceRulesSteps } from './service-rules.ts';
-import { tunnelDevice, tunnelMtu } from './tunnel.ts';
+import { tunnelDevice, tunnelMtu, tunnelPort } from './tunnel.ts';
 
 const routesFile = '/etc/trivet/pod-routes';
 const program = '/usr/local/lib/trivet/pod-routes';
@@ -81,7 +81,7 @@ async function builtin({ cluster, host, read }: PlanInput): Promise<readonly Ste
     action: { kind: 'file', path, content, mode, owner: 'root:root', ...(restarts === undefined ? {} : { restarts }) },
   });
   return [
-    file('program', program, podRoutesProgram(routesFile), 0o755, unit),
+    file('program', program, podRoutesProgram(routesFile, tunnelPort(cluster)), 0o755, unit),
     file('routes', routesFile, podRoutes(cluster.network, own, others, end), 0o644, unit),
     file('unit', `/etc/systemd/system/${unit}`, podRoutesUnit(program), 0o644, unit),
     {

@@ -4,7 +4,7 @@ import type { ClusterSpec } from '../../model/cluster.ts';
 import { routeProtocol } from '../kernel-state/kernel-state.ts';
 import { shellProgram } from '../shell-program.ts';
 import { tableLeft, undoScript } from '../undo.ts';
-import { tunnelDevice, tunnelPort } from './tunnel.ts';
+import { tunnelDevice } from './tunnel.ts';
 
 export interface PodRoute {
   readonly podCidr: string;
@@ -50,12 +50,12 @@ export function podRoutes(
 }
 
 /** A program for sh: sets the kernel's routes as the file lists them. */
-export function podRoutesProgram(routesFile: string): string {
+export function podRoutesProgram(routesFile: string, port: number): string {
   return shellProgram('components/pod-network/pod-routes.sh', {
     routes: routesFile,
     protocol: routeProtocol,
     device: tunnelDevice,
-    port: tunnelPort,
+    port,
   });
 }
 

@@ -18,7 +18,7 @@ tunnel_down() { ip link delete "$device" 2> /dev/null || true; }
 # tunnel_up ADDRESS MTU: keeps a tunnel that fits, so that a reload loses no packet.
 tunnel_up() {
   mac=$(for_lines self MAC)
-  if ! ip -d -o link show "$device" 2> /dev/null | grep -q "link/ether $mac .* local $1 "; then
+  if ! ip -d -o link show "$device" 2> /dev/null | grep -q "link/ether $mac .* local $1 .*dstport $port "; then
     tunnel_down
     ip link add "$device" address "$mac" type vxlan id "$protocol" local "$1" dstport "$port" nolearning noudpcsum
   fi

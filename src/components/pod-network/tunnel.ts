@@ -7,8 +7,14 @@ import { type HostNetwork, hostNetwork } from '../host/network.ts';
 import { subnetContains } from '../host/subnet.ts';
 
 export const tunnelDevice = 'vxlan.trivet';
-/** The default of Linux. */
-export const tunnelPort = 8472;
+
+/** The default is that of Linux. */
+export function tunnelPort({ network }: Pick<Cluster, 'network'>): number {
+  return network.tunnelPort ?? 8472;
+}
+
+/** NSX drops VXLAN on the usual ports, and vmxnet3 miscalculates its checksums. */
+export const onVmware = `On VMware, choose another spec.network.tunnelPort, such as 8475, or run on each node: ethtool -K ${tunnelDevice} tx-checksum-ip-generic off`;
 
 /** Whether the kernel accepts the address as a gateway. True if the host's network is unknown. */
 function isNeighbour({ addresses, subnets, otherNeighbours = [] }: HostNetwork, address: string): boolean {

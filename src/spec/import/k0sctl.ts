@@ -210,7 +210,7 @@ function externalEtcd(k0s: Settings, notes: Note[]): Pick<ForeignCluster, 'etcd'
 
 const install = 'add it to spec.addons: trivet explain spec.addons';
 const proxyJump = 'trivet connects with OpenSSH: write a ProxyJump for these hosts into ~/.ssh/config';
-const file = 'trivet runs no commands of yours and copies no files: do it before trivet up';
+const file = 'write them into spec.files and spec.hooks';
 const hints: Hints = {
   uploadBinary: notNeeded,
   useExistingK0s: notNeeded,

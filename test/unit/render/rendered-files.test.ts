@@ -53,7 +53,7 @@ describe('golden files', () => {
         { podCidr: '10.244.1.0/24', via: '192.0.2.12' },
       ]),
     ],
-    ['pod-network/pod-routes.sh', podRoutesProgram('/etc/trivet/pod-routes')],
+    ['pod-network/pod-routes.sh', podRoutesProgram('/etc/trivet/pod-routes', 8472)],
     ['pod-network/trivet-pod-routes.service', podRoutesUnit('/usr/local/lib/trivet/pod-routes')],
   ])('%s', (path, text) => expectGolden(path, text));
 });

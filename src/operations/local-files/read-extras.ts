@@ -1,0 +1,35 @@
+/** Reads what spec.proxy and spec.files name on the operator's computer. */
+
+import { createHash } from 'node:crypto';
+import { createReadStream } from 'node:fs';
+import { stat } from 'node:fs/promises';
+import { Failure } from '../../model/failure.ts';
+import { fileProblem } from '../../model/file-problem.ts';
+import type { ExtrasContent, HostExtras, HostFile } from '../../model/host-extras.ts';
+import { readLogin, readText } from './read-registries.ts';
+
+/** Throws CLUSTER_FILE if a file cannot be read, and PASSWORD_MISSING without a password. */
+export async function readExtras({ proxy, files = [] }: HostExtras): Promise<ExtrasContent> {
+  const use = { what: 'the proxy', key: 'proxy' };
+  const proxyCa = proxy?.caFile && (await readText(use, proxy.caFile));
+  if (proxyCa?.includes('-----BEGIN CERTIFICATE-----') === false) {
+    throw new Failure('CLUSTER_FILE', `${proxy?.caFile}, for the proxy, has no certificate in the PEM format`, {
+      remedy: 'correct spec.proxy.caFile, or convert it: openssl x509 -inform der -in FILE -out ca.pem',
+    });
+  }
+  return { proxyLogin: proxy?.login && (await readLogin(use, proxy.login)), proxyCa, files: await Promise.all(files.map(withDigest)) };
+}
+
+async function withDigest(file: HostFile): Promise<ExtrasContent['files'][number]> {
+  const unusable = (why: string) =>
+    new Failure('CLUSTER_FILE', `${file.source} ${why}`, { remedy: 'correct spec.files in the cluster file: each entry is one file' });
+  try {
+    const found = await stat(file.source);
+    if (!found.isFile()) throw unusable('is not a regular file');
+    const hash = createHash('sha256');
+    for await (const chunk of createReadStream(file.source)) hash.update(chunk);
+    return { ...file, sha256: hash.digest('hex'), bytes: found.size };
+  } catch (error) {
+    throw error instanceof Failure ? error : unusable(fileProblem(error));
+  }
+}
