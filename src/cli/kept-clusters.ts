@@ -12,6 +12,7 @@ const directory = () => join(stateDirectory(), 'clusters');
 
 /** Contains the paths of keys, but no secrets. A lab has a cluster file of its own. Returns the name for --cluster. */
 export async function keepOnThisComputer(spec: ClusterSpec): Promise<string> {
+  await (await import('./kubeconfig/forwarder-files.ts')).updateForwarders(spec);
   if (spec.lab !== undefined) return spec.name;
   const { renderClusterFile } = await import('../spec/render-cluster-file.ts');
   await mkdir(directory(), { recursive: true, mode: 0o700 });

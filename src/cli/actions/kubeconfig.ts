@@ -10,6 +10,7 @@ import { freeContextName, kubeconfigContents, mergeKubeconfig } from '../../oper
 import type { ClusterOptions } from '../cluster-options.ts';
 import { fitTerminal } from '../fit-terminal.ts';
 import { type Access, adminConfPath, clusterAccess } from '../kubeconfig/cluster-access.ts';
+import { type Forwarded, withForwarder } from '../kubeconfig/forwarder-files.ts';
 import { ownRedirection } from '../own-redirection.ts';
 import { isForPrograms } from '../print-result.ts';
 import { withCluster } from '../with-cluster.ts';
@@ -40,10 +41,12 @@ export async function kubeconfig(options: KubeconfigOptions): Promise<void> {
     if (options.output === '-') return;
     if (redirected !== undefined) process.stderr.write("warning: the output has the administrator's key\n");
     // A script that keeps the output may still expect kubectl to work, but need not be able to change its file.
-    await merge(options, wanted, make, nextSteps(access, cluster.lab)).catch((error: unknown) => {
-      if (redirected?.to !== 'file' && !redirected?.byShell) throw error;
-      process.stderr.write(`warning: ${messageOf(error)}\n`);
-    });
+    await merge(options, wanted, make, { cluster, adminConf, next: nextSteps(access, cluster.lab, options.output === undefined) }).catch(
+      (error: unknown) => {
+        if (redirected?.to !== 'file' && !redirected?.byShell) throw error;
+        process.stderr.write(`warning: ${messageOf(error)}\n`);
+      },
+    );
   });
 }
 
@@ -51,20 +54,21 @@ async function merge(
   options: KubeconfigOptions,
   wanted: string,
   make: (context: string) => ReturnType<typeof adminKubeconfig>,
-  next: string,
+  { next, ...forwarded }: Pick<Forwarded, 'cluster' | 'adminConf'> & { readonly next: string },
 ): Promise<void> {
   const path = options.output ?? kubeconfigPath(process.env);
   const read = options.output === undefined ? kubeconfigPaths(process.env) : [];
   const others = await Promise.all(read.filter((other) => other !== path).map(readKubeconfigFile));
   let done = '';
-  await changeKubeconfig(path, (text) => {
+  await changeKubeconfig(path, async (text) => {
     const name = freeContextName(text, wanted, make, others);
     if (options.context !== undefined && name !== wanted) {
       throw new Failure('KUBECONFIG', `${path} uses the name ${wanted} for another cluster`, {
         remedy: `choose another one: trivet kubeconfig --context ${name}`,
       });
     }
-    const own = make(name);
+    // A file that is named may be for another computer.
+    const own = options.output === undefined ? await withForwarder(make(name), { ...forwarded, path, name }) : make(name);
     const current = own['current-context'];
     const verb = kubeconfigContents([text]).contexts.some((context) => context.name === current) ? 'updated' : 'added';
     const why = name === wanted ? '' : `; the name ${wanted} belongs to another cluster`;
@@ -75,10 +79,16 @@ async function merge(
 }
 
 /** Where each context uses one control-plane node, kubectl cannot move to another by itself. */
-export function nextSteps({ servers, current, answers }: Pick<Access, 'servers' | 'current' | 'answers'>, lab?: string): string {
+export function nextSteps(
+  { servers, current, answers }: Pick<Access, 'servers' | 'current' | 'answers'>,
+  lab?: string,
+  forwards = false,
+): string {
   const node = servers[current]?.node;
   const again =
-    node === undefined || servers.length < 2 ? '' : `this context uses ${node}: if ${node} is down, run trivet kubeconfig again\n`;
+    forwards || node === undefined || servers.length < 2
+      ? ''
+      : `this context uses ${node}: if ${node} is down, choose the context of another node\n`;
   const inLab = lab === undefined ? '' : `trivet lab exec --name ${lab} -- `;
   return answers === false
     ? 'warning: no apiserver answered, so kubectl will not work yet\nnext: trivet status; once an apiserver is ready, run trivet kubeconfig again\n'

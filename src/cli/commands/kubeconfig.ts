@@ -16,3 +16,17 @@ export const kubeconfig: Subcommand = {
         await actions.kubeconfig(options);
       }),
 };
+
+export const kubectlForwarder: Subcommand = {
+  name: 'kubectl-forwarder',
+  summary: 'connect kubectl to a healthy apiserver; kubectl starts this itself',
+  hidden: true,
+  define: (command) =>
+    command
+      .argument('<directory>', 'its files')
+      .option('--serve', 'stay in the foreground')
+      .action(async (directory: string, { serve }: { readonly serve?: true }) => {
+        const { serveForwarder, startForwarder } = await import('../kubeconfig/forwarder.ts');
+        await (serve ? serveForwarder : startForwarder)(directory);
+      }),
+};

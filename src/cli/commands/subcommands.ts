@@ -18,7 +18,7 @@ import { etcd } from './etcd.ts';
 import { explain } from './explain.ts';
 import { init } from './init.ts';
 import { join } from './join.ts';
-import { kubeconfig } from './kubeconfig.ts';
+import { kubeconfig, kubectlForwarder } from './kubeconfig.ts';
 import { lab } from './lab.ts';
 import { past } from './past.ts';
 import { plan } from './plan.ts';
@@ -48,4 +48,4 @@ export const subcommandGroups: Readonly<Record<string, readonly Subcommand[]>> =
   More: [schemes, explain, versions, support, render, bundle, care, completion],
 };
 
-export const subcommands: readonly Subcommand[] = [...Object.values(subcommandGroups).flat(), clean, complete];
+export const subcommands: readonly Subcommand[] = [...Object.values(subcommandGroups).flat(), clean, complete, kubectlForwarder];

@@ -10,6 +10,7 @@ import { changeKubeconfig, kubeconfigPath, kubeconfigPaths, readKubeconfigFile }
 import { kubeconfigContents, mergeKubeconfig } from '../../operations/kubeconfig/merge-kubeconfig.ts';
 import type { Session } from '../with-cluster.ts';
 import { adminConfPath, clusterAccess } from './cluster-access.ts';
+import { withForwarder } from './forwarder-files.ts';
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 type Hosts = Pick<Session, 'cluster' | 'connect' | 'signal'>;
@@ -48,7 +49,7 @@ async function ensureContext(session: Hosts, isNew: boolean, environment: Enviro
   const seen = kubeconfigContents(await Promise.all(kubeconfigPaths(environment).map(readKubeconfigFile)));
   const ca = authorityOf(adminConf);
   const known = seen.contexts.filter((context) => context.ca === ca);
-  const own = known.find(({ name }) => name === seen.current) ?? known[0];
+  const own = known.find(({ name }) => name === seen.current) ?? known.find(({ user }) => user.endsWith('-forwarded')) ?? known[0];
   if (own !== undefined) return { notes: [], context: own.name, current: own.name === seen.current };
 
   const access = await clusterAccess(cluster, adminConf, signal);
@@ -58,10 +59,11 @@ async function ensureContext(session: Hosts, isNew: boolean, environment: Enviro
   const path = kubeconfigPath(environment);
   let context = '';
   let renamed = false;
-  await changeKubeconfig(path, (text) => {
-    const added = withUnusedNames([...seen.names, ...kubeconfigContents([text]).names], cluster.name, make);
+  await changeKubeconfig(path, async (text) => {
+    const name = unusedName([...seen.names, ...kubeconfigContents([text]).names], cluster.name, make);
+    const added = await withForwarder(make(name), { cluster, adminConf, path, name });
     context = added['current-context'];
-    renamed = context !== make(cluster.name)['current-context'];
+    renamed = name !== cluster.name;
     return mergeKubeconfig(text, added, { switches });
   });
   const notes = [
@@ -83,10 +85,12 @@ export async function readAdminConf({ cluster, connect }: Pick<Session, 'cluster
 }
 
 /** Stricter than freeContextName(), which also replaces entries of the same cluster. */
-function withUnusedNames(taken: readonly unknown[], name: string, make: (name: string) => Kubeconfig): Kubeconfig {
+function unusedName(taken: readonly unknown[], name: string, make: (name: string) => Kubeconfig): string {
   for (let number = 1; ; number += 1) {
-    const config = make(number === 1 ? name : `${name}-${number}`);
-    if (![...config.clusters, ...config.contexts, ...config.users].some((entry) => taken.includes(entry.name))) return config;
+    const candidate = number === 1 ? name : `${name}-${number}`;
+    const config = make(candidate);
+    if (![{ name: candidate }, ...config.clusters, ...config.contexts, ...config.users].some((entry) => taken.includes(entry.name)))
+      return candidate;
   }
 }
 

@@ -1,16 +1,20 @@
 /** Removes a deleted cluster from the kubeconfig on this computer. Failures here never fail `reset`. */
 
+import { rm } from 'node:fs/promises';
 import { isAdopted, masters } from '../../model/cluster.ts';
 import { messageOf } from '../../model/failure.ts';
 import { authorityOf } from '../../operations/kubeconfig/admin-kubeconfig.ts';
 import { changeKubeconfig, kubeconfigPaths, readKubeconfigFile } from '../../operations/kubeconfig/kubeconfig-file.ts';
 import { kubeconfigContents, withoutContexts } from '../../operations/kubeconfig/merge-kubeconfig.ts';
 import type { Session } from '../with-cluster.ts';
+import { forwarderDirectory } from './forwarder-files.ts';
 import { type Environment, readAdminConf } from './kubectl-access.ts';
 
 export interface OwnContext {
   readonly path: string;
   readonly name: string;
+  /** Its directory, if it has one. */
+  readonly forwarder?: string;
 }
 
 /** The contexts that trivet has written for this cluster. None for an adopted cluster, which keeps running. */
@@ -29,7 +33,13 @@ export async function ownContexts(session: Pick<Session, 'cluster' | 'connect'>,
         const ca = authorityOf(await readAdminConf(session));
         // By user, which includes the contexts of control-plane nodes that have left.
         const own = named.filter((context) => context.ca === ca && here.some(({ user }) => user === context.user));
-        return own.map(({ name }) => ({ path, name }));
+        const forwarded = contexts.filter(
+          (one) => one.ca === ca && one.user === `${one.name}-forwarded` && own.some(({ user }) => user === `${one.name}-admin`),
+        );
+        return [
+          ...own.map(({ name }) => ({ path, name })),
+          ...forwarded.map(({ name }) => ({ path, name, forwarder: forwarderDirectory(path, name, cluster.lab) })),
+        ];
       } catch {
         return [];
       }
@@ -51,6 +61,7 @@ export async function removeAccess(contexts: readonly OwnContext[]): Promise<rea
         if (names.includes(current) && all.length > names.length) hint = '; choose another one: kubectl config use-context NAME';
         return withoutContexts(text, names);
       });
+      for (const { forwarder } of group) if (forwarder !== undefined) await rm(forwarder, { recursive: true, force: true });
       lines.push(`removed ${what} from ${path}${hint}`);
     } catch (error) {
       lines.push(`warning: ${path} still has ${what}: ${messageOf(error)}`);

@@ -30,7 +30,7 @@ export function readKubeconfigFile(path: string): Promise<string> {
  * Replaces the file's text by `change(text)`, with mode 0600, under the lock that kubectl uses too. A link stays a link. If
  * `change` throws, nothing is written. Throws a Failure if the file cannot be written.
  */
-export async function changeKubeconfig(path: string, change: (text: string) => string): Promise<void> {
+export async function changeKubeconfig(path: string, change: (text: string) => string | Promise<string>): Promise<void> {
   try {
     await replace(path, change);
   } catch (cause) {
@@ -41,7 +41,7 @@ export async function changeKubeconfig(path: string, change: (text: string) => s
 
 const anotherFile = 'name another one: trivet kubeconfig --output FILE';
 
-async function replace(path: string, change: (text: string) => string): Promise<void> {
+async function replace(path: string, change: (text: string) => string | Promise<string>): Promise<void> {
   makeDirectory(dirname(path), 0o700);
   const file = existsSync(path) ? await realpath(path) : path;
   const before = await stat(file).catch(() => undefined);
@@ -51,7 +51,7 @@ async function replace(path: string, change: (text: string) => string): Promise<
   }
   const unlock = await lock(file);
   try {
-    await replaceFile(file, change(existsSync(file) ? decodeText(await readFile(file)) : ''), 0o600);
+    await replaceFile(file, await change(existsSync(file) ? decodeText(await readFile(file)) : ''), 0o600);
   } finally {
     await unlock();
   }

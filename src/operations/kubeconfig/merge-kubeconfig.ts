@@ -33,7 +33,7 @@ export function mergeKubeconfig(text: string, own: Kubeconfig, { switches = true
  */
 export function freeContextName(text: string, name: string, make: (name: string) => Kubeconfig, others: readonly string[] = []): string {
   const clusters = [text, ...others].flatMap((each) => clustersOf(read(each).toJS()));
-  const { names } = kubeconfigContents([text, ...others]);
+  const { names, contexts: present } = kubeconfigContents([text, ...others]);
   for (let number = 1; ; number += 1) {
     const candidate = number === 1 ? name : `${name}-${number}`;
     const { clusters: own, contexts, users } = make(candidate);
@@ -41,7 +41,12 @@ export function freeContextName(text: string, name: string, make: (name: string)
     const ours = clusters.some((known) =>
       own.some(({ name: same, cluster }) => same === known.name && cluster['certificate-authority-data'] === known.ca),
     );
-    if (!taken || ours) return candidate;
+    // With several servers, the plain name is that of their forwarder.
+    const isOthers =
+      [...clusters, ...present].some((one) => one.name === candidate && one.ca !== own[0]?.cluster['certificate-authority-data']) ||
+      (own.length > 1 &&
+        present.some((one) => one.name === candidate && ![`${candidate}-forwarded`, `${candidate}-admin`].includes(one.user)));
+    if ((!taken || ours) && !isOthers) return candidate;
   }
 }
 
