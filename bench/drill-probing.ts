@@ -10,7 +10,7 @@ import { createInterface } from 'node:readline';
 import { setTimeout as delay } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { z } from 'zod';
-import { careExecutable } from '../src/bundle/care-executable.ts';
+import { hostExecutables } from '../src/bundle/care-executable.ts';
 import { openConnections } from '../src/connection/open-connections.ts';
 import type { AgentProgram, RunningAgent } from '../src/drill/agent/agent.ts';
 import { agentUnit } from '../src/drill/agent/agent-scripts.ts';
@@ -76,7 +76,7 @@ interface Bench {
 
 await interruptible(Number(values['limit-minutes']), async (signal) => {
   const on = await surroundings();
-  const program = await careExecutable({ signal });
+  const program = hostExecutables({ signal });
   const benchLab = await labWithCluster({ name: values.name, bundle: values.bundle }, signal);
   const { lab } = benchLab;
   const connections = openConnections({ environment: process.env, prefix: ['nsenter', `--net=${labSwitchNamespace(lab.name)}`] });

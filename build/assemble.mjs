@@ -6,20 +6,21 @@ import { run } from './run.ts';
 
 /**
  * Writes the executable atomically. `command`: runs the Node that is copied, which is its last word; an emulator may come before it. Default:
- * the running Node.
+ * the running Node. `foreign`: a Node to copy instead, which cannot run here; without code caches, it starts some milliseconds later.
  */
-export async function assemble(parts, output, command = [process.execPath]) {
+export async function assemble(parts, output, command = [process.execPath], foreign = undefined) {
   const node = (args) => run(command[0], [...command.slice(1), ...args]);
   const scratch = await mkdtemp(join(dirname(output), '.executable-'));
   try {
     const paths = (await readFile(join(parts, 'files.txt'), 'utf8')).trim().split('\n');
     const names = ['cli', 'care', 'agent', 'recorder'];
-    for (const name of names) await node(['-e', warm, name, parts, scratch]);
+    for (const name of names)
+      await (foreign ? writeFile(join(scratch, `${name}.cache`), 'none') : node(['-e', warm, name, parts, scratch]));
     const config = {
       main: join(parts, 'main.js'),
       output: join(scratch, 'blob'),
       disableExperimentalSEAWarning: true,
-      useCodeCache: true,
+      useCodeCache: !foreign,
       useSnapshot: false,
       execArgvExtension: 'none',
       assets: {
@@ -37,7 +38,7 @@ export async function assemble(parts, output, command = [process.execPath]) {
     await writeFile(join(scratch, 'config.json'), JSON.stringify(config));
     await node(['--experimental-sea-config', join(scratch, 'config.json')]);
     const program = join(scratch, 'program');
-    await copyFile(command.at(-1), program);
+    await copyFile(foreign ?? command.at(-1), program);
     await chmod(program, 0o755);
     await quietly(async () => {
       await inject(program, 'NODE_SEA_BLOB', await readFile(config.output), {

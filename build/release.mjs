@@ -1,16 +1,17 @@
 /** `npm run build:release [-- --arch amd64] [--sign KEY]`: writes dist/release/, with which people install trivet without a checkout. */
-import { mkdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
+import { copyFile, mkdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { basename, dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { assemble } from './assemble.mjs';
 import { executableParts } from './executable-parts.mjs';
-import { npmPackage } from './npm-package.mjs';
+import { npmPackage, packageDirectory } from './npm-package.mjs';
 import { bundledPackages } from './release/bundled-packages.mjs';
 import { checksums, installScript, sign } from './release/checksums.ts';
 import { debianPackage } from './release/debian-package.ts';
 import { installedFiles } from './release/installed-files.ts';
-import { officialNode } from './release/official-node.ts';
+import { officialNode, pinnedNode } from './release/official-node.ts';
+import { shipParts } from './release/shipped.ts';
 import { licences, materials } from './release/third-party.ts';
 import { run } from './run.ts';
 
@@ -41,20 +42,41 @@ async function main() {
   const packages = await bundledPackages(root);
   await installedFiles(root, tree, await licences(root, packages, nodes[0]));
 
-  const paths = [];
-  const archives = { version };
+  const own = join(tree, 'libexec', `trivet-${version}`);
+  const forHosts = (architecture) => join(own, 'shipped', `trivet-${architecture}`);
   for (const { architecture, emulator, program: node } of nodes) {
-    await step(`the executable for ${architecture}`, () => assemble(parts, program, [...emulator, node]));
-    const [first, ...rest] = [...emulator, program, '--version'];
+    await step(`Debian's programs for ${architecture}`, () => shipParts(architecture, join(own, 'shipped')));
+    await step(`the executable for ${architecture}`, () => assemble(parts, forHosts(architecture), [...emulator, node]));
+    const [first, ...rest] = [...emulator, forHosts(architecture), '--version'];
     const printed = (await run(first, rest)).trim();
     if (printed !== version) throw new Error(`the executable for ${architecture} prints ${printed} as its version, not ${version}`);
-    const archive = join(done, `trivet-${version}-linux-${architecture}.tar.gz`);
-    const flags = ['--owner=0', '--group=0', '--numeric-owner', '--sort=name'];
-    await step(basename(archive), () => run('tar', [...flags, '-czf', archive, '-C', scratch, basename(tree)]));
+  }
+  const paths = [];
+  const archives = { version };
+  const pack = async (platform, key) => {
+    const archive = join(done, `trivet-${version}-${platform}.tar.gz`);
+    const flags = ['--owner=0', '--group=0', '--numeric-owner', '--sort=name', '-I', 'gzip -4'];
+    await step(basename(archive), () => run('tar', [...flags, '-cf', archive, '-C', scratch, basename(tree)]));
+    paths.push(archive);
+    archives[key] = archive;
+  };
+  for (const { architecture } of nodes) {
+    await rename(forHosts(architecture), program);
+    await pack(`linux-${architecture}`, architecture);
     const about = { version, architecture, description };
-    const deb = await step(`the Debian package for ${architecture}`, () => debianPackage(about, { tree, scratch, output: done }));
-    paths.push(archive, deb);
-    archives[architecture] = archive;
+    paths.push(await step(`the Debian package for ${architecture}`, () => debianPackage(about, { tree, scratch, output: done })));
+    await rename(program, forHosts(architecture));
+  }
+  // For macOS, Node stays unchanged: one with trivet injected would have lost its signature, without which it does not start.
+  await packageDirectory(root, own);
+  await writeFile(
+    program,
+    `#!/bin/sh\nown=$(dirname "$(readlink -f "$0")")/../libexec/trivet-${version}\nexec "$own/node" "$own/dist/main.js" "$@"\n`,
+    { mode: 0o755 },
+  );
+  for (const { architecture } of nodes) {
+    await copyFile(await pinnedNode(root, 'darwin', architecture), join(own, 'node'));
+    await pack(`darwin-${architecture}`, `darwin_${architecture}`);
   }
   paths.push(await step('the npm package', () => npmPackage(root, done)));
   const sbom = join(done, `trivet-${version}.cdx.json`);

@@ -9,5 +9,6 @@ logs=${XDG_STATE_HOME:-$HOME/.local/state}/trivet/logs
 . "$here/progress.sh"
 . "$here/node.sh"
 
+# shellcheck disable=SC2119 # the package has no TypeScript
 ensure_node
 exec "$node" "$here/../dist/main.js" "$@"

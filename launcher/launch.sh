@@ -24,7 +24,7 @@ case $task in
     ;;
 esac
 
-ensure_node
+ensure_node sources
 ensure_modules
 case $task in
   bundle) bundle_cli ;;

@@ -1,5 +1,7 @@
 # Installs node_modules from the lock file, and bundles the CLI. Sourced by launch.sh.
 
+digest() { if command -v sha256sum > /dev/null; then sha256sum; else shasum -a 256; fi; }
+
 modules_current() {
   [ -e "$folder/node_modules/.trivet-stamp" ] && [ "$(cat "$folder/node_modules/.trivet-stamp")" = "$lock_sum" ]
 }
@@ -7,11 +9,11 @@ modules_current() {
 # ensure_modules [FOLDER]: that of the repository, or one with a lock file of its own.
 ensure_modules() {
   folder=${1:-$root}
-  lock_sum=$(sha256sum < "$folder/package-lock.json")
+  lock_sum=$(digest < "$folder/package-lock.json")
   if modules_current; then
     [ ! "$folder/package-lock.json" -nt "$folder/node_modules/.trivet-stamp" ] || touch "$folder/node_modules/.trivet-stamp"
   else
-    locked "modules-$(printf %s "$folder" | sha256sum | cut -c 1-12)" install_modules
+    locked "modules-$(printf %s "$folder" | digest | cut -c 1-12)" install_modules
   fi
 }
 

@@ -12,35 +12,40 @@ new_enough() {
   [ "$major" -ge 24 ] || { [ "$major" -eq 22 ] && [ "$minor" -ge 19 ]; }
 }
 
+# ensure_node [sources]: with the word, one that runs TypeScript, which some distributions leave out.
 ensure_node() {
   node=$(command -v node || true)
-  new_enough "$node" || ensure_pinned_node
+  { new_enough "$node" && { [ $# = 0 ] || "$node" -e 'require("module").stripTypeScriptTypes("")' 2> /dev/null; }; } || ensure_pinned_node '' ''
   PATH=$(dirname "$node"):$PATH
   export PATH
 }
 
+# ensure_pinned_node OS CPU: as npm names them; empty: of this computer.
 ensure_pinned_node() {
-  case $(uname -sm) in
-    'Linux x86_64') flavour=x64 ;;
-    'Linux aarch64') flavour=arm64 ;;
+  own=$(uname -sm | sed 's/Linux /linux-/; s/Darwin /darwin-/; s/x86_64/x64/; s/aarch64/arm64/')
+  platform=${1:-${own%-*}}-${2:-${own#*-}}
+  case $platform in
+    linux-x64 | linux-arm64 | darwin-x64) package=node-$platform ;;
+    darwin-arm64) package=node-bin-$platform ;;
     *) fail "Node 22.19 or newer is needed (found: ${node:-none}); install it and run the command again" ;;
   esac
-  home=$cache/node/$node_version
-  node=$home/node_modules/node-linux-$flavour/bin/node
-  new_enough "$node" || { mkdir -p "$cache" "$logs" && locked node install_node; }
+  home=$cache/node/$node_version usable=new_enough
+  [ "$platform" = "$own" ] || home=$cache/other-nodes/$node_version-$platform usable='test -x'
+  node=$home/node_modules/$package/bin/node
+  $usable "$node" || { mkdir -p "$cache" "$logs" && locked node install_node; }
 }
 
 install_node() {
-  ! new_enough "$node" || return 0
+  ! $usable "$node" || return 0
   npm=$(command -v npm) || fail "npm is needed to install Node $node_version; install it (Debian: apt-get install npm) and run the command again"
-  info "installing Node $node_version from npm, because Node 22.19 or newer was not found (usually 10 s)"
+  info "installing Node ${node_version%%.*} for $platform from npm (usually 10 s)"
   log=$logs/launcher-node.log
   rm -rf "$home".new.*
   new=$home.new.$$
   mkdir -p "$new"
   cp "$here/node/package.json" "$here/node/package-lock.json" "$new/"
-  (cd "$new" && "$npm" ci --no-global --ignore-scripts --no-audit --no-fund < /dev/null > "$log" 2>&1) || fail "npm could not install Node $node_version" "$log"
-  new_enough "$new${node#"$home"}" || fail "the Node $node_version from npm does not run" "$log"
+  (cd "$new" && "$npm" ci --os="${platform%-*}" --cpu="${platform#*-}" --no-global --ignore-scripts --no-audit --no-fund < /dev/null > "$log" 2>&1) || fail "npm could not install Node $node_version" "$log"
+  $usable "$new${node#"$home"}" || fail "the Node $node_version from npm does not run" "$log"
   rm -rf "$home"
   mv "$new" "$home"
 }

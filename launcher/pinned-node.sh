@@ -1,5 +1,5 @@
 #!/bin/sh
-# Prints the path of the Node from which the executable for hosts is built, and installs it first.
+# pinned-node.sh [OS CPU]: prints the path of the Node from which the executable for hosts is built, and installs it first.
 # shellcheck source-path=SCRIPTDIR
 set -eu
 here=$(dirname "$(readlink -f "$0")")
@@ -9,5 +9,5 @@ logs=${XDG_STATE_HOME:-$HOME/.local/state}/trivet/logs
 . "$here/progress.sh"
 . "$here/node.sh"
 
-ensure_pinned_node
+ensure_pinned_node "${1:-}" "${2:-}"
 echo "$node"

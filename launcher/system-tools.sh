@@ -10,6 +10,7 @@ ensure_system_tools() {
 
 # Each line of LIST: a program, and the package that contains it.
 ensure_packages() {
+  [ "$(uname -s)" = Linux ] || fail 'the lab, on which the demo and the tests run, needs Linux'
   missing=
   PATH=$PATH:/usr/sbin:/sbin
   while read -r program package; do

@@ -5,18 +5,17 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { hashFile } from '../../src/bundle/hash-file.ts';
 
-export interface Archives {
-  readonly version: string;
-  /** Paths; without one, install.sh says that there is no executable for this architecture. */
-  readonly amd64?: string;
-  readonly arm64?: string;
-}
+const platforms = ['amd64', 'arm64', 'darwin_amd64', 'darwin_arm64'] as const;
+
+/** Paths; without one, install.sh says that there is no executable for this platform. */
+export type Archives = { readonly version: string } & Partial<Record<(typeof platforms)[number], string>>;
 
 /** Returns the path. */
-export async function installScript(root: string, output: string, { version, amd64, arm64 }: Archives): Promise<string> {
+export async function installScript(root: string, output: string, archives: Archives): Promise<string> {
   const digest = async (path: string | undefined) => (path === undefined ? '' : (await hashFile(path)).sha256);
   const text = await readFile(join(root, 'build/release/install.sh'), 'utf8');
-  const values = `version=${version}\namd64=${await digest(amd64)}\narm64=${await digest(arm64)}\n`;
+  const lines = await Promise.all(platforms.map(async (name) => `${name}=${await digest(archives[name])}\n`));
+  const values = `version=${archives.version}\n${lines.join('')}`;
   const path = join(output, 'install.sh');
   await writeFile(path, text.replace('\n', `\n${values}`), { mode: 0o755 });
   return path;

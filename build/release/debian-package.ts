@@ -32,8 +32,8 @@ export async function debianPackage(about: DebianPackage, { tree, scratch, outpu
   const kilobytes = Number.parseInt(await run('du', ['-sk', join(root, 'usr')]), 10);
   await writeFile(join(root, 'DEBIAN', 'control'), control(about, kilobytes));
   const path = join(output, `trivet_${about.version}_${about.architecture}.deb`);
-  // Level 2: a third of the time of the default, and 13 % larger.
-  await run('dpkg-deb', ['--root-owner-group', '-Zxz', '-z2', '--build', root, path]);
+  // xz would take minutes, and much of it is compressed already.
+  await run('dpkg-deb', ['--root-owner-group', '-Zgzip', '-z4', '--build', root, path]);
   await rm(root, { recursive: true });
   return path;
 }

@@ -2,7 +2,7 @@
 # Installs trivet: sh install.sh [--from URL|DIRECTORY] [--prefix DIRECTORY] [--uninstall]
 # Compares the SHA-256 of the archive with the one that the build has written below. If anything fails, nothing is changed.
 set -eu
-: "${version:?}" "${amd64?}" "${arm64?}"
+: "${version:?}" "${amd64?}" "${arm64?}" "${darwin_amd64?}" "${darwin_arm64?}"
 
 usage="sh install.sh [--from URL|DIRECTORY] [--prefix DIRECTORY] [--uninstall]"
 
@@ -41,18 +41,20 @@ remove_files() {
   rm -f "$prefix/bin/trivet" "$prefix"/share/man/man1/trivet.1 "$prefix"/share/man/man1/trivet-*.1 \
     "$prefix/share/bash-completion/completions/trivet" "$prefix/share/zsh/site-functions/_trivet" \
     "$prefix/share/fish/vendor_completions.d/trivet.fish"
-  rm -rf "$prefix/share/doc/trivet"
+  rm -rf "$prefix/share/doc/trivet" "$prefix"/libexec/trivet-[0-9]*
   echo "removed trivet from $prefix; clusters keep running, and your files are left in ~/.local/state/trivet and ~/.cache/trivet"
 }
 
 install_files() {
   case $(uname -sm) in
-    'Linux x86_64') architecture=amd64 sha256=$amd64 ;;
-    'Linux aarch64') architecture=arm64 sha256=$arm64 ;;
+    'Linux x86_64') platform=linux-amd64 sha256=$amd64 ;;
+    'Linux aarch64') platform=linux-arm64 sha256=$arm64 ;;
+    'Darwin x86_64') platform=darwin-amd64 sha256=$darwin_amd64 ;;
+    'Darwin arm64') platform=darwin-arm64 sha256=$darwin_arm64 ;;
     *) sha256= ;;
   esac
   [ -n "$sha256" ] || fail "there is no executable for $(uname -sm)" "install the npm package with Node 22.19 or newer: npm install --global trivet-$version.tgz"
-  archive=trivet-$version-linux-$architecture.tar.gz
+  archive=trivet-$version-$platform.tar.gz
   if [ -z "$from" ]; then
     case $0 in */*) from=${0%/*} ;; *) from=. ;; esac
     [ -e "$from/$archive" ] || fail "$archive is not in $from" "name the address or the directory of this script: sh install.sh --from URL"
@@ -63,16 +65,17 @@ install_files() {
   trap 'rm -rf "$scratch"' EXIT
   trap 'exit 130' INT TERM HUP
   fetch "$from/$archive" "$scratch/$archive"
-  echo "$sha256  $scratch/$archive" | sha256sum -c > /dev/null 2>&1 ||
+  [ "$({ sha256sum || shasum -a 256; } < "$scratch/$archive" 2> /dev/null | cut -c 1-64)" = "$sha256" ] ||
     fail "$from/$archive is damaged, or not the one that this script belongs to; nothing was installed" "download install.sh and the archive again, both from the same place"
   mkdir "$scratch/new"
   tar -xzf "$scratch/$archive" -C "$scratch/new" --strip-components=1 --no-same-owner
-  found=$("$scratch/new/bin/trivet" --version 2>&1) || fail "trivet does not run here: $found" "it needs glibc 2.28 or newer and libstdc++ (Debian: apt-get install libstdc++6)"
+  found=$("$scratch/new/bin/trivet" --version 2>&1) || fail "trivet does not run here: $found" "it needs macOS 13.5 or newer, or glibc 2.28 or newer and libstdc++ (Debian: apt-get install libstdc++6)"
 
   (cd "$scratch/new" && find . -type f) | while read -r file; do
     mkdir -p "$prefix/${file%/*}"
     mv -f "$scratch/new/$file" "$prefix/$file"
   done
+  for former in "$prefix"/libexec/trivet-[0-9]*; do [ "${former##*/}" = "trivet-$version" ] || rm -rf "$former"; done
   echo "installed trivet $found as $prefix/bin/trivet"
   case :$PATH: in
     *:"$prefix/bin":*) echo "next: trivet --help" ;;

@@ -1,9 +1,7 @@
 /** Official builds of Node for both architectures, from npm: versions and hashes are those of launcher/node/package-lock.json. */
 
 import { existsSync } from 'node:fs';
-import { cp, mkdir, readFile, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { cacheDirectory } from '../../src/local/directories.ts';
 import { run } from '../run.ts';
 
 /** Debian's names → those of npm, qemu and the cross libraries. */
@@ -27,24 +25,13 @@ export async function officialNode(root: string, name: string): Promise<Official
   if (name !== 'amd64' && name !== 'arm64') throw new Error(`--arch ${name}: amd64 or arm64`);
   const { npm: cpu } = names[name];
   const emulator = cpu === process.arch ? [] : emulatorOf(name);
-  const source = join(root, 'launcher', 'node');
-  const lock: { readonly packages: Readonly<Record<string, { readonly version?: string }>> } = JSON.parse(
-    await readFile(join(source, 'package-lock.json'), 'utf8'),
-  );
-  const version = lock.packages[`node_modules/node-linux-${cpu}`]?.version;
-  const home = join(cacheDirectory(), 'node', `${version}-${cpu}`);
-  const directory = join(home, 'node_modules', `node-linux-${cpu}`);
-  const program = join(directory, 'bin', 'node');
-  if (!existsSync(program)) {
-    const temporary = `${home}.${process.pid}`;
-    await mkdir(temporary, { recursive: true });
-    for (const file of ['package.json', 'package-lock.json']) await cp(join(source, file), join(temporary, file));
-    const flags = ['--os=linux', `--cpu=${cpu}`, '--libc=glibc', '--ignore-scripts', '--no-audit', '--no-fund'];
-    await run('npm', ['ci', ...flags], { cwd: temporary });
-    await rm(home, { recursive: true, force: true });
-    await rename(temporary, home);
-  }
-  return { architecture: name, directory, emulator, program };
+  const program = await pinnedNode(root, 'linux', name);
+  return { architecture: name, directory: join(program, '../..'), emulator, program };
+}
+
+/** Returns its path. */
+export async function pinnedNode(root: string, os: 'linux' | 'darwin', architecture: Architecture): Promise<string> {
+  return (await run('sh', [join(root, 'launcher/pinned-node.sh'), os, names[architecture].npm])).trim();
 }
 
 function emulatorOf(architecture: Architecture): readonly string[] {

@@ -6,9 +6,10 @@ import { access, constants, mkdir, mkdtemp, readdir, readFile, rename, rm, stat,
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { cacheDirectory } from '../local/directories.ts';
+import { runsHere } from '../local/platform.ts';
 import { runLocal } from '../local/run-local.ts';
 import type { Addon } from '../model/addon.ts';
-import { type Bundle, isHelm } from '../model/bundle.ts';
+import { type Bundle, isHelm, partsOf } from '../model/bundle.ts';
 import { Failure } from '../model/failure.ts';
 import { Secret } from '../model/secret.ts';
 
@@ -17,11 +18,14 @@ export type FindHelm = () => Promise<string>;
 
 /** That of the bundle if this computer can run it, or else the operator's own. Throws ADDON without either. */
 export async function findHelm(bundle: Bundle | undefined): Promise<string> {
-  const runsHere = process.platform === 'linux' && bundle?.manifest.architecture === process.arch.replace('x64', 'amd64');
-  const bundled = runsHere ? bundle.manifest.files.filter(isHelm).map(({ path }) => join(bundle.directory, path)) : [];
+  const here = partsOf(bundle).find(({ manifest }) => runsHere(manifest.architecture));
+  const bundled = here?.manifest.files.filter(isHelm).map(({ path }) => join(here.directory, path)) ?? [];
   const pinned = bundled.find(existsSync);
   if (pinned !== undefined) return runnable(pinned);
-  const remedy = 'add it to the bundle: trivet bundle create -f FILE --helm';
+  const isForeign = process.platform !== 'linux' || (bundle !== undefined && here === undefined);
+  const remedy = isForeign
+    ? 'that of a bundle does not run on this computer: install Helm, as with brew install helm'
+    : 'add it to the bundle: trivet bundle create -f FILE --helm';
   // The one in /snap/bin is the program snap, which is of no use on a node.
   const folders = (process.env.PATH ?? '').split(delimiter).map((folder) => folder.replace(/\/snap\/bin$/, '/snap/helm/current'));
   const own = folders.map((folder) => join(folder, 'helm')).find(existsSync);

@@ -1,17 +1,19 @@
 /** What a bundle has for add-ons: an archive for each of their images, and Helm. */
 
 import { existsSync } from 'node:fs';
-import { runnable } from '../addons/helm.ts';
+import { findHelm, runnable } from '../addons/helm.ts';
 import { definitionOf } from '../addons/named-addons.ts';
 import { openAddon, unlistedImages } from '../addons/open-addon.ts';
+import { runsHere } from '../local/platform.ts';
 import { type Addon, fullImageName, imagePattern } from '../model/addon.ts';
-import { type BundleFile, isHelm } from '../model/bundle.ts';
-import { Failure } from '../model/failure.ts';
+import { type Architecture, type BundleFile, isHelm } from '../model/bundle.ts';
+import { Failure, messageOf } from '../model/failure.ts';
 import { builtImage, goProgram } from './addon-programs.ts';
 import type { BuildContext } from './build-context.ts';
-import { type Architecture, hostArchitecture } from './bundle-paths.ts';
+import { hostArchitecture } from './bundle-paths.ts';
 import { sha256 } from './hash-file.ts';
 import { copiedFile } from './official/official-files.ts';
+import { lacksArchitecture } from './official/official-image.ts';
 import { officialProgram, type Release } from './official/official-programs.ts';
 import { archivedImages, type ImageOrigin, registryImage } from './official/other-images.ts';
 import type { Sources } from './official/sources.ts';
@@ -28,36 +30,47 @@ export interface AddonContents extends Pick<ImageOrigin, 'registries'> {
 }
 
 export function isOfAddons(file: BundleFile): boolean {
-  return isHelm(file) || /^images\/(.*\/)?addon-/.test(file.path);
+  return isHelm(file) || /(^|\/)images\/(.*\/)?addon-/.test(file.path);
 }
 
 interface Base {
   /** undefined: the bundle is compiled, and so are named add-ons. */
   readonly sources: Sources | undefined;
   readonly kubernetesVersion: string;
+  readonly architecture: Architecture;
+  /** The bundle has another architecture too, for which alone an image may exist. */
+  readonly mixed: boolean;
   readonly files: readonly SourceFile[];
 }
 
 /** Returns the files of the base, and those that it lacks. An image in an archive replaces one of the same name. */
 export async function withAddonFiles(
   context: BuildContext,
-  { sources, kubernetesVersion, files: given }: Base,
+  { sources, kubernetesVersion, architecture, mixed, files: given }: Base,
   contents: AddonContents,
 ): Promise<readonly SourceFile[]> {
-  const architecture = hostArchitecture();
+  const unlessLacking = (error: unknown): readonly never[] => {
+    if (!mixed || !lacksArchitecture(error)) throw error;
+    context.emit({ kind: 'warning', message: `left out for ${architecture}: ${messageOf(error)}` });
+    return [];
+  };
   const files = new Map(given.map((one) => [one.file.path, one]));
   const add = (one: SourceFile) => files.set(one.file.path, one);
   const archives = contents.images.filter((one) => existsSync(one) || !imagePattern.test(one) || /\.(tar|tgz|gz)$|^\./.test(one));
   for (const path of archives)
-    for (const image of await archivedImages(context, path))
+    for (const image of await archivedImages(context, path, architecture).catch(unlessLacking))
       add(await copiedFile(context, architecture, fileName(image.reference), [image]));
   const needsHelm = contents.helm || contents.addons.some(({ chart }) => chart !== undefined);
-  const helm = given.find(({ file }) => isHelm(file)) ?? (needsHelm ? await helmFile(context, sources) : undefined);
+  const helm = given.find(({ file }) => isHelm(file)) ?? (needsHelm ? await helmFile(context, sources, architecture) : undefined);
   if (helm !== undefined) add(helm);
   const wanted = contents.images.filter((one) => !archives.includes(one)).map(fullImageName);
   const apis: string[] = [];
   for (const addon of contents.addons) {
-    const { render } = await openAddon(addon, () => runnable(helm?.source ?? ''));
+    const { render } = await openAddon(addon, async () =>
+      process.platform === 'linux'
+        ? runnable((helm !== undefined && runsHere(architecture) ? helm : await helmFile(context, sources, hostArchitecture())).source)
+        : findHelm(undefined),
+    );
     const rendered = await render(kubernetesVersion, apis);
     for (const text of unlistedImages(addon, rendered)) context.emit({ kind: 'warning', message: `${addon.name}: ${text}` });
     apis.push(...rendered.apis);
@@ -73,7 +86,11 @@ export async function withAddonFiles(
     const recipe = sources === undefined ? named.find((one) => one.reference === reference)?.source : undefined;
     const name = fileName(reference);
     if (recipe !== undefined) add(await imageFile(context, architecture, name, [await builtImage(context, reference, recipe)]));
-    else add(await copiedFile(context, architecture, name, [await registryImage(context, reference, { ...contents, sources })]));
+    else
+      await registryImage(context, reference, { ...contents, sources, architecture }).then(
+        async (image) => add(await copiedFile(context, architecture, name, [image])),
+        unlessLacking,
+      );
   }
   return [...files.values()];
 }
@@ -90,10 +107,10 @@ export function helmRelease(architecture: Architecture): Release {
   return { name: 'helm', path, checksum: `${path}.sha256sum`, programs: [`linux-${architecture}/helm`] };
 }
 
-async function helmFile(context: BuildContext, sources: Sources | undefined): Promise<SourceFile> {
+async function helmFile(context: BuildContext, sources: Sources | undefined, architecture: Architecture): Promise<SourceFile> {
   const part = await (sources === undefined
     ? goProgram(context, `helm.sh/helm/v4/cmd/helm@${helmVersion}`, ` -X helm.sh/helm/v4/internal/version.version=${helmVersion}`)
-    : officialProgram(context, sources, helmRelease(hostArchitecture())));
+    : officialProgram(context, sources, helmRelease(architecture)));
   // Earlier releases link every program on every node.
   return sourceFile(part, 'helm', { part: 'binary', path: 'binaries/helm', names: ['trivet-helm'] });
 }

@@ -6,6 +6,9 @@ import { join } from 'node:path';
 import type { Emit } from '../model/event.ts';
 import { Failure } from '../model/failure.ts';
 
+/** macOS has no flock(1). */
+const flockInPerl = 'open(F, ">>", shift) && flock(F, 2) or exit 1; $| = 1; print "locked\\n"; <STDIN>';
+
 /** Runs work while holding the lock. Reports if it has to wait for another build. */
 export async function withBuildLock<T>(
   directory: string,
@@ -16,7 +19,10 @@ export async function withBuildLock<T>(
   const interrupted = () => new Failure('INTERRUPTED', 'stopped while waiting for another build');
   if (signal?.aborted) throw interrupted();
   // flock(1) holds the lock until its child reads the end of our pipe, which is closed when this process ends.
-  const holder = spawn('flock', [join(directory, 'lock'), 'sh', '-c', 'echo locked && exec cat'], { stdio: ['pipe', 'pipe', 'ignore'] });
+  const path = join(directory, 'lock');
+  const [program = '', ...args] =
+    process.platform === 'linux' ? ['flock', path, 'sh', '-c', 'echo locked && exec cat'] : ['perl', '-e', flockInPerl, path];
+  const holder = spawn(program, args, { stdio: ['pipe', 'pipe', 'ignore'] });
   holder.stdin.on('error', () => undefined);
   const waiting = setTimeout(
     () => emit({ kind: 'progress', task: 'bundle', message: 'waiting for another trivet that is building a bundle' }),
@@ -25,7 +31,7 @@ export async function withBuildLock<T>(
   const { promise: locked, resolve, reject } = Promise.withResolvers<void>();
   const stop = () => reject(interrupted());
   signal?.addEventListener('abort', stop, { once: true });
-  holder.once('error', (cause) => reject(new Failure('TOOL_MISSING', 'flock (util-linux) is not installed on this computer', { cause })));
+  holder.once('error', (cause) => reject(new Failure('TOOL_MISSING', `${program} is not installed on this computer`, { cause })));
   holder.once('exit', () => reject(new Failure('BUNDLE_BUILD', `cannot lock ${directory}`)));
   holder.stdout.once('data', () => resolve());
   try {

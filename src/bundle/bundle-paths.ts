@@ -3,18 +3,20 @@
 import { arch } from 'node:os';
 import { join } from 'node:path';
 import { cacheDirectory, stateDirectory } from '../local/directories.ts';
-import type { BundleManifest } from '../model/bundle.ts';
+import type { Architecture } from '../model/bundle.ts';
 import { Failure } from '../model/failure.ts';
 import { defaultKubernetesVersion } from '../versions/versions.ts';
-
-export type Architecture = BundleManifest['architecture'];
 
 /** Default Debian release of `bundle create`. */
 export const defaultRelease = 'trixie';
 
 /** Returns the default path of a bundle: …/trivet/bundles/v1.34.4-trixie-amd64. `version`: several are joined by -. */
-export function defaultBundlePath(version: string = defaultKubernetesVersion, releases: readonly string[] = [defaultRelease]): string {
-  return join(cacheDirectory(), 'bundles', [version, ...releases, hostArchitecture()].join('-'));
+export function defaultBundlePath(
+  version: string = defaultKubernetesVersion,
+  releases: readonly string[] = [defaultRelease],
+  architectures: readonly Architecture[] = [hostArchitecture()],
+): string {
+  return join(cacheDirectory(), 'bundles', [version, ...releases, ...architectures].join('-'));
 }
 
 /** Returns the directory of finished parts, whose names contain a digest of their inputs. It can be deleted at any time. */
@@ -37,7 +39,7 @@ export function buildLogPath(): string {
   return join(stateDirectory(), 'logs', 'bundle-create.log');
 }
 
-/** Returns the processor architecture of this computer, for which bundles are built, as named by Debian and Go. */
+/** Returns the processor architecture of this computer, as named by Debian and Go. */
 export function hostArchitecture(): Architecture {
   const name = arch();
   if (name === 'x64') return 'amd64';

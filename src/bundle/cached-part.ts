@@ -1,7 +1,8 @@
 /** Builds and caches the parts of a bundle: each is built in a temporary directory, and renamed when it is complete. */
 
 import { mkdir, mkdtemp, readdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
-import { join, relative } from 'node:path';
+import { basename, join, relative } from 'node:path';
+import { shippedDirectory } from '../local/platform.ts';
 import type { Json } from '../model/cluster.ts';
 import { type Digest, hashFile, sha256 } from './hash-file.ts';
 import { parseDigests } from './parse-manifest.ts';
@@ -16,12 +17,12 @@ export interface Part {
 const record = 'files.json';
 
 /**
- * Returns the cached part for the inputs, or builds it. The caller must hold the build lock, because temporary directories of this part
+ * Returns the shipped or cached part for the inputs, or builds it. The caller must hold the build lock, because temporary directories of this part
  * are deleted.
  */
 export async function cachedPart(root: string, name: string, inputs: Json, build: (directory: string) => Promise<void>): Promise<Part> {
   const directory = join(root, `${name}-${sha256(JSON.stringify(inputs)).slice(0, 16)}`);
-  const existing = await readPart(directory);
+  const existing = (await readPart(join(shippedDirectory(), basename(directory)))) ?? (await readPart(directory));
   if (existing !== undefined) return existing;
   await mkdir(root, { recursive: true });
   for (const left of await readdir(root)) {

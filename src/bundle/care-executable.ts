@@ -1,4 +1,4 @@
-/** Provides the trivet executable for hosts: this program itself, or built from the checkout or npm package that it runs from. */
+/** Provides the trivet executable for hosts: this program itself, that of the release, or built from the checkout or npm package that it runs from. */
 
 import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
@@ -7,8 +7,10 @@ import { join } from 'node:path';
 import { isSea } from 'node:sea';
 import { cacheDirectory } from '../local/directories.ts';
 import { packageRoot } from '../local/package-root.ts';
+import { runsHere, shippedDirectory } from '../local/platform.ts';
 import { runLocal } from '../local/run-local.ts';
-import type { CareExecutable } from '../model/cluster.ts';
+import type { Architecture } from '../model/bundle.ts';
+import type { CareExecutable, FindExecutable } from '../model/cluster.ts';
 import type { Emit } from '../model/event.ts';
 import { Failure } from '../model/failure.ts';
 import { withBuildLock } from './build-lock.ts';
@@ -21,38 +23,56 @@ interface Options {
   readonly signal?: AbortSignal;
 }
 
-/**
- * Returns an executable for Linux, this computer's architecture and glibc 2.28 or newer. Builds it if the sources have changed, which
- * takes about 7 s; throws BUNDLE_BUILD if that fails.
- */
-export async function careExecutable({ emit = () => undefined, signal }: Options = {}): Promise<CareExecutable> {
-  if (isSea()) return { path: process.execPath, ...(await hashFile(process.execPath, signal)), architecture: hostArchitecture() };
-  if (process.platform !== 'linux') {
-    throw new Failure('TOOL_MISSING', `the trivet executable for the hosts cannot be built on ${process.platform}`, {
-      remedy: 'run trivet on Linux, or choose a scheme other than local-care',
+/** Finds each at most once. */
+export function hostExecutables(options: Options = {}): FindExecutable {
+  const found: Partial<Record<Architecture, Promise<CareExecutable>>> = {};
+  return (architecture) => {
+    found[architecture] ??= careExecutable(options, architecture);
+    return found[architecture];
+  };
+}
+
+/** For Linux with glibc 2.28 or newer. Builds it if the sources have changed, which takes about 7 s; throws BUNDLE_BUILD if that fails. */
+export async function careExecutable(
+  { emit = () => undefined, signal }: Options = {},
+  architecture: Architecture = hostArchitecture(),
+): Promise<CareExecutable> {
+  const path = isSea() && runsHere(architecture) ? process.execPath : join(shippedDirectory(), `trivet-${architecture}`);
+  if (existsSync(path)) return { path, ...(await hashFile(path, signal)) };
+  if (isSea())
+    throw new Failure('TOOL_MISSING', `hosts with ${architecture} need ${path}, which is missing`, {
+      remedy: 'install the whole release, with its install.sh',
     });
-  }
   const script = await buildScript();
   const parts = join(cacheDirectory(), 'build');
-  const inputs = [process.version, process.arch, (await stat(process.execPath)).size, await digestOf(script.inputs)];
+  const inputs = [process.version, architecture, (await stat(process.execPath)).size, await digestOf(script.inputs)];
   // With its own lock: compiling Kubernetes for a bundle takes a quarter of an hour.
   return withBuildLock(join(parts, 'executable'), { emit, signal }, async () => {
     const part = await cachedPart(parts, 'executable', inputs, async (directory) => {
       emit({ kind: 'progress', task: 'executable', message: 'building the trivet executable for the hosts', usualSeconds: 7 });
-      await run([await pinnedNode(emit, signal), script.path, directory], signal);
+      const own = await pinnedNode(emit, signal);
+      const other = runsHere(architecture) ? [] : [await pinnedNode(emit, signal, 'linux', architecture.replace('amd64', 'x64'))];
+      await run([own, script.path, directory, ...other], signal);
     });
     const file = part.files.trivet;
     if (file === undefined) throw new Failure('INTERNAL', `${part.directory}/trivet is missing`);
     await removeOld(parts, part.directory);
-    return { path: join(part.directory, 'trivet'), ...file, architecture: hostArchitecture() };
+    return { path: join(part.directory, 'trivet'), ...file };
   });
 }
 
 /** The Node of a distribution, and newer official ones, need libraries that hosts may lack. */
-async function pinnedNode(emit: Emit, signal: AbortSignal | undefined): Promise<string> {
+async function pinnedNode(emit: Emit, signal: AbortSignal | undefined, ...platform: readonly string[]): Promise<string> {
   const env = { npm_config_fetch_retries: '0', npm_config_fetch_timeout: '20000' };
-  const { code, stdout } = await runLocal(['sh', join(packageRoot(), 'launcher', 'pinned-node.sh')], { env, ...(signal && { signal }) });
+  const { code, stdout } = await runLocal(['sh', join(packageRoot(), 'launcher', 'pinned-node.sh'), ...platform], {
+    env,
+    ...(signal && { signal }),
+  });
   if (code === 0) return stdout.trim();
+  if (platform.length > 0 || process.platform !== 'linux')
+    throw new Failure('BUNDLE_BUILD', 'npm could not install the Node for hosts', {
+      remedy: 'check npm ping; or install a release of trivet with its install.sh, which brings it',
+    });
   emit({ kind: 'warning', message: `npm could not install the Node for hosts, so they get that of this computer, ${process.version}` });
   return process.execPath;
 }

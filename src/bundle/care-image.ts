@@ -1,9 +1,10 @@
 /** Builds the OCI image of trivet care for the static pod: the executable, and the programs with which it configures the kernel. */
 
 import { basename, join } from 'node:path';
+import type { Architecture } from '../model/bundle.ts';
 import type { CareExecutable } from '../model/cluster.ts';
 import type { BuildContext } from './build-context.ts';
-import { type Architecture, defaultRelease } from './bundle-paths.ts';
+import { defaultRelease } from './bundle-paths.ts';
 import { cachedPart, type Part } from './cached-part.ts';
 import { writeImageArchive } from './image-archive.ts';
 import { withProgramRoot, writeImageRoot } from './program-root.ts';

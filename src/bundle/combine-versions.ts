@@ -1,4 +1,4 @@
-/** Combines the files of several Kubernetes versions into one bundle. Equal files are in it once. */
+/** Combines the files of several Kubernetes versions and architectures into one bundle. Equal files are in it once. */
 
 import type { BundleFile, BundleManifest } from '../model/bundle.ts';
 import { Failure } from '../model/failure.ts';
@@ -21,21 +21,35 @@ export interface CombinedFiles {
 
 /**
  * The same whatever the order, and whether bundles are combined at once or one after another. A single version has the format that every
- * trivet reads. Throws BUNDLE_BUILD for bundles that cannot be one: of different architectures, or with different files for a version.
+ * trivet reads. Throws BUNDLE_BUILD for bundles that cannot be one: with different files for a version, or other versions for each architecture.
  */
 export function combineVersions(given: readonly VersionFiles[]): CombinedFiles {
-  const versions = uniqueVersions(given.map(withPlainPaths));
+  const sorted = given.map(withPlainPaths).sort((one, other) => one.manifest.architecture.localeCompare(other.manifest.architecture));
+  const groups = [...Map.groupBy(sorted, ({ manifest }) => manifest.architecture).values()].map(uniqueVersions);
+  const names = groups.map((versions) => versions.map(({ manifest }) => manifest.kubernetesVersion).join(' and '));
+  if (new Set(names).size > 1) {
+    throw new Failure('BUNDLE_BUILD', `the bundles have Kubernetes ${names[0]} for amd64, but ${names[1]} for arm64`, {
+      remedy: 'combine the same versions for both: trivet bundle create --arch amd64,arm64',
+    });
+  }
+  const parts = groups.map((versions) => ofOneArchitecture(groups.length > 1 ? versions.map(inOwnFolder) : versions));
+  const architectures = parts.map(({ manifest }) => manifest);
+  const manifest = parts.length > 1 ? { formatVersion: 3, architectures } : architectures[0];
+  return { manifest: `${JSON.stringify(manifest, null, 2)}\n`, files: parts.flatMap(({ files }) => files) };
+}
+
+function inOwnFolder({ manifest, files }: VersionFiles): VersionFiles {
+  return {
+    manifest,
+    files: files.map(({ file, source }) => ({ source, file: { ...file, path: `${manifest.architecture}/${file.path}` } })),
+  };
+}
+
+function ofOneArchitecture(versions: readonly VersionFiles[]): Pick<CombinedFiles, 'files'> & { readonly manifest: object } {
   const [first, ...others] = versions;
   if (first === undefined) throw new Failure('INTERNAL', 'no version to combine');
   const { architecture } = first.manifest;
-  const other = others.find(({ manifest }) => manifest.architecture !== architecture);
-  if (other !== undefined) {
-    throw new Failure('BUNDLE_BUILD', `one bundle is for ${architecture}, and another one for ${other.manifest.architecture}`, {
-      remedy: 'combine only bundles of the same architecture',
-    });
-  }
-  if (others.length === 0)
-    return { manifest: written({ ...first.manifest, files: first.files.map(({ file }) => file) }), files: first.files };
+  if (others.length === 0) return { manifest: { ...first.manifest, files: first.files.map(({ file }) => file) }, files: first.files };
   const placed = place(versions);
   const combined: CombinedManifest = {
     formatVersion: 2,
@@ -47,17 +61,19 @@ export function combineVersions(given: readonly VersionFiles[]): CombinedFiles {
     architecture,
     files: placed.map(({ file, versions: only }) => listed(file, only.length === versions.length ? undefined : only)),
   };
-  return { manifest: written(combined), files: placed };
-}
-
-function written(manifest: BundleManifest | CombinedManifest): string {
-  return `${JSON.stringify(manifest, null, 2)}\n`;
+  return { manifest: combined, files: placed };
 }
 
 /** binaries/v1.35.12/kube → binaries/kube: as in a bundle of only this version. */
 export function withPlainPaths({ manifest, files }: VersionFiles): VersionFiles {
   const folder = `/${manifest.kubernetesVersion}/`;
-  return { manifest, files: files.map(({ file, source }) => ({ source, file: { ...file, path: file.path.replace(folder, '/') } })) };
+  return {
+    manifest,
+    files: files.map(({ file, source }) => ({
+      source,
+      file: { ...file, path: file.path.replace(folder, '/').replace(/^a(md|rm)64\//, '') },
+    })),
+  };
 }
 
 /** Oldest first. */

@@ -1,10 +1,10 @@
 /** Programs and images that are compiled on this computer: one program is all of Kubernetes and etcd, and most images contain it. */
 
+import type { Architecture } from '../model/bundle.ts';
 import { Failure } from '../model/failure.ts';
 import type { Versions } from '../versions/minor-versions.ts';
 import type { BuildContext } from './build-context.ts';
 import { bundleImages } from './bundle-images.ts';
-import type { Architecture } from './bundle-paths.ts';
 import { checkRuntimeTools, compiledRuntime } from './compiled-runtime.ts';
 import { goPrograms, goVersion } from './go-programs.ts';
 import { proxyRoot } from './proxy-root.ts';

@@ -2,13 +2,14 @@
 
 import { basename, join } from 'node:path';
 import { runLocal } from '../local/run-local.ts';
+import type { Architecture } from '../model/bundle.ts';
 import { Failure } from '../model/failure.ts';
 import { cniPlugins, cniVersion } from '../versions/cni-plugins.ts';
 import { containerRuntime } from '../versions/container-runtime.ts';
 import { isOlder } from '../versions/upgrade-path.ts';
 import { defaultKubernetesVersion, minorOf } from '../versions/versions.ts';
 import type { BuildContext } from './build-context.ts';
-import { type Architecture, defaultRelease } from './bundle-paths.ts';
+import { defaultRelease } from './bundle-paths.ts';
 import { cachedPart, type Part } from './cached-part.ts';
 import { runGo } from './go-programs.ts';
 import { place, withProgramRoot } from './program-root.ts';

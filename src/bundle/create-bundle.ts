@@ -2,7 +2,8 @@
 
 import { mkdir } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
-import type { BundleManifest, BundleTrust } from '../model/bundle.ts';
+import { runsHere } from '../local/platform.ts';
+import type { Architecture, BundleManifest, BundleTrust } from '../model/bundle.ts';
 import type { Emit } from '../model/event.ts';
 import { Failure } from '../model/failure.ts';
 import type { Versions } from '../versions/minor-versions.ts';
@@ -24,6 +25,7 @@ import { sideBySide } from './official/side-by-side.ts';
 import type { Sources } from './official/sources.ts';
 import { openContents, type VerifiedDirectory } from './open-bundle.ts';
 import { rcloneFile } from './rclone.ts';
+import { hasTool } from './require-tool.ts';
 import { type SourceFile, sourceFile } from './source-file.ts';
 import { writeBundle } from './write-bundle.ts';
 import { isDiskFull } from './write-tar.ts';
@@ -38,8 +40,10 @@ interface Base {
 export interface CreateOptions extends OriginChoice {
   /** Minors (1.35) or their newest patches, or the versions of all parts; default: defaultKubernetesVersion. */
   readonly versions?: readonly (string | Versions)[];
-  /** Debian code names, for hosts that run the programs of their distribution. Default: trixie. */
+  /** Debian code names, for hosts that run the programs of their distribution. Default: trixie, if this computer has apt. */
   readonly releases?: readonly string[];
+  /** Default: those of the base, or that of this computer. */
+  readonly architectures?: readonly Architecture[];
   /** A directory, or a file with the suffix .tar. Default: defaultBundlePath(). */
   readonly output?: string;
   /** Any text. If it differs from that of the cached packages, they are downloaded again. */
@@ -65,7 +69,7 @@ export async function createBundle(options: CreateOptions): Promise<VerifiedDire
   const resolved = base?.whole ? [] : wanted.map((one) => (typeof one === 'string' ? versionsToBuild(one) : one));
   const versions = [...new Set(resolved)].sort((one, other) => (isOlder(one.kubernetes, other.kubernetes) ? -1 : 1));
   const names = versions.map(({ kubernetes }) => kubernetes).join('-');
-  const output = resolve(options.output ?? defaultBundlePath(names, releases));
+  const output = resolve(options.output ?? defaultBundlePath(names, releases, options.architectures));
   const context: BuildContext = { parts: partsDirectory(), log: buildLogPath(), emit, signal };
   await mkdir(dirname(context.log), { recursive: true });
   return withBuildLock(context.parts, { emit, signal }, async () => {
@@ -73,12 +77,23 @@ export async function createBundle(options: CreateOptions): Promise<VerifiedDire
     const replaced = (await filesAt(output))?.some(isOfAddons) ? { path: output, trust: undefined, whole: false } : undefined;
     const from = base ?? replaced;
     const former = from === undefined ? [] : await baseFiles(context, from, output);
-    // Images from archives cannot be fetched again.
-    const carried = former.at(-1)?.files.filter(({ file }) => isOfAddons(file)) ?? [];
+    const had = [...new Set(former.map(({ manifest }) => manifest.architecture))];
+    const architectures = options.architectures ?? (had.length > 0 ? had : [hostArchitecture()]);
+    const foreign = architectures.find((one) => !runsHere(one));
+    if (sources === undefined && foreign !== undefined) {
+      throw new Failure('BUNDLE_BUILD', `compiling for ${foreign} needs a computer with Linux on ${foreign}`, {
+        remedy: 'take the official releases: --from release, perhaps with --mirror daocloud; or compile there, and use trivet bundle merge',
+      });
+    }
     const parts: VersionFiles[] = [];
-    for (const { manifest, files } of base?.whole ? former : await clusterFiles(context, versions, sources, options)) {
-      const given = { sources, kubernetesVersion: manifest.kubernetesVersion, files: [...files, ...carried] };
-      parts.push({ manifest, files: contents === undefined ? given.files : await withAddonFiles(context, given, contents) });
+    for (const architecture of architectures) {
+      const own = former.filter(({ manifest }) => manifest.architecture === architecture);
+      // Images from archives cannot be fetched again.
+      const carried = own.at(-1)?.files.filter(({ file }) => isOfAddons(file)) ?? [];
+      for (const { manifest, files } of base?.whole ? own : await clusterFiles(context, versions, sources, { ...options, architecture })) {
+        const given = { ...manifest, sources, mixed: architectures.length > 1, files: [...files, ...carried] };
+        parts.push({ manifest, files: contents === undefined ? given.files : await withAddonFiles(context, given, contents) });
+      }
     }
     return writeBundle(context, output, combineVersions(parts));
   }).catch((error: unknown) => {
@@ -95,10 +110,9 @@ async function clusterFiles(
   context: BuildContext,
   versions: readonly Versions[],
   sources: Sources | undefined,
-  options: CreateOptions,
+  options: CreateOptions & { readonly architecture: Architecture },
 ): Promise<readonly VersionFiles[]> {
-  const { releases = [defaultRelease], refresh = '' } = options;
-  const architecture = hostArchitecture();
+  const { architecture, releases = (await hasTool('apt-config')) ? [defaultRelease] : [], refresh = '' } = options;
   const contents = { architecture, containerd: options.containerd, refresh };
   const programs = async (own: BuildContext): Promise<readonly (readonly SourceFile[])[]> => {
     // First, to name a missing tool before anything is compiled.
@@ -146,9 +160,6 @@ async function baseFiles({ emit }: BuildContext, { path, trust }: Base, output: 
       cause,
     });
   });
-  const architecture = contents.versions[0]?.architecture;
-  if (architecture !== hostArchitecture())
-    throw new Failure('BUNDLE_BUILD', `${path} is for ${architecture}`, { remedy: `run this on a computer with ${architecture}` });
   return contents.versions.map((manifest) =>
     withPlainPaths({ manifest, files: manifest.files.map((file) => ({ file, source: join(directory, file.path) })) }),
   );

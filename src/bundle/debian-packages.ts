@@ -2,8 +2,8 @@
 
 import { mkdir, mkdtemp, readdir, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import type { Architecture } from '../model/bundle.ts';
 import { type BuildContext, runBuildTool } from './build-context.ts';
-import type { Architecture } from './bundle-paths.ts';
 import { cachedPart, type Part } from './cached-part.ts';
 import { type Apt, debianRelease } from './debian-release.ts';
 

@@ -3,8 +3,10 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { writeDebianKeys } from '../local/debian-keys.ts';
+import type { Architecture } from '../model/bundle.ts';
+import { Failure } from '../model/failure.ts';
 import { type BuildContext, runBuildTool } from './build-context.ts';
-import type { Architecture } from './bundle-paths.ts';
+import { hasTool } from './require-tool.ts';
 
 /** The defaults of debootstrap, for a computer without a Debian mirror. */
 const defaultMirrors = { main: 'http://deb.debian.org/debian', security: 'http://deb.debian.org/debian-security' };
@@ -16,6 +18,12 @@ export interface Apt {
 
 /** Sets up apt in the directory and downloads the package lists. Reads the apt configuration of this computer, but does not change it. */
 export async function debianRelease(context: BuildContext, directory: string, release: string, architecture: Architecture): Promise<Apt> {
+  if (!(await hasTool('apt-config'))) {
+    throw new Failure('TOOL_MISSING', 'this needs packages of Debian, and this computer has no apt', {
+      remedy:
+        'install a release of trivet with its install.sh, which brings them, and leave out --release, --refresh and --from source; or make the bundle on Debian or Ubuntu',
+    });
+  }
   const remedy = 'check the log, the network and the mirror in /etc/apt, then run the same command again';
   const own = join(directory, 'apt.conf');
   // The addresses of proxies and mirrors may have passwords.

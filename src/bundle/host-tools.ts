@@ -4,10 +4,11 @@ import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 import { basename, join, relative } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { hostScript } from '../local/host-script.ts';
+import type { Architecture } from '../model/bundle.ts';
 import { toolPrograms } from '../versions/host-tools.ts';
 import { type BuildContext, runBuildTool } from './build-context.ts';
-import { type Architecture, defaultRelease } from './bundle-paths.ts';
-import { cachedPart } from './cached-part.ts';
+import { defaultRelease } from './bundle-paths.ts';
+import { cachedPart, type Part } from './cached-part.ts';
 import { sha256 } from './hash-file.ts';
 import { librariesOf, type ProgramRoot, place, withProgramRoot } from './program-root.ts';
 import { type SourceFile, sourceFile } from './source-file.ts';
@@ -40,9 +41,16 @@ The images in images/addon-* have licences of their own: see docs/addons.md of t
 
 /** Returns the archive, and a static busybox that unpacks it on a host without tar. Another `refresh` downloads the packages again. */
 export async function hostTools(context: BuildContext, architecture: Architecture, refresh: string): Promise<readonly SourceFile[]> {
+  const part = await toolsPart(context, architecture, refresh);
+  // Earlier releases read such entries too, and link them under these names, which hide no program.
+  const names = (path: string) => [`trivet-${basename(path, '.tar.gz')}`];
+  return Object.keys(part.files).map((path) => sourceFile(part, path, { part: 'binary', path: `binaries/${path}`, names: names(path) }));
+}
+
+export function toolsPart(context: BuildContext, architecture: Architecture, refresh: string): Promise<Part> {
   const hostFirst = `#!/bin/sh\n${hostScript('components/tools/host-first.sh')}`;
   const recipe = JSON.stringify([defaultRelease, architecture, toolPrograms, packages, loadedLater, hostFirst, 'layout 1']);
-  const part = await cachedPart(context.parts, 'tools', [recipe, projects, refresh], (directory) =>
+  return cachedPart(context.parts, 'tools', [recipe, projects, refresh], (directory) =>
     withProgramRoot(context, { part: 'tools', architecture, packages }, async (root) => {
       const files = await toolFiles(root);
       const notices = await noticesOf(
@@ -69,9 +77,6 @@ export async function hostTools(context: BuildContext, architecture: Architectur
       await place(root.program('busybox'), join(directory, folder, 'busybox'));
     }),
   );
-  // Earlier releases read such entries too, and link them under these names, which hide no program.
-  const names = (path: string) => [`trivet-${basename(path, '.tar.gz')}`];
-  return Object.keys(part.files).map((path) => sourceFile(part, path, { part: 'binary', path: `binaries/${path}`, names: names(path) }));
 }
 
 /** The source of each program and library. */

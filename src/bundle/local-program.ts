@@ -3,14 +3,15 @@
 import { constants, existsSync } from 'node:fs';
 import { access, chmod, copyFile, mkdir, symlink } from 'node:fs/promises';
 import { basename, join } from 'node:path';
+import { runsHere } from '../local/platform.ts';
 import { runLocal } from '../local/run-local.ts';
-import { type Bundle, type BundleFile, isRclone } from '../model/bundle.ts';
+import { type Bundle, type BundleFile, isRclone, partsOf } from '../model/bundle.ts';
 import { parseJson } from '../model/json.ts';
-import { hostArchitecture } from './bundle-paths.ts';
 
 /** Returns its path in `directory`; undefined if the bundle lacks it, or is for another kind of computer. */
-export async function localProgram({ manifest, directory: root }: Bundle, name: string, directory: string): Promise<string | undefined> {
-  if (process.platform !== 'linux' || manifest.architecture !== hostArchitecture()) return undefined;
+export async function localProgram(bundle: Bundle, name: string, directory: string): Promise<string | undefined> {
+  const manifest = partsOf(bundle).find((one) => runsHere(one.manifest.architecture))?.manifest;
+  if (manifest === undefined) return undefined;
   const path = join(directory, name);
   if (existsSync(path)) return path;
   await mkdir(directory, { recursive: true });
@@ -19,7 +20,7 @@ export async function localProgram({ manifest, directory: root }: Bundle, name: 
   const isImage = (reference: string) => reference.includes(`/${name}:`);
   const file = manifest.files.find(isIt) ?? manifest.files.find(({ images }) => images?.some(isImage));
   if (file === undefined) return undefined;
-  const source = join(root, file.path);
+  const source = join(bundle.directory, file.path);
   if (isRclone(file)) await runLocal(['tar', '-xzof', source, '-C', directory]);
   else if (file.part === 'image') await unpackProgram(source, isImage, name, directory);
   else {

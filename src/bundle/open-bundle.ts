@@ -35,9 +35,13 @@ export interface VerifiedDirectory {
 export async function openBundle(path: string, options: OpenOptions = {}): Promise<Bundle> {
   const { directory, contents } = await openContents(path, options);
   const { version = contents.versions[0]?.kubernetesVersion, signal } = options;
-  const manifest = contents.versions.find(({ kubernetesVersion }) => kubernetesVersion === version);
-  if (manifest === undefined) throw otherVersions(path, contents, version);
-  return { directory, manifest, packageArchives: await packageArchives(directory, manifest, signal) };
+  const [first, ...others] = await Promise.all(
+    contents.versions
+      .filter(({ kubernetesVersion }) => kubernetesVersion === version)
+      .map(async (manifest) => ({ directory, manifest, packageArchives: await packageArchives(directory, manifest, signal) })),
+  );
+  if (first === undefined) throw otherVersions(path, contents, version);
+  return others.length === 0 ? first : { ...first, others };
 }
 
 /** The same for all its versions. */
@@ -85,7 +89,7 @@ function unreadable(path: string, cause: unknown): Failure {
 }
 
 function otherVersions(path: string, { versions }: BundleContents, wanted: string | undefined): Failure {
-  const found = versions.map(({ kubernetesVersion }) => kubernetesVersion);
+  const found = [...new Set(versions.map(({ kubernetesVersion }) => kubernetesVersion))];
   return new Failure('BUNDLE', `the bundle ${path} contains Kubernetes ${found.join(' and ')}, but not ${wanted}`, {
     remedy: `to upgrade a running cluster: trivet upgrade ${wanted}; for a new one, use a bundle of ${wanted}, or set spec.kubernetes.version to ${found.at(-1)}`,
   });

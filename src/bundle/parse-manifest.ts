@@ -1,6 +1,6 @@
 /**
  * Parses manifest.json, and checks that its paths are inside the bundle and that it lists everything a cluster needs. Format 1 describes one
- * Kubernetes version, format 2 several.
+ * Kubernetes version, format 2 several, and format 3 has one of those for each architecture.
  */
 
 import * as z from 'zod';
@@ -39,9 +39,14 @@ const file = z.discriminatedUnion('part', [
 
 const version = { kubernetesVersion, etcdVersion: z.string().min(1), pauseImage: z.string().min(1) };
 const shared = { architecture: z.enum(['amd64', 'arm64']), files: z.array(file) };
-const manifest = z.discriminatedUnion('formatVersion', [
+const single = z.discriminatedUnion('formatVersion', [
   z.strictObject({ formatVersion: z.literal(1), ...version, ...shared }),
   z.strictObject({ formatVersion: z.literal(2), versions: z.array(z.strictObject(version)).min(1), ...shared }),
+]);
+
+const manifest = z.discriminatedUnion('formatVersion', [
+  ...single.options,
+  z.strictObject({ formatVersion: z.literal(3), architectures: z.array(single).min(2) }),
 ]);
 
 /** A manifest with several versions, as it is written. */
@@ -55,7 +60,7 @@ export function parseManifest(text: string): { readonly contents: BundleContents
   } catch (error) {
     return { problems: [`${manifestName}: not JSON: ${messageOf(error)}`] };
   }
-  if (Object(json).formatVersion > 2)
+  if (Object(json).formatVersion > 3)
     return { problems: [`${manifestName}: a newer trivet has made this bundle; use that one, or a later one`] };
   const parsed = manifest.safeParse(json);
   if (!parsed.success) {
@@ -67,6 +72,10 @@ export function parseManifest(text: string): { readonly contents: BundleContents
 }
 
 function contentsOf(data: z.infer<typeof manifest>): Omit<BundleContents, 'digest'> {
+  if (data.formatVersion === 3) {
+    const parts = data.architectures.map(contentsOf);
+    return { files: parts.flatMap(({ files }) => files), versions: parts.flatMap(({ versions }) => versions) };
+  }
   if (data.formatVersion === 1) return { files: data.files, versions: [data] };
   const { architecture, files, versions } = data;
   const listed = files.map(({ versions: only, ...described }) => ({ only, described }));

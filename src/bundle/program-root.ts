@@ -3,11 +3,14 @@
 import { existsSync } from 'node:fs';
 import { copyFile, mkdir, mkdtemp, readdir, rm } from 'node:fs/promises';
 import { basename, dirname, join, relative } from 'node:path';
+import { runsHere } from '../local/platform.ts';
+import type { Architecture } from '../model/bundle.ts';
 import { Failure } from '../model/failure.ts';
 import { type BuildContext, runBuildTool } from './build-context.ts';
-import { type Architecture, defaultRelease } from './bundle-paths.ts';
+import { defaultRelease } from './bundle-paths.ts';
 import { download, installed } from './debian-packages.ts';
 import { debianRelease } from './debian-release.ts';
+import { hasTool } from './require-tool.ts';
 
 /** Packages and all that they depend on, unpacked. */
 export interface ProgramRoot {
@@ -39,6 +42,7 @@ export async function withProgramRoot(
   const scratch = await mkdtemp(join(context.parts, `.${part}-apt-`));
   try {
     const apt = await debianRelease(context, scratch, defaultRelease, architecture);
+    const emulator = await emulatorFor(architecture);
     const [downloads, directory, abi] = [join(scratch, 'debs'), join(scratch, 'unpacked'), abis[architecture]];
     await download(apt, installed(await apt.run(['apt-get', 'install', '--simulate', ...packages])), downloads);
     const debs = (await readdir(downloads)).sort().map((name) => join(downloads, name));
@@ -48,11 +52,20 @@ export async function withProgramRoot(
       if (path === undefined) throw new Failure('BUNDLE_BUILD', `none of these packages has ${name}: ${packages.join(', ')}`);
       return path;
     };
-    const loader = [join(directory, 'usr', abi.loader), '--library-path', join(directory, abi.libraries)];
+    const loader = [...emulator, join(directory, 'usr', abi.loader), '--library-path', join(directory, abi.libraries)];
     await work({ directory, debs, abi, program, run: (...argv) => runBuildTool(context, [...loader, ...argv], { remedy }) });
   } finally {
     await rm(scratch, { recursive: true, force: true });
   }
+}
+
+async function emulatorFor(architecture: Architecture): Promise<readonly string[]> {
+  if (runsHere(architecture)) return [];
+  const qemu = `qemu-${architecture === 'arm64' ? 'aarch64' : 'x86_64'}`;
+  for (const name of [`${qemu}-static`, qemu]) if (await hasTool(name)) return [name];
+  throw new Failure('TOOL_MISSING', `Debian's programs for ${architecture} are prepared with ${qemu}, which is not installed`, {
+    remedy: 'apt-get install qemu-user-static; or install a release of trivet, which brings them',
+  });
 }
 
 /** The paths of all libraries that these programs load at their start. */

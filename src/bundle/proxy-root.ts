@@ -3,9 +3,10 @@
 import { cp, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { packageRoot } from '../local/package-root.ts';
+import type { Architecture } from '../model/bundle.ts';
 import { iptablesPrograms } from '../versions/host-tools.ts';
 import { type BuildContext, runBuildTool } from './build-context.ts';
-import { type Architecture, defaultRelease } from './bundle-paths.ts';
+import { defaultRelease } from './bundle-paths.ts';
 import { cachedPart, type Part } from './cached-part.ts';
 import { missingForC } from './compiled-runtime.ts';
 import { withProgramRoot, writeImageRoot } from './program-root.ts';

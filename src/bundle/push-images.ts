@@ -5,6 +5,7 @@ import { dirname, join } from 'node:path';
 import { cacheDirectory } from '../local/directories.ts';
 import type { BundleFile } from '../model/bundle.ts';
 import type { Emit } from '../model/event.ts';
+import { Failure } from '../model/failure.ts';
 import { type BuildContext, runBuildTool } from './build-context.ts';
 import { buildLogPath } from './bundle-paths.ts';
 import { copyImage } from './official/copy-image.ts';
@@ -36,6 +37,11 @@ export async function pushImages(path: string, { registry: address, emit, signal
   const { registry, tls } = registryAt(address);
   await requireTool('skopeo', 'to push images', { signal });
   const { directory, contents } = await openContents(path, { emit, ...(signal && { signal }) });
+  if (new Set(contents.versions.map(({ architecture }) => architecture)).size > 1) {
+    throw new Failure('USAGE', `${path} has two architectures, and a pushed tag would have only one`, {
+      remedy: 'nodes import these images from the bundle; to mirror one with all its architectures: skopeo copy --all',
+    });
+  }
   const archives = contents.files.filter(({ part }) => part === 'image');
   const references = new Set(archives.flatMap(({ images = [] }) => images));
   const pushed = new Set<string>();

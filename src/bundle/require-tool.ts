@@ -5,10 +5,17 @@ import { Failure } from '../model/failure.ts';
 export async function requireTool(
   name: string,
   purpose: string,
-  { remedy = `apt-get install ${name}`, signal }: { readonly remedy?: string; readonly signal?: AbortSignal | undefined } = {},
+  { signal }: { readonly signal?: AbortSignal | undefined } = {},
 ): Promise<void> {
-  await runLocal([name, '--version'], { ...(signal && { signal }) }).catch((cause: unknown) => {
-    if (!(cause instanceof Failure) || cause.code !== 'TOOL_MISSING') throw cause;
-    throw new Failure('TOOL_MISSING', `${name} is not installed on this computer, and is needed ${purpose}`, { remedy, cause });
+  if (await hasTool(name, signal)) return;
+  throw new Failure('TOOL_MISSING', `${name} is not installed on this computer, and is needed ${purpose}`, {
+    remedy: `${process.platform === 'darwin' ? 'brew' : 'apt-get'} install ${name}`,
   });
+}
+
+export function hasTool(name: string, signal?: AbortSignal): Promise<boolean> {
+  return runLocal([name, '--version'], { ...(signal && { signal }) }).then(
+    () => true,
+    (cause: unknown) => (cause instanceof Failure && cause.code === 'TOOL_MISSING' ? false : Promise.reject(cause)),
+  );
 }

@@ -1,11 +1,10 @@
 /** The files of a bundle before it is written: each with its entry in the manifest. */
 
 import { join } from 'node:path';
-import type { BundleFile } from '../model/bundle.ts';
+import type { Architecture, BundleFile } from '../model/bundle.ts';
 import { cniFolder, cniPlugins, cniVersion } from '../versions/cni-plugins.ts';
 import { containerRuntime, runtimeFolder } from '../versions/container-runtime.ts';
 import type { BuildContext } from './build-context.ts';
-import type { Architecture } from './bundle-paths.ts';
 import { cachedPart, type Part } from './cached-part.ts';
 import { type Image, writeImageArchive } from './image-archive.ts';
 

@@ -35,6 +35,8 @@ export function assumeResult(cluster: ClusterSpec, host: Host, factName: string,
       return output('\n==section memory\nMemTotal: 8388608 kB\n');
     case 'apiserver-manifest-text':
       return output(joining && host === first ? '/etc/kubernetes/trivet-standard' : '');
+    case 'processor':
+      return output('x86_64');
     case 'reservation-patch':
       return output('memory');
     case 'interface-for':

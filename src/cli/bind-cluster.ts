@@ -70,8 +70,7 @@ async function keptFile(spec: ClusterSpec): Promise<string> {
 }
 
 async function findCareExecutable(emit: Emit): Promise<Cluster['careExecutable']> {
-  const { careExecutable } = await import('../bundle/care-executable.ts');
-  return careExecutable({ emit });
+  return (await import('../bundle/care-executable.ts')).hostExecutables({ emit });
 }
 
 async function openNamedBundle(spec: ClusterSpec, emit: Emit): Promise<Bundle | undefined> {

@@ -4,9 +4,11 @@ import { defaultBundlePath, defaultRelease, hostArchitecture } from '../bundle/b
 import { createBundle } from '../bundle/create-bundle.ts';
 import { createdBundle } from '../bundle/find-bundle.ts';
 import { sourcesOf, unreachable } from '../bundle/official/sources.ts';
+import { hasTool } from '../bundle/require-tool.ts';
 import { type HostIdentity, hostIdentity } from '../components/host/identity.ts';
 import { batchingFactReader } from '../engine/fact-reader.ts';
-import { type ClusterSpec, nodes } from '../model/cluster.ts';
+import type { Architecture } from '../model/bundle.ts';
+import type { ClusterSpec } from '../model/cluster.ts';
 import { Failure } from '../model/failure.ts';
 import { type FileChange, planFileChange, writeFileChange } from '../operations/local-files/edit-cluster-file.ts';
 import { withKey } from '../spec/edit-endpoint.ts';
@@ -21,16 +23,18 @@ import { withCluster } from './with-cluster.ts';
 /** What the hosts need. */
 export interface WantedBundle {
   readonly version: string;
-  /** Debian's code names, sorted. Empty if this computer cannot make a bundle for the hosts' architecture. */
+  /** Debian's code names, sorted. Empty if there is no bundle for a host's architecture. */
   readonly releases: readonly string[];
+  readonly architectures?: readonly Architecture[];
 }
 
 /** Asks the hosts that can be reached. */
 export function wantedBundle(options: RunOptions): Promise<WantedBundle> {
   return withCluster(options, { bundle: false }, async (session) => {
     const read = batchingFactReader(session);
-    const found = await Promise.all(nodes(session.cluster).map((host) => read(host, hostIdentity).catch(() => undefined)));
+    const found = await Promise.all(session.cluster.hosts.map((host) => read(host, hostIdentity).catch(() => undefined)));
     return {
+      architectures: [...new Set(found.flatMap((host) => host?.architecture ?? []))].sort(),
       version: session.cluster.kubernetes.version,
       releases: await releasesFor(
         session.cluster,
@@ -45,10 +49,10 @@ export function wantedBundle(options: RunOptions): Promise<WantedBundle> {
  * bundle can be offered or nobody can be asked.
  */
 export async function offerBundle(refusal: Failure, wanted: WantedBundle, options: RunOptions): Promise<string> {
-  const { version, releases } = wanted;
+  const { version, releases, architectures } = wanted;
   if (releases.length === 0) throw refusal;
-  const present = await createdBundle(version, releases);
-  const path = present ?? defaultBundlePath(version, releases);
+  const present = await createdBundle(version, releases, architectures);
+  const path = present ?? defaultBundlePath(version, releases, architectures);
   const change = await namedInFile(options, path);
   const offer =
     present === undefined ? await newBundle(refusal, wanted) : { question: `Use the bundle ${path}?`, create: async () => undefined };
@@ -83,14 +87,14 @@ export async function releasesFor(
   { kubernetes, programs, containerd }: ClusterSpec,
   hosts: readonly Pick<HostIdentity, 'os' | 'architecture'>[],
 ): Promise<readonly string[]> {
-  if (hosts.length === 0 || hosts.some(({ architecture }) => architecture !== hostArchitecture())) return [];
+  if (hosts.length === 0 || hosts.some(({ architecture }) => architecture === undefined)) return [];
   const own = [...new Set(hosts.flatMap(({ os }) => (os.id === 'debian' && os.codename !== '' ? [os.codename] : [])))].sort();
   if (own.length === 0) return [defaultRelease];
   return programs === 'host' || containerd === 'host' || (await createdBundle(kubernetes.version, own)) ? own : [defaultRelease];
 }
 
 /** Throws the refusal with what to do where the official servers cannot be reached. */
-async function newBundle(refusal: Failure, { version, releases }: WantedBundle) {
+async function newBundle(refusal: Failure, { version, releases, architectures = [hostArchitecture()] }: WantedBundle) {
   versionsToBuild(version);
   const { TRIVET_MIRROR: mirror, TRIVET_REGISTRY: registry } = process.env;
   const choice = { ...(mirror && { mirror }), ...(registry && { registry }) };
@@ -106,7 +110,12 @@ async function newBundle(refusal: Failure, { version, releases }: WantedBundle) 
   const create = () =>
     interruptible(async (signal) => {
       const emit = printProgress(performance.now());
-      await createBundle({ ...choice, from: 'release', versions: [version], releases, emit, signal });
+      const packages = (await hasTool('apt-config')) ? releases : [];
+      const output = defaultBundlePath(version, releases, architectures);
+      await createBundle({ ...choice, from: 'release', versions: [version], releases: packages, architectures, output, emit, signal });
     });
-  return { question: `Download Kubernetes ${version} and the programs that it needs (about 400 MB) into a bundle?`, create };
+  return {
+    question: `Download Kubernetes ${version} and the programs that it needs (about ${400 * architectures.length} MB) into a bundle?`,
+    create,
+  };
 }

@@ -12,12 +12,15 @@ export interface SocketDirectory {
   readonly remove: () => Promise<void>;
 }
 
+/** On macOS, TMPDIR takes half of the 104 bytes that the path of a socket may have. */
+const parent = (): string => (process.platform === 'darwin' ? '/tmp' : tmpdir());
+
 export function socketDirectory(): SocketDirectory {
   let made: string | undefined;
   let removeNow = () => {};
   const make = () => {
     removeStale();
-    const path = mkdtempSync(join(tmpdir(), `trivet-ssh-${process.pid}-`));
+    const path = mkdtempSync(join(parent(), `trivet-ssh-${process.pid}-`));
     removeNow = () => rmSync(path, { recursive: true, force: true });
     process.once('exit', removeNow);
     return path;
@@ -38,10 +41,10 @@ export function socketDirectory(): SocketDirectory {
 
 /** Removes the directories of killed processes, whose connections have ended. */
 function removeStale(): void {
-  for (const name of readdirSync(tmpdir())) {
+  for (const name of readdirSync(parent())) {
     const pid = /^trivet-ssh-(\d+)-/.exec(name)?.[1];
     if (pid === undefined || isRunning(Number(pid))) continue;
-    const path = join(tmpdir(), name);
+    const path = join(parent(), name);
     const found = lstatSync(path, { throwIfNoEntry: false });
     if (found?.isDirectory() && found.uid === process.getuid?.()) rmSync(path, { recursive: true, force: true });
   }

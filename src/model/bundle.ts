@@ -1,5 +1,7 @@
 /** An opened offline bundle: a verified directory on the operator's computer, and its manifest. */
 
+export type Architecture = 'amd64' | 'arm64';
+
 export type BundlePart = 'binary' | 'image' | 'package';
 
 export interface BundledPackage {
@@ -30,7 +32,7 @@ export interface BundleFile {
 export interface BundleManifest {
   readonly formatVersion: 1;
   readonly kubernetesVersion: string;
-  readonly architecture: 'amd64' | 'arm64';
+  readonly architecture: Architecture;
   readonly etcdVersion: string;
   /** The sandbox image for containerd's configuration. */
   readonly pauseImage: string;
@@ -43,7 +45,7 @@ export interface BundleContents {
   readonly digest: string;
   /** Every file once. */
   readonly files: readonly BundleFile[];
-  /** Oldest first. */
+  /** Oldest first, and once for each architecture. */
   readonly versions: readonly BundleManifest[];
 }
 
@@ -71,6 +73,17 @@ export interface Bundle {
   readonly manifest: BundleManifest;
   /** Created from the manifest's packages when the bundle is opened. */
   readonly packageArchives: readonly PackageArchive[];
+  /** The same for its further architectures. Absent: it has one. */
+  readonly others?: readonly Bundle[];
+}
+
+/** One for each architecture. */
+export function partsOf(bundle: Bundle | undefined): readonly Bundle[] {
+  return bundle === undefined ? [] : [bundle, ...(bundle.others ?? [])];
+}
+
+export function bundleFor(bundle: Bundle | undefined, architecture: Architecture): Bundle | undefined {
+  return partsOf(bundle).find(({ manifest }) => manifest.architecture === architecture);
 }
 
 export function isHelm({ names }: BundleFile): boolean {

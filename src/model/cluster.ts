@@ -1,7 +1,7 @@
 /** The content of a cluster file with its defaults, and the scheme and etcd topology that it selects. */
 
 import type { Addon } from './addon.ts';
-import type { Bundle, BundleTrust } from './bundle.ts';
+import type { Architecture, Bundle, BundleTrust } from './bundle.ts';
 import type { EtcdTopology } from './etcd-topology.ts';
 import type { Failure } from './failure.ts';
 import type { Host, Role } from './host.ts';
@@ -226,9 +226,10 @@ export interface CareExecutable {
   readonly path: string;
   readonly sha256: string;
   readonly bytes: number;
-  /** That of the operator's computer. */
-  readonly architecture?: 'amd64' | 'arm64';
 }
+
+/** The first call for an architecture may build it. */
+export type FindExecutable = (architecture: Architecture) => Promise<CareExecutable>;
 
 /** The content of one of `kubernetes.files`, which may be an encryption key. */
 export interface ControlPlaneFile {
@@ -248,7 +249,7 @@ export interface Cluster extends ClusterSpec {
   /** The opened bundle; undefined if the cluster file names none. */
   readonly openBundle: Bundle | undefined;
   /** The trivet executable for schemes that run it on the nodes; undefined: not needed. */
-  readonly careExecutable: CareExecutable | undefined;
+  readonly careExecutable: FindExecutable | undefined;
   /** The manifest of the pod network; undefined for the built-in network. */
   readonly podNetworkManifest: string | undefined;
   /** Absent: none, or they were not read because nothing is planned. */

@@ -3,7 +3,7 @@
 import type { Tunnel } from '../connection/open-connections.ts';
 import type { Clock } from '../engine/clock.ts';
 import type { Bundle, BundleTrust } from '../model/bundle.ts';
-import type { CareExecutable, Cluster, ClusterSpec, ControlPlaneFile } from '../model/cluster.ts';
+import type { Cluster, ClusterSpec, ControlPlaneFile, FindExecutable } from '../model/cluster.ts';
 import type { Connect } from '../model/connection.ts';
 import type { Emit } from '../model/event.ts';
 import type { Host } from '../model/host.ts';
@@ -32,7 +32,7 @@ export interface LocalFiles {
   /** Returns the path of a bundle with this version: `current`, or one beside it or in the cache. Throws if there is none. */
   readonly findBundle: (version: string, current: string | undefined) => Promise<string>;
   readonly openBundle: (path: string, version: string, trust: BundleTrust | undefined) => Promise<Bundle>;
-  readonly careExecutable: () => Promise<CareExecutable | undefined>;
+  readonly careExecutable: () => Promise<FindExecutable | undefined>;
   readonly controlPlaneFiles: (spec: ClusterSpec) => Promise<readonly ControlPlaneFile[]>;
 }
 

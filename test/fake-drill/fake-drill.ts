@@ -261,7 +261,7 @@ export function fakeDrill(options: FakeOptions = {}): FakeDrill {
     tunnel: () => Promise.reject(new Error('there is no host')),
     readStatus: () => step('status', () => fakeStatus(fakeCluster, (problems.length > 1 ? problems.shift() : problems[0]) ?? [])),
     access: { servers: ['https://192.0.2.11:6443'], ca: 'CA', cert: 'ADMIN-CERTIFICATE', key: new Secret('ADMIN-KEY') },
-    program: { path: '/tmp/trivet', sha256: 'none' },
+    program: async () => ({ path: '/tmp/trivet', sha256: 'none' }),
     power: undefined,
     emit: (event) => void emitted.push(event),
     signal: stopper.signal,

@@ -48,7 +48,7 @@ export function bind(spec: ClusterSpec, bundle: Bundle | undefined): Cluster {
     scheme: schemeOf(spec.schemeOptions),
     etcd: etcdOf(spec, fakeEtcdCertificates),
     openBundle: bundle,
-    careExecutable: fakeExecutable,
+    careExecutable: async () => fakeExecutable,
     podNetworkManifest: manifest,
     controlPlaneFiles: spec.kubernetes.files.map(({ path, source }) => controlPlaneFile(path, `the content of ${source}`)),
   };

@@ -3,7 +3,8 @@
 import type { Duplex } from 'node:stream';
 import { setTimeout as delay } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { careExecutable } from '../../src/bundle/care-executable.ts';
+import { hostArchitecture } from '../../src/bundle/bundle-paths.ts';
+import { hostExecutables } from '../../src/bundle/care-executable.ts';
 import { openConnections } from '../../src/connection/open-connections.ts';
 import type { AgentInput, AgentProgram } from '../../src/drill/agent/agent.ts';
 import { startAgent } from '../../src/drill/agent/start-agent.ts';
@@ -29,7 +30,7 @@ let program: AgentProgram;
 beforeAll(async () => {
   const [made, executable] = await Promise.all([
     labUp({ name: lab, shape: { masters: 1, workers: 0, etcd: 0, lb: 0 }, emit }),
-    careExecutable({ emit }),
+    hostExecutables({ emit }),
   ]);
   const address = made.lab.machines[0]?.address ?? '';
   const { key, knownHosts } = labDirectories(lab);
@@ -127,7 +128,7 @@ test('startAgent: continues without a connection, and reports times to within 5 
   expect(seen?.atMs).toBeLessThan(afterMs + 60 + longestPause + end.errorMs);
   expect(await onHost('systemctl', 'is-active', 'trivet-drill-agent-one')).toBe('inactive');
   expect(await onHost('sh', '-c', 'ls -A /run/trivet-drill 2> /dev/null; ls -A /opt/trivet/drill')).toBe(
-    `trivet-${program.sha256.slice(0, 12)}`,
+    `trivet-${(await program(hostArchitecture())).sha256.slice(0, 12)}`,
   );
 });
 

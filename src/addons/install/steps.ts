@@ -5,6 +5,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { kubectl } from '../../components/kubeadm/kubectl.ts';
 import { shellProgram } from '../../components/shell-program.ts';
+import { runsHere } from '../../local/platform.ts';
 import { type Bundle, isHelm } from '../../model/bundle.ts';
 import { readyCondition } from '../../model/readiness.ts';
 import { Secret } from '../../model/secret.ts';
@@ -112,9 +113,10 @@ export function removalStep({ record, byHelm, objects }: Removal): ClusterStep {
   };
 }
 
-/** None if the operator's Helm is no program for Linux, or only starts another one: the node needs its own then. */
+/** None if the operator's Helm is no program for the node, or only starts another one: the node needs its own then. */
 export async function helmSteps(bundle: Bundle | undefined): Promise<readonly ClusterStep[]> {
   const file = bundle?.manifest.files.find(isHelm);
+  if (bundle !== undefined && file === undefined && !runsHere(bundle.manifest.architecture)) return [];
   const source = bundle === undefined || file === undefined ? await findHelm(undefined) : join(bundle.directory, file.path);
   const content = await readFile(source);
   if (content.toString('latin1', 1, 4) !== 'ELF' || !content.includes('helm.sh/helm')) return [];

@@ -17,7 +17,7 @@ export const offSite: Phase = {
     // An operation without the executable only updates a recorder.
     if (!(storage && cluster.careExecutable) && !(await read(host, hasRecorder))) return [];
     // Other clusters do not load age.
-    if (storage !== undefined) return (await import('./recorder-steps.ts')).recorderSteps(cluster, host, storage);
+    if (storage !== undefined) return (await import('./recorder-steps.ts')).recorderSteps({ cluster, host, read }, storage);
     const step = stepOf(host, 'off-site');
     return [
       step('stop', 'copy nothing to a storage', { kind: 'service', unit: recorderUnit, enabled: false, active: false }),

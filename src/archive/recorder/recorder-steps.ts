@@ -3,9 +3,11 @@
 import { createHmac } from 'node:crypto';
 import { parse } from 'yaml';
 import { stepOf } from '../../components/backup/restore-steps.ts';
+import { hostBundle, processor } from '../../components/host/architecture.ts';
 import { type BundleFile, isRclone } from '../../model/bundle.ts';
-import type { Cluster, ClusterSpec } from '../../model/cluster.ts';
+import type { ClusterSpec } from '../../model/cluster.ts';
 import type { Host } from '../../model/host.ts';
+import type { PlanInput } from '../../model/phase.ts';
 import { Secret } from '../../model/secret.ts';
 import type { CommandAction, Step } from '../../model/step.ts';
 import type { StorageOptions } from '../../model/storage.ts';
@@ -50,9 +52,11 @@ export async function readStorageFiles(
   return { seal: await readSeal(sealFile), access: await storageAccess(url, credentialsFile), files: packedClusterFile(spec) };
 }
 
-export async function recorderSteps(cluster: Cluster, host: Host, storage: StorageOptions): Promise<readonly Step[]> {
+export async function recorderSteps(input: PlanInput, storage: StorageOptions): Promise<readonly Step[]> {
+  const { cluster, host, read } = input;
   const step = stepOf(host, 'off-site');
-  const { name, backup, openBundle, careExecutable, keptFile } = cluster;
+  const { name, backup, keptFile } = cluster;
+  const [openBundle, careExecutable] = [await hostBundle(input), await cluster.careExecutable?.(await read(host, processor))];
   const staying: readonly Pick<Host, 'name'>[] = keptFile === undefined ? cluster.hosts : parse(keptFile).spec.hosts;
   const hosts = cluster.hosts.filter((one) => staying.some((kept) => kept.name === one.name));
   const { seal, access, files } = await readStorageFiles({ ...cluster, hosts }, storage);

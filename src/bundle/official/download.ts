@@ -6,6 +6,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { runLocal } from '../../local/run-local.ts';
 import type { RunResult } from '../../model/connection.ts';
 import { Failure } from '../../model/failure.ts';
+import type { Secret } from '../../model/secret.ts';
 import { type BuildContext, freeSpace } from '../build-context.ts';
 import { hashFile } from '../hash-file.ts';
 
@@ -14,6 +15,8 @@ export interface Download {
   readonly sha256: string;
   /** Partial files remain here. With the SHA-256 in the path, another server can complete them. */
   readonly path: string;
+  /** One in each line. */
+  readonly headers?: Secret;
   /** Pause before the second attempt; doubles each time. Default: 1000. */
   readonly pauseMs?: number;
   /** Default: for a release that `trivet bundle create` downloads. */
@@ -48,7 +51,7 @@ const attempts = 8;
 /** Downloads and verifies a file. Throws BUNDLE_BUILD, or the code of the advice, or DISK_FULL; the next run continues from the partial file. */
 export async function download(
   { signal, log: logFile }: Pick<BuildContext, 'signal' | 'log'>,
-  { url, sha256, path, pauseMs = 1000, advice = forReleases }: Download,
+  { url, sha256, path, headers, pauseMs = 1000, advice = forReleases }: Download,
 ): Promise<void> {
   const directory = dirname(path);
   await mkdir(directory, { recursive: true });
@@ -56,7 +59,11 @@ export async function download(
   for (let attempt = 1; ; attempt += 1) {
     const continued = (await sizeOf(path)) > 0;
     const argv = [...curl, '--connect-timeout', '20', '--continue-at', '-', '--output', path, '--write-out', '%{http_code}', url];
-    const result = await runLocal(argv, { logFile, ...(signal && { signal }) });
+    const result = await runLocal([...argv, ...(headers ? ['-H', '@-'] : [])], {
+      logFile,
+      ...(headers && { stdin: headers }),
+      ...(signal && { signal }),
+    });
     if (result.code === 0) {
       const found = (await hashFile(path, signal)).sha256;
       if (found === sha256) return;

@@ -1,7 +1,7 @@
 /** Writes copied images to one archive in the OCI image layout, for `ctr images import`. Their digests and compressed layers are unchanged. */
 
 import { join } from 'node:path';
-import type { Architecture } from '../bundle-paths.ts';
+import type { Architecture } from '../../model/bundle.ts';
 import type { Part } from '../cached-part.ts';
 import { type TarEntry, writeTar } from '../write-tar.ts';
 import { imageManifest } from './official-image.ts';

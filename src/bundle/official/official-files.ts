@@ -2,11 +2,11 @@
 
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import type { Architecture } from '../../model/bundle.ts';
 import { Failure } from '../../model/failure.ts';
 import type { Versions } from '../../versions/minor-versions.ts';
 import type { BuildContext } from '../build-context.ts';
 import { etcdImage, helloImages, pauseImage } from '../bundle-images.ts';
-import type { Architecture } from '../bundle-paths.ts';
 import { cachedPart, type Part } from '../cached-part.ts';
 import type { FilesOptions } from '../compiled-files.ts';
 import { requireTool } from '../require-tool.ts';
@@ -21,15 +21,14 @@ import { testApplication } from './test-application.ts';
 /** Parts that are downloaded at the same time. */
 const limit = 4;
 
-/** Throws TOOL_MISSING without curl or skopeo. The returned function downloads what is not in the cache. */
+/** Throws TOOL_MISSING without curl. The returned function downloads what is not in the cache. */
 export async function officialFiles(
   context: BuildContext,
   sources: Sources,
   versions: Versions,
   { architecture, containerd = true }: FilesOptions,
 ): Promise<() => Promise<readonly SourceFile[]>> {
-  const remedy = 'apt-get install curl skopeo; or compile Kubernetes: --from source';
-  for (const tool of ['curl', 'skopeo']) await requireTool(tool, 'to download a bundle', { remedy, signal: context.signal });
+  await requireTool('curl', 'to download a bundle', context);
   const { kubernetes, coredns } = versions;
   const controlPlane = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler'].map(
     (name) => `registry.k8s.io/${name}:${kubernetes}`,

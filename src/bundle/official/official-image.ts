@@ -1,13 +1,15 @@
-/** Copies a container image from a registry with skopeo, unchanged, so that it keeps its digest. */
+/** Copies a container image from a registry, unchanged, so that it keeps its digest. */
 
 import { readFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import * as z from 'zod';
+import type { Architecture } from '../../model/bundle.ts';
 import { Failure } from '../../model/failure.ts';
 import type { BuildContext } from '../build-context.ts';
-import type { Architecture } from '../bundle-paths.ts';
 import { cachedPart, type Part } from '../cached-part.ts';
+import { hasTool } from '../require-tool.ts';
 import { copyImage } from './copy-image.ts';
+import { type ImagePull, pullImage } from './pull-image.ts';
 import type { Sources } from './sources.ts';
 
 /** The registry in the names of all images, wherever they come from. */
@@ -34,14 +36,13 @@ export function officialImage(context: BuildContext, sources: Sources, reference
   });
 }
 
-interface Copy {
-  readonly place: string;
-  readonly tls: boolean;
-  readonly architecture: Architecture;
-  readonly directory: string;
-}
-
-function copy(context: BuildContext, { place, tls, architecture, directory }: Copy): Promise<Failure | undefined> {
+async function copy(context: BuildContext, pull: ImagePull): Promise<Failure | undefined> {
+  const { place, tls, architecture, directory } = pull;
+  if (!(await hasTool('skopeo')))
+    return pullImage(context, pull).then(
+      () => undefined,
+      (error: unknown) => (error instanceof Failure && error.code === 'BUNDLE_BUILD' ? error : Promise.reject(error)),
+    );
   return copyImage(context, {
     source: `docker://${place}`,
     target: `dir:${directory}`,
@@ -60,6 +61,11 @@ function remedyFor(reason: string, place: string): string {
   if (/HTTP response to HTTPS/.test(reason)) return `if this registry has no TLS on purpose: --registry http://${host}`;
   if (/x509/.test(reason)) return `install ca-certificates, or put the CA of the registry into /etc/containers/certs.d/${host}/ca.crt`;
   return 'check the network and HTTPS_PROXY, use a mirror (--mirror daocloud), or compile Kubernetes (--from source)';
+}
+
+/** Whether an image could not be copied because it is only for other processors. */
+export function lacksArchitecture(error: unknown): boolean {
+  return error instanceof Failure && /no image found.* for architecture| is an image for /.test(error.message);
 }
 
 /** skopeo also copies an image for another processor if the registry has only that one. */

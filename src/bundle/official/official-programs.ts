@@ -2,13 +2,13 @@
 
 import { chmod, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import type { Architecture } from '../../model/bundle.ts';
 import { Failure } from '../../model/failure.ts';
 import { cniPlugins, cniVersion } from '../../versions/cni-plugins.ts';
 import { containerRuntime } from '../../versions/container-runtime.ts';
 import type { Versions } from '../../versions/minor-versions.ts';
 import { minorOf } from '../../versions/versions.ts';
 import { type BuildContext, runBuildTool } from '../build-context.ts';
-import type { Architecture } from '../bundle-paths.ts';
 import { cachedPart, type Part } from '../cached-part.ts';
 import { download, downloadText } from './download.ts';
 import type { Sources } from './sources.ts';

@@ -4,31 +4,38 @@ import { rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { runLocal } from '../../local/run-local.ts';
 import { fullImageName, imagePattern } from '../../model/addon.ts';
+import type { Architecture } from '../../model/bundle.ts';
 import type { RegistryOptions } from '../../model/cluster.ts';
 import { Failure } from '../../model/failure.ts';
 import { fileProblem } from '../../model/file-problem.ts';
 import { fieldsOf, listOf, parseJson, recordsOf } from '../../model/json.ts';
 import { type BuildContext, runBuildTool } from '../build-context.ts';
-import { hostArchitecture } from '../bundle-paths.ts';
 import { cachedPart } from '../cached-part.ts';
 import { hashFile } from '../hash-file.ts';
-import { requireTool } from '../require-tool.ts';
+import { hasTool, requireTool } from '../require-tool.ts';
 import { copyImage, type ImageCopy } from './copy-image.ts';
 import type { CopiedImage } from './oci-archive.ts';
 import { checkArchitecture, officialImage } from './official-image.ts';
+import { pullImage } from './pull-image.ts';
 import type { Sources } from './sources.ts';
 
 export interface ImageOrigin {
+  readonly architecture: Architecture;
   readonly sources: Sources | undefined;
   /** Of the cluster file. */
   readonly registries: readonly RegistryOptions[];
 }
 
 /** Tries the mirror of the cluster file first, which may be waiting for this very bundle. */
-export async function registryImage(context: BuildContext, reference: string, { sources, registries }: ImageOrigin): Promise<CopiedImage> {
+export async function registryImage(
+  context: BuildContext,
+  reference: string,
+  { sources, registries, architecture }: ImageOrigin,
+): Promise<CopiedImage> {
   const [host = ''] = reference.split('/');
   const from = (base: string) =>
     copied(context, reference, reference, {
+      architecture,
       source: `docker://${base.replace(/^https?:\/\//, '')}${reference.slice(host.length)}`,
       options: base.startsWith('http://') ? ['--src-tls-verify=false'] : [],
       remedyFor: () =>
@@ -36,7 +43,7 @@ export async function registryImage(context: BuildContext, reference: string, { 
     });
   const usual = async () => {
     if (sources !== undefined && host === 'registry.k8s.io')
-      return { reference, part: await officialImage(context, sources, reference, hostArchitecture()) };
+      return { reference, part: await officialImage(context, sources, reference, architecture) };
     return from(sources?.files.includes('daocloud') && /^(docker|quay|ghcr)\.io$/.test(host) ? `m.daocloud.io/${host}` : host);
   };
   const mirror = registries.find((one) => one.host === host)?.mirror;
@@ -44,7 +51,7 @@ export async function registryImage(context: BuildContext, reference: string, { 
 }
 
 /** Of docker save, ctr images export or skopeo copy, also compressed. Throws BUNDLE_BUILD unless it names its images. */
-export async function archivedImages(context: BuildContext, given: string): Promise<readonly CopiedImage[]> {
+export async function archivedImages(context: BuildContext, given: string, architecture: Architecture): Promise<readonly CopiedImage[]> {
   const problem = await stat(given).then((found) => (found.isFile() ? undefined : 'is not a file'), fileProblem);
   if (problem !== undefined)
     throw new Failure('BUNDLE_BUILD', `--image ${given} ${problem}`, {
@@ -56,13 +63,18 @@ export async function archivedImages(context: BuildContext, given: string): Prom
     await runBuildTool(context, ['sh', '-c', 'gzip -dcf < "$0" > "$1" && tar -tf "$1" > /dev/null', given, path], {
       remedy: `${given} is no complete archive: save or copy it again`,
     });
-    return await imagesOfTar(context, given, path);
+    return await imagesOfTar(context, given, path, architecture);
   } finally {
     await rm(path, { force: true });
   }
 }
 
-async function imagesOfTar(context: BuildContext, given: string, path: string): Promise<readonly CopiedImage[]> {
+async function imagesOfTar(
+  context: BuildContext,
+  given: string,
+  path: string,
+  architecture: Architecture,
+): Promise<readonly CopiedImage[]> {
   const remedy = 'write it with docker save NAME:TAG -o FILE';
   const member = async (name: string) => parseJson((await runLocal(['tar', '-xOf', path, name, `./${name}`])).stdout);
   const saved = recordsOf(await member('manifest.json')).flatMap(({ RepoTags }, index) =>
@@ -82,7 +94,12 @@ async function imagesOfTar(context: BuildContext, given: string, path: string): 
   const images: CopiedImage[] = [];
   for (const [name = '', source = ''] of found)
     images.push(
-      await copied(context, fullImageName(name), `${name} ${sha256}`, { source, options: ['--dest-compress'], remedyFor: () => remedy }),
+      await copied(context, fullImageName(name), `${name} ${sha256}`, {
+        architecture,
+        source,
+        options: ['--dest-compress'],
+        remedyFor: () => remedy,
+      }),
     );
   return images;
 }
@@ -91,21 +108,25 @@ async function copied(
   context: BuildContext,
   reference: string,
   key: string,
-  copy: Pick<ImageCopy, 'source' | 'options' | 'remedyFor'>,
+  { architecture, ...copy }: Pick<ImageCopy, 'source' | 'options' | 'remedyFor'> & Pick<ImageOrigin, 'architecture'>,
 ): Promise<CopiedImage> {
-  const architecture = hostArchitecture();
   const part = await cachedPart(context.parts, 'image', [key, architecture], async (directory) => {
-    await requireTool('skopeo', 'to copy images', { signal: context.signal });
+    const [, place] = copy.source.split(/^docker:\/\//);
+    if (place === undefined) await requireTool('skopeo', 'to read archives of images', context);
     context.emit({ kind: 'progress', task: 'bundle', message: `copying the image ${reference}` });
     const platform = ['--override-os', 'linux', '--override-arch', architecture];
-    const failure = await copyImage(context, {
-      ...copy,
-      platform,
-      target: `dir:${directory}`,
-      what: `copy the image ${reference}`,
-      scratch: context.parts,
-    });
-    if (failure !== undefined) throw failure;
+    if (place !== undefined && !(await hasTool('skopeo')))
+      await pullImage(context, { place, tls: !copy.options.includes('--src-tls-verify=false'), architecture, directory });
+    else {
+      const failure = await copyImage(context, {
+        ...copy,
+        platform,
+        target: `dir:${directory}`,
+        what: `copy the image ${reference}`,
+        scratch: context.parts,
+      });
+      if (failure !== undefined) throw failure;
+    }
     await checkArchitecture(
       directory,
       reference,

@@ -3,10 +3,11 @@
 import { mkdtemp, readdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { packageRoot } from '../../local/package-root.ts';
+import type { Architecture } from '../../model/bundle.ts';
 import { Failure } from '../../model/failure.ts';
 import type { Versions } from '../../versions/minor-versions.ts';
 import { type BuildContext, runBuildTool } from '../build-context.ts';
-import { type Architecture, defaultRelease } from '../bundle-paths.ts';
+import { defaultRelease, hostArchitecture } from '../bundle-paths.ts';
 import { cachedPart, type Part } from '../cached-part.ts';
 import { download, installed } from '../debian-packages.ts';
 import { debianRelease } from '../debian-release.ts';
@@ -18,12 +19,12 @@ const remedy = 'see the log, and run the same command again';
 export async function testApplication(context: BuildContext, versions: Versions, architecture: Architecture): Promise<Part> {
   const cwd = join(packageRoot(), 'src', 'bundle', 'modules', 'hello');
   const texts = await Promise.all((await readdir(cwd)).sort().map((file) => readFile(join(cwd, file), 'utf8')));
-  return cachedPart(context.parts, 'test-application', texts, async (directory) => {
+  return cachedPart(context.parts, 'test-application', [...texts, architecture], async (directory) => {
     const scratch = await mkdtemp(join(context.parts, '.test-application-go-'));
     try {
-      const path = await compilerPath(context, { versions, architecture, scratch });
+      const path = await compilerPath(context, { versions, architecture: hostArchitecture(), scratch });
       context.emit({ kind: 'progress', task: 'bundle', message: 'compiling the test application for drills', usualSeconds: 10 });
-      const env = { ...goEnvironment, GOROOT: undefined, PATH: path };
+      const env = { ...goEnvironment, GOARCH: architecture, GOROOT: undefined, PATH: path };
       const argv = ['go', 'build', '-trimpath', '-ldflags', '-s -w', '-o', join(directory, 'hello'), '.'];
       await runBuildTool(context, argv, { cwd, env, remedy });
     } finally {

@@ -1,6 +1,6 @@
 /** What `trivet bundle create, merge, verify, sign and push` do. */
 
-import type { BundleContents } from '../../model/bundle.ts';
+import type { Architecture, BundleContents } from '../../model/bundle.ts';
 import { Failure } from '../../model/failure.ts';
 import { runtimeIn } from '../../versions/container-runtime.ts';
 import { defaultKubernetesVersion } from '../../versions/versions.ts';
@@ -15,6 +15,7 @@ export interface CreateFlags extends AddonFlags {
   readonly registry?: string;
   readonly kubernetes?: readonly string[];
   readonly version?: string;
+  readonly arch?: readonly string[];
   readonly release?: readonly string[];
   readonly output?: string;
   readonly refresh?: boolean;
@@ -46,7 +47,7 @@ async function create(flags: CreateFlags, signal: AbortSignal): Promise<void> {
   const { createBundle } = await import('../../bundle/create-bundle.ts');
   const started = performance.now();
   const versions = flags.kubernetes ?? (flags.version === undefined ? undefined : [flags.version]);
-  const rebuilds = [from, versions, flags.release, flags.containerd, flags.refresh].some((flag) => flag !== undefined);
+  const rebuilds = [from, versions, flags.arch, flags.release, flags.containerd, flags.refresh].some((flag) => flag !== undefined);
   const forAddons = await (await import('../bundle-addons.ts')).addonOptions(flags, rebuilds);
   const bundle = await createBundle({
     ...forAddons,
@@ -56,6 +57,7 @@ async function create(flags: CreateFlags, signal: AbortSignal): Promise<void> {
     ...(flags.mirror !== undefined && { mirror: flags.mirror }),
     ...(flags.registry !== undefined && { registry: flags.registry }),
     ...(versions !== undefined && { versions }),
+    ...(flags.arch && { architectures: [...new Set(flags.arch.map(architectureOf))].sort() }),
     ...(flags.release !== undefined && { releases: flags.release }),
     ...(flags.output !== undefined && { output: flags.output }),
     ...(flags.containerd !== undefined && { containerd: flags.containerd }),
@@ -63,6 +65,12 @@ async function create(flags: CreateFlags, signal: AbortSignal): Promise<void> {
   });
   process.stderr.write(`${summary(bundle.contents)}, in ${secondsSince(started)} s\n`);
   process.stdout.write(`${flags.output ?? forAddons.output ?? bundle.directory}\n`);
+}
+
+function architectureOf(name: string): Architecture {
+  if (/^(amd64|x86[_-]64|x64)$/i.test(name)) return 'amd64';
+  if (/^(arm64|aarch64)$/i.test(name)) return 'arm64';
+  throw new Failure('USAGE', `--arch ${name}: unknown architecture`, { remedy: 'use amd64, arm64, or both: --arch amd64,arm64' });
 }
 
 async function merge(paths: readonly string[], output: string, signal: AbortSignal): Promise<void> {
@@ -114,8 +122,8 @@ function summary({ versions, files }: BundleContents): string {
   const count = (part: string) => files.filter((file) => file.part === part).length;
   const megabytes = Math.round(files.reduce((sum, file) => sum + file.bytes, 0) / 1e6);
   const binaries = count('binary');
-  const kubernetes = versions.map(({ kubernetesVersion }) => kubernetesVersion).join(' and ');
+  const all = (key: 'kubernetesVersion' | 'architecture') => [...new Set(versions.map((one) => one[key]))].join(' and ');
   const runtimes = new Set(files.flatMap(({ path }) => runtimeIn(path)?.containerd ?? []));
   const containerd = [...runtimes].map((version) => `containerd ${version}, `).join('');
-  return `Kubernetes ${kubernetes}, ${binaries} ${binaries === 1 ? 'binary' : 'binaries'}, ${count('image')} image archives, ${count('package')} packages, ${containerd}${megabytes} MB`;
+  return `Kubernetes ${all('kubernetesVersion')}, ${binaries} ${binaries === 1 ? 'binary' : 'binaries'}, ${count('image')} image archives, ${count('package')} packages, ${containerd}${megabytes} MB, for ${all('architecture')}`;
 }

@@ -63,7 +63,7 @@ async function show(
     cluster: {
       ...cluster,
       openBundle: await manifestOf(bundle, cluster.kubernetes.version),
-      careExecutable: placeholderExecutable,
+      careExecutable: async () => placeholderExecutable,
       controlPlaneFiles: await readControlPlaneFiles(cluster),
       extras: await readExtras(cluster),
       registries: await readRegistries(cluster),

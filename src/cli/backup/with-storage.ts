@@ -78,7 +78,10 @@ export async function withStorage<T>(
       const path = (bundle && (await localProgram(bundle, name, join(directory, 'bin')))) ?? installed;
       if (path !== undefined) return path;
       throw new Failure('TOOL_MISSING', `${name} is neither in a bundle for this computer nor installed on it`, {
-        remedy: `trivet bundle create${spec ? ` --kubernetes ${minorOf(spec.kubernetes.version)}` : ''}, or name a bundle with --pkg`,
+        remedy:
+          process.platform !== 'linux'
+            ? `install it (brew install ${name.replace('etcdutl', 'etcd')}), or run this on Linux`
+            : `trivet bundle create${spec ? ` --kubernetes ${minorOf(spec.kubernetes.version)}` : ''}, or name a bundle with --pkg`,
       });
     };
     return withRclone(await program('rclone'), access, async (store) => {

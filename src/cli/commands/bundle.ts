@@ -23,6 +23,7 @@ const create: Subcommand = {
         flags.commaList,
       )
       .addOption(command.createOption('--version <version>', 'former name of --kubernetes').hideHelp())
+      .option('--arch <name>', 'of the hosts: amd64, arm64, or both (default: that of this computer)', flags.commaList)
       .option('--release <name>', 'for Debian hosts that run their own programs: trixie (default), bookworm, or both', flags.commaList)
       .option('--output <path>', 'a directory, or a file that ends in .tar (default: in the cache)')
       .option('-f, --file <file>', 'add the images of this cluster file’s add-ons to its bundle (default: cluster.yaml, if it has add-ons)')
@@ -40,7 +41,7 @@ const create: Subcommand = {
 
 const merge: Subcommand = {
   name: 'merge',
-  summary: 'combine bundles of several Kubernetes versions into one, which has equal files only once',
+  summary: 'combine bundles of several Kubernetes versions or architectures into one, which has equal files only once',
   examples: [
     `trivet bundle merge v${previousMinor}.tar v${newestMinor}.tar --output bundle.tar`,
     'trivet bundle merge ~/.cache/trivet/bundles/* --output /srv/bundle',

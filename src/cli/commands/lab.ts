@@ -163,5 +163,6 @@ export const lab: Subcommand = {
   name: 'lab',
   summary: 'practice hosts on this computer',
   examples: ['trivet lab up', 'trivet lab status'],
+  define: (command) => command.hook('preAction', async () => (await import('../../local/platform.ts')).requireLinux('a lab')),
   subcommands: [up, fill, down, status, ssh, exec, power, undoLater],
 };

@@ -1,7 +1,7 @@
 /** Provides what drills need: admin access, the agent's executable, the lab's power switches, the cluster's status. */
 
 import { join } from 'node:path';
-import { careExecutable } from '../../bundle/care-executable.ts';
+import { hostExecutables } from '../../bundle/care-executable.ts';
 import type { DrillContext } from '../../drill/run/context.ts';
 import { batchingFactReader } from '../../engine/fact-reader.ts';
 import type { ClusterStatus } from '../../health/cluster-status.ts';
@@ -41,7 +41,7 @@ export function withoutKnown(status: ClusterStatus, known: readonly string[]): C
 export async function drillContext(session: Session, knownProblems: readonly string[]): Promise<DrillContext> {
   const { emit, signal, tunnel } = session;
   await refuseOtherCluster(session.cluster, batchingFactReader(session));
-  const [access, program] = [await adminAccess(session), await careExecutable({ emit, signal })];
+  const [access, program] = [await adminAccess(session), hostExecutables({ emit, signal })];
   return {
     ...drillEnvironment(session, knownProblems),
     tunnel,

@@ -10,6 +10,7 @@ import { changeText } from '../../archive/past/difference.ts';
 import { changesBetween, objectLog, type PastQuery } from '../../archive/past/history.ts';
 import { withPastApi } from '../../archive/past/past-apiserver.ts';
 import { withMoment } from '../../archive/rebuild.ts';
+import { requireLinux } from '../../local/platform.ts';
 import type { ClusterSpec } from '../../model/cluster.ts';
 import { Failure } from '../../model/failure.ts';
 import { quote } from '../../model/quote.ts';
@@ -28,6 +29,7 @@ export interface PastOptions extends StorageFlags {
 
 /** Throws USAGE. */
 export async function pastSpec(options: PastOptions): Promise<ClusterSpec> {
+  requireLinux('trivet past, which starts etcd and an apiserver,');
   if (!/^[a-z0-9-]{1,63}$/.test(options.namespace ?? 'default')) {
     throw new Failure('USAGE', `${JSON.stringify(options.namespace)} is not the name of a namespace`, {
       remedy: 'trivet past -- kubectl get namespaces',

@@ -1,7 +1,7 @@
 /** Runs the clients of drills during an upgrade, and stops it when they exceed a budget. */
 
 import { join } from 'node:path';
-import { careExecutable } from '../../bundle/care-executable.ts';
+import { hostExecutables } from '../../bundle/care-executable.ts';
 import { budgetsOf, type ClientOptions, watchClients } from '../../drill/monitor/client-watch.ts';
 import type { MonitorContext } from '../../drill/monitor/monitor-places.ts';
 import { removeLeftovers } from '../../drill/run/namespace.ts';
@@ -56,7 +56,7 @@ export function monitorContext(session: Session): MonitorContext {
   return {
     ...session,
     access: (signal) => adminAccess({ ...session, signal }),
-    program: (signal) => careExecutable({ signal }),
+    program: async (signal) => hostExecutables({ signal }),
     tools: drillTools,
     recordings: join(stateDirectory(), 'recordings'),
     trivet,

@@ -8,6 +8,7 @@ import type { Step } from '../../model/step.ts';
 import { cniPlugins } from '../../versions/cni-plugins.ts';
 import { bundledContainerd, getsBundled, isOfRuntime } from '../containerd/bundled-containerd.ts';
 import { installedContainerd } from '../containerd/installed-containerd.ts';
+import { hostBundle } from '../host/architecture.ts';
 import { kubernetesState } from '../kubeadm/kubernetes-state.ts';
 import { securityLevel } from '../kubeadm/security/level.ts';
 import { kubeletDropIn, kubeletUnit } from '../kubelet/kubelet-unit.ts';
@@ -35,8 +36,8 @@ export const binaries: Phase = {
   hosts: (cluster) => cluster.hosts.filter((host) => nodes(cluster).includes(host) || hasOnlyMember(cluster, host)),
   plan: async (input) => {
     const { cluster, host, read } = input;
-    const bundle = cluster.openBundle;
-    const bundled = bundledContainerd(cluster);
+    const bundle = await hostBundle(input);
+    const bundled = bundledContainerd({ openBundle: bundle });
     const [{ completed }, pluginDirectory, own, cni, level, isWanted] = await Promise.all([
       read(host, kubernetesState),
       read(host, cniDirectory),

@@ -7,6 +7,7 @@ import { cniFolder, cniVersionIn } from '../../versions/cni-plugins.ts';
 import { isOlder } from '../../versions/upgrade-path.ts';
 import { getsBundled } from '../containerd/bundled-containerd.ts';
 import { installedContainerd } from '../containerd/installed-containerd.ts';
+import { hostBundle } from '../host/architecture.ts';
 import { hostPrograms } from '../tools/installed-tools.ts';
 import { ownPrograms } from './own-programs.ts';
 
@@ -22,7 +23,7 @@ export interface BundledPlugins {
  * with `containerd: bundled`. An older version never replaces a newer one.
  */
 export async function bundledPlugins({ cluster, host, read }: PlanInput): Promise<BundledPlugins | undefined> {
-  const files = pluginFiles(cluster);
+  const files = pluginFiles({ openBundle: await hostBundle({ cluster, host, read }) });
   const version = cniVersionIn(files[0]?.path ?? '');
   const [{ linkedVersion, hasPackagedPlugins }, getsContainerd, { kind }] = await Promise.all([
     read(host, ownPrograms),

@@ -5,6 +5,7 @@ import { masters, nodes } from '../../model/cluster.ts';
 import type { Phase, PlanInput } from '../../model/phase.ts';
 import { quote } from '../../model/quote.ts';
 import type { Step, UndoCommand } from '../../model/step.ts';
+import { hostBundle } from '../host/architecture.ts';
 import { founder } from '../kubeadm/first-master.ts';
 import { undoScript } from '../undo.ts';
 import { containerImages } from './container-images.ts';
@@ -34,7 +35,7 @@ export const images: Phase = {
 const importScript = `ctr -n k8s.io images import $(ctr images import --help | grep -oE '^ +--(local|sync-fs) ') "$1" && { sync -f /var/lib/containerd 2> /dev/null || sync; }`;
 
 async function importSteps({ cluster, host, read }: PlanInput, phase: string): Promise<readonly Step[]> {
-  const bundle = cluster.openBundle;
+  const bundle = await hostBundle({ cluster, host, read });
   if (bundle === undefined) return [];
   const there = await read(host, containerImages);
   const isMaster = host.roles.includes('master');

@@ -9,6 +9,7 @@ import type { Step } from '../../model/step.ts';
 import { bundledPlugins } from '../binaries/bundled-plugins.ts';
 import { getsBundled } from '../containerd/bundled-containerd.ts';
 import { installedContainerd } from '../containerd/installed-containerd.ts';
+import { hostBundle } from '../host/architecture.ts';
 import { securityLevel } from '../kubeadm/security/level.ts';
 import { shellProgram } from '../shell-program.ts';
 import { hostPrograms } from '../tools/installed-tools.ts';
@@ -48,7 +49,7 @@ export function optionalPackages(cluster: Cluster, host: Host): readonly string[
 
 async function packageSteps(input: PlanInput): Promise<readonly Step[]> {
   const { cluster, host, read } = input;
-  const bundle = cluster.openBundle;
+  const bundle = await hostBundle(input);
   const byHand = cluster.network.podNetwork.kind === 'builtin' ? ofPodNetwork : [];
   const isNode = host.adopted !== true && nodes(cluster).includes(host);
   const ofKubernetes = host.adopted ? byHand : isNode ? everyNode : everyHost;

@@ -3,6 +3,7 @@
 import type { Phase, PlanInput } from '../../model/phase.ts';
 import type { Step } from '../../model/step.ts';
 import { iptablesPrograms, toolsFolderIn } from '../../versions/host-tools.ts';
+import { hostBundle } from '../host/architecture.ts';
 import { shellProgram } from '../shell-program.ts';
 import { undoScript } from '../undo.ts';
 import { bundledPrograms, installedTools, toolFiles } from './installed-tools.ts';
@@ -19,7 +20,7 @@ const made = `find /usr/local/bin/ /usr/local/lib/ /opt/trivet/ -maxdepth 1 \\( 
 
 /** For a host that gets the private root. With a bundle that has none, it keeps the one that it has. */
 export async function toolsSteps({ cluster, host, read }: PlanInput): Promise<readonly Step[]> {
-  const files = toolFiles(cluster);
+  const files = toolFiles({ openBundle: await hostBundle({ cluster, host, read }) });
   const folder = toolsFolderIn(files[0]?.path ?? '');
   if (folder === undefined) return [];
   const step = (id: string, title: string, action: Step['action']): Step => ({ id: `packages/${id}`, host: host.name, title, action });
@@ -83,7 +84,7 @@ export const replacedTools: Phase = {
   hosts: (cluster) => cluster.hosts,
   plan: async ({ cluster, host, read }) => {
     const { current, folders } = await read(host, installedTools);
-    const wanted = toolsFolderIn(toolFiles(cluster)[0]?.path ?? '') ?? current;
+    const wanted = toolsFolderIn(toolFiles({ openBundle: await hostBundle({ cluster, host, read }) })[0]?.path ?? '') ?? current;
     const former = folders.filter((folder) => folder !== wanted);
     if (current === undefined || former.length === 0) return [];
     const action: Step['action'] = {

@@ -1,6 +1,7 @@
 /** Types of the agent, which probes the API from a host and observes the host during a drill. It can run for a while without its operator. */
 
 import type { Duplex } from 'node:stream';
+import type { Architecture } from '../../model/bundle.ts';
 import type { Connect } from '../../model/connection.ts';
 import type { RecordedEvent } from '../../model/event.ts';
 import type { Host } from '../../model/host.ts';
@@ -9,10 +10,7 @@ import type { AgentSamples } from './agent-plan.ts';
 import type { Observation } from './observation.ts';
 
 /** The single executable of trivet on the operator's disk. */
-export interface AgentProgram {
-  readonly path: string;
-  readonly sha256: string;
-}
+export type AgentProgram = (architecture: Architecture) => Promise<{ readonly path: string; readonly sha256: string }>;
 
 export interface AgentInput {
   readonly host: Host;

@@ -3,6 +3,7 @@
 import { randomBytes } from 'node:crypto';
 import { stat } from 'node:fs/promises';
 import { setTimeout as delay } from 'node:timers/promises';
+import { processor } from '../../components/host/architecture.ts';
 import type { Connection } from '../../model/connection.ts';
 import { Failure, messageOf } from '../../model/failure.ts';
 import { Secret } from '../../model/secret.ts';
@@ -72,7 +73,8 @@ function planOf({ host, probes, samples, maximumSeconds, aloneSeconds, skewMs }:
   };
 }
 
-async function findOrUpload(connection: Connection, { path, sha256 }: AgentProgram, signal: AbortSignal): Promise<string> {
+async function findOrUpload(connection: Connection, program: AgentProgram, signal: AbortSignal): Promise<string> {
+  const { path, sha256 } = await program(processor.parse(await connection.run(processor.argv, { signal })));
   const { size } = await stat(path);
   const found = (await connection.run(findProgramArgv({ sha256, bytes: size }), { signal, timeoutSeconds: 120 })).stdout.trim();
   if (found !== '') return found;

@@ -10,6 +10,8 @@ const reportEveryMs = 5000;
 
 /** Reports the mean number of runnable tasks for each core every five seconds. Returns a function that stops it. */
 export function sampleComputerLoad(report: (event: RecordedEvent) => void, host?: string): () => void {
+  // Elsewhere, only the delays of the clients themselves show an overload.
+  if (process.platform !== 'linux') return () => undefined;
   const cores = availableParallelism();
   let samples: number[] = [];
   let reportedMs = monotonicMs();

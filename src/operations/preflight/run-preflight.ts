@@ -1,6 +1,7 @@
 /** Preflight: checks all hosts before anything is changed, and fails with all errors at once. */
 
 import { clusterTraces } from '../../components/host/cluster-traces.ts';
+import { hostIdentity } from '../../components/host/identity.ts';
 import { kubernetesState } from '../../components/kubeadm/kubernetes-state.ts';
 import { batchingFactReader } from '../../engine/fact-reader.ts';
 import { componentChecks, preflightChecks } from '../../health/checks.ts';
@@ -44,6 +45,9 @@ export async function runPreflight(
   const missing = missingBundle(cluster, errors);
   if (missing !== undefined && !(await exists(cluster, read))) throw missing;
   refuse(errors);
+  // Now that the hosts are known, and before the first change.
+  for (const host of cluster.careExecutable ? reachableHosts(cluster, nodes(cluster)) : [])
+    await cluster.careExecutable?.((await read(host, hostIdentity)).architecture ?? 'amd64');
   for (const { name } of skipped) {
     emit({
       kind: 'warning',

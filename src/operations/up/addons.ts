@@ -8,10 +8,13 @@ import type { AddonInput } from '../../addons/named-addon.ts';
 import { definitionOf } from '../../addons/named-addons.ts';
 import { type AddonRecord, addonRecords } from '../../addons/records.ts';
 import { clusterFile } from '../../components/cluster-file/cluster-file.ts';
+import { hostBundle } from '../../components/host/architecture.ts';
 import { completedMaster } from '../../components/kubeadm/joining.ts';
+import { masters } from '../../model/cluster.ts';
 import type { ReadFact } from '../../model/fact.ts';
 import { Failure, messageOf } from '../../model/failure.ts';
 import { parallel } from '../../model/operation.ts';
+import type { ClusterStep } from '../../model/step.ts';
 import type { Site } from '../decision.ts';
 import { unlistedAddons } from '../guard/unlisted-addons.ts';
 import type { Guarded } from '../guard.ts';
@@ -54,7 +57,7 @@ export async function withAddons<Outcome>(
   const first = podNetwork.kind === 'addon' ? names.slice(0, names.indexOf(podNetwork.name) + 1) : [];
   const steps = async (isFirst: boolean) => {
     const some = plan.installations.filter(({ record }) => first.includes(record.name) === isFirst);
-    return [...(some.some(({ chart }) => chart) ? await helmSteps(cluster.openBundle) : []), ...some.map(installStep)];
+    return [...(some.some(({ chart }) => chart) ? await helmOn(input) : []), ...some.map(installStep)];
   };
   const addonSteps = { network: await steps(true), install: await steps(false) };
   return { ...proposal, cluster: { ...cluster, addonSteps }, destroys: [...destroys, ...plan.destroys] };
@@ -87,7 +90,7 @@ async function withRemoval<Outcome>(
   const plans = await Promise.all(installed.map((record) => planRemoval(input, record, deleteData)));
   for (const what of [...plans.flatMap(({ stays }) => stays), ...(deleteData ? [] : named)])
     emit({ kind: 'warning', message: `stays until you delete it yourself: ${what}` });
-  const remove = [...(plans.some(({ byHelm }) => byHelm) ? await helmSteps(cluster.openBundle) : []), ...plans.map(removalStep)];
+  const remove = [...(plans.some(({ byHelm }) => byHelm) ? await helmOn(input) : []), ...plans.map(removalStep)];
   const stages = [
     parallel(removeAddons),
     ...operation.stages.toSpliced(
@@ -103,4 +106,8 @@ async function withRemoval<Outcome>(
     removedAddons: names,
     destroys: [...destroys, ...plans.flatMap((plan) => plan.destroys), ...(deleteData ? named : [])],
   };
+}
+
+async function helmOn({ cluster, master: host = masters(cluster)[0], read }: AddonInput): Promise<readonly ClusterStep[]> {
+  return helmSteps(host && (await hostBundle({ cluster, host, read })));
 }

@@ -1,14 +1,16 @@
 /** The scheme local-care: trivet care on every node forwards connections from the endpoint's address to healthy apiservers. */
 
 import * as z from 'zod';
+import { processor } from '../../components/host/architecture.ts';
 import { apiserverPatchPath, bindAddressPatch } from '../../components/kubeadm/kubeadm-patches.ts';
 import { fileStep, serviceStep } from '../../components/steps.ts';
 import { careConfig, careConfigPath, careProgram, careUnitName } from '../../components/trivet-care/care-config.ts';
 import { undoCare } from '../../components/trivet-care/care-undo.ts';
 import { careUnit } from '../../components/trivet-care/care-unit.ts';
-import { type CareBackend, type Cluster, type JsonObject, nodes } from '../../model/cluster.ts';
+import { type CareBackend, type JsonObject, nodes } from '../../model/cluster.ts';
 import { Failure } from '../../model/failure.ts';
 import type { Host } from '../../model/host.ts';
+import type { PlanInput } from '../../model/phase.ts';
 import type { SurvivableFault } from '../../model/scheme.ts';
 import type { Step } from '../../model/step.ts';
 import { defineScheme, type SchemeParts } from '../scheme-definition.ts';
@@ -55,11 +57,11 @@ function localCareWith(backend: CareBackend): SchemeParts {
     manifests: discoveryAccess,
     endpointHint: 'on that host: trivet care status; journalctl -u trivet-care -n 50',
     hosts: nodes,
-    plan: async ({ cluster, host }) => [
+    plan: async ({ cluster, host, read }) => [
       ...(userspace && host.roles.includes('master')
         ? [fileStep(host, 'apiserver-patch', apiserverPatchPath, bindAddressPatch(host.internalAddress), {})]
         : []),
-      programStep(cluster, host),
+      await programStep({ cluster, host, read }),
       runsStep(host),
       fileStep(host, 'care-config', careConfigPath, careConfig(cluster, host, backend), { restarts: careUnitName }),
       fileStep(
@@ -140,9 +142,9 @@ const discoveryAccess: readonly JsonObject[] = [
 ];
 
 /** Uploads the operator's own version. A new version restarts the daemon; its rules stay active meanwhile. */
-function programStep({ careExecutable }: Cluster, host: Host): Step {
+async function programStep({ cluster: { careExecutable }, host, read }: PlanInput): Promise<Step> {
   if (careExecutable === undefined) throw new Failure('INTERNAL', 'the executable for trivet care was not loaded');
-  const { path: source, sha256, bytes } = careExecutable;
+  const { path: source, sha256, bytes } = await careExecutable(await read(host, processor));
   return {
     id: 'endpoint/care-program',
     host: host.name,

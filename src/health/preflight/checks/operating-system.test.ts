@@ -54,10 +54,3 @@ test('operatingSystem: an architecture other than the bundle’s is an error', (
   const cluster = { ...testCluster, openBundle: { directory: '/bundle', manifest, packageArchives: [] } };
   expect(operatingSystem(healthySurvey({}, cluster)).map((finding) => finding.host)).toEqual(['m1', 'm2', 'm3', 'w1']);
 });
-
-test('operatingSystem: trivet care of another architecture is an error on nodes', () => {
-  const cluster = { ...testCluster, careExecutable: { path: '/trivet', sha256: '', bytes: 0, architecture: 'arm64' as const } };
-  expect(operatingSystem(healthySurvey({}, cluster))).toMatchObject(
-    ['m1', 'm2', 'm3', 'w1'].map((host) => ({ host, check: 'architecture', message: expect.stringContaining('has arm64') })),
-  );
-});

@@ -1,7 +1,7 @@
 /** Preflight check: a tested operating system, systemd, and the architecture of the bundle. */
 
+import { type Architecture, partsOf } from '../../../model/bundle.ts';
 import type { Judge, Problem } from '../../../model/check.ts';
-import { type Cluster, nodes } from '../../../model/cluster.ts';
 import { belongs, type Survey, type SurveyedHost } from '../survey.ts';
 
 /** By ID in os-release, as in the table of docs/hosts.md: the oldest version that is expected to work. */
@@ -25,8 +25,10 @@ export const operatingSystem: Judge<Survey> = ({ cluster, hosts }) =>
     ...(belongs(cluster, surveyed.traces) ? [] : system(surveyed)),
     ...selinux(surveyed),
     ...init(surveyed),
-    ...architecture(surveyed, cluster.openBundle?.manifest.architecture),
-    ...ownArchitecture(surveyed, cluster),
+    ...architecture(
+      surveyed,
+      partsOf(cluster.openBundle).map(({ manifest }) => manifest.architecture),
+    ),
   ]);
 
 function system({ host, identity: { os } }: SurveyedHost): readonly Problem[] {
@@ -74,31 +76,18 @@ function init({ host, identity }: SurveyedHost): readonly Problem[] {
   ];
 }
 
-function architecture({ host, identity }: SurveyedHost, wanted: 'amd64' | 'arm64' | undefined): readonly Problem[] {
-  if (identity.architecture !== undefined && (wanted === undefined || identity.architecture === wanted)) return [];
+function architecture({ host, identity }: SurveyedHost, bundled: readonly Architecture[]): readonly Problem[] {
+  if (identity.architecture !== undefined && (bundled.length === 0 || bundled.includes(identity.architecture))) return [];
   return [
     {
       severity: 'error',
       host: host.name,
       check: 'architecture',
-      message: `the architecture is ${identity.kernelMachine || 'unknown'}${wanted === undefined ? '' : `, and the bundle is for ${wanted}`}`,
-      remedy: 'use a bundle for this architecture (amd64 or arm64); all hosts must have the same one',
-    },
-  ];
-}
-
-/** trivet care is this program, so it runs only where this computer's programs run. */
-function ownArchitecture({ host, identity }: SurveyedHost, cluster: Cluster): readonly Problem[] {
-  const own = cluster.careExecutable?.architecture;
-  if (own === undefined || identity.architecture === undefined || identity.architecture === own) return [];
-  if (!nodes(cluster).some(({ name }) => name === host.name)) return [];
-  return [
-    {
-      severity: 'error',
-      host: host.name,
-      check: 'architecture',
-      message: `the architecture is ${identity.architecture}, and this computer, whose trivet is installed on the nodes, has ${own}`,
-      remedy: `run trivet on a computer with ${identity.architecture}, or choose a scheme other than local-care`,
+      message: `the architecture is ${identity.kernelMachine || 'unknown'}${bundled.length === 0 ? '' : `, and the bundle is for ${bundled.join(' and ')}`}`,
+      remedy:
+        identity.architecture === undefined
+          ? 'use a host with amd64 or arm64'
+          : 'make a bundle for both (trivet bundle create -f FILE --from release --arch amd64,arm64), and name it in spec.bundle',
     },
   ];
 }
