@@ -43,10 +43,11 @@ export interface NamedImage {
 
 /**
  * `path`: of the program in the image. `go`: PACKAGE@VERSION, or a folder of the module `fork`. `firewall`: with iptables and ipset.
- * `debian`: a package, of which the image gets `program` and `files`.
+ * `debian`: a package, of which the image gets `program` and `files`. `conda`: a package of conda-forge for amd64.
  */
 export type ImageSource = { readonly path: string } & (
   | { readonly go: string; readonly fork?: string; readonly firewall?: true }
+  | { readonly conda: string; readonly sha256: string }
   | { readonly debian: string; readonly program: string; readonly files?: string }
 );
 

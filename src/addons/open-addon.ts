@@ -85,11 +85,10 @@ async function named(addon: Addon, { name, namespace, images, options = {}, secr
   const text = hostScript(`addons/${name}/objects.yaml`).replaceAll(/<<(\w+)>>/g, (_, key) => JSON.stringify(values.get(key)));
   return {
     inputs: text,
-    render: async () => ({
-      apis: [],
-      objects: readObjects(text, name, namespace),
-      images: references.map(([, image]) => ({ image, always: false })),
-    }),
+    render: async () => {
+      const objects = readObjects(text, name, namespace);
+      return { objects, apis: definedApis(objects), images: references.map(([, image]) => ({ image, always: false })) };
+    },
   };
 }
 

@@ -1,16 +1,19 @@
-/** Builds Helm and the images of named add-ons without a registry: from Go modules, or from Debian's packages. */
+/** Builds Helm and the images of named add-ons without a registry: from Go modules, or from packages. */
 
 import { existsSync, globSync, readFileSync, statSync } from 'node:fs';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { zstdDecompressSync } from 'node:zlib';
 import type { ImageSource } from '../addons/named-addon.ts';
+import { Failure } from '../model/failure.ts';
 import { defaultKubernetesVersion, versionsToBuild } from '../versions/versions.ts';
 import { type BuildContext, runBuildTool } from './build-context.ts';
 import { defaultRelease, hostArchitecture } from './bundle-paths.ts';
 import { cachedPart, type Part } from './cached-part.ts';
 import { goVersion, runGo } from './go-programs.ts';
 import type { Image } from './image-archive.ts';
-import { place, withProgramRoot, writeImageRoot } from './program-root.ts';
+import { download } from './official/download.ts';
+import { type ProgramRoot, place, withProgramRoot, writeImageRoot } from './program-root.ts';
 import { proxyRoot } from './proxy-root.ts';
 import type { TarEntry } from './write-tar.ts';
 
@@ -31,7 +34,11 @@ export async function goProgram(context: BuildContext, program: string, linkerFl
 }
 
 export async function builtImage(context: BuildContext, reference: string, source: ImageSource): Promise<Image> {
-  const part = await ('go' in source ? goProgram(context, source.go, '', source.fork) : debianRoot(context, source));
+  const part = await ('go' in source
+    ? goProgram(context, source.go, '', source.fork)
+    : 'conda' in source
+      ? condaRoot(context, source)
+      : debianRoot(context, source));
   const entries = Object.keys(part.files).map(
     (path): TarEntry => ({ kind: 'file', path: 'go' in source ? source.path : path, source: join(part.directory, path), mode: 0o755 }),
   );
@@ -63,12 +70,39 @@ function debianRoot(context: BuildContext, source: Extract<ImageSource, { debian
         for (const inner of globSync('*', { cwd: from })) await copy(join(file, inner));
       };
       for (const file of [`usr/share/doc/${name}/copyright`, ...(files === undefined ? [] : [files])]) await copy(file);
-      const authorities = globSync('usr/share/ca-certificates/*/*.crt', { cwd: root.directory }).sort();
-      await mkdir(join(directory, 'etc/ssl/certs'), { recursive: true });
-      await writeFile(
-        join(directory, 'etc/ssl/certs/ca-certificates.crt'),
-        authorities.map((file) => readFileSync(join(root.directory, file), 'utf8')).join('\n'),
-      );
+      await writeAuthorities(root, directory);
+    }),
+  );
+}
+
+async function writeAuthorities(root: ProgramRoot, directory: string): Promise<void> {
+  const authorities = globSync('usr/share/ca-certificates/*/*.crt', { cwd: root.directory }).sort();
+  await mkdir(join(directory, 'etc/ssl/certs'), { recursive: true });
+  await writeFile(
+    join(directory, 'etc/ssl/certs/ca-certificates.crt'),
+    authorities.map((file) => readFileSync(join(root.directory, file), 'utf8')).join('\n'),
+  );
+}
+
+/** For a program that needs no library but the loader. */
+function condaRoot(context: BuildContext, { conda: name, sha256, path }: Extract<ImageSource, { conda: string }>): Promise<Part> {
+  const architecture = hostArchitecture();
+  if (architecture !== 'amd64')
+    throw new Failure('BUNDLE_BUILD', `conda-forge has ${name} only for amd64`, {
+      remedy: 'use --from release, or --image with an archive of the official image',
+    });
+  return cachedPart(context.parts, `root-${name}`, [defaultRelease, sha256, path], (directory) =>
+    withProgramRoot(context, { part: name, architecture, packages: ['ca-certificates'] }, async (root) => {
+      const archive = join(root.directory, name);
+      await download(context, { url: `https://conda.anaconda.org/conda-forge/linux-64/${name}.conda`, sha256, path: archive });
+      // A zip that stores its members uncompressed, each after its name.
+      const zip = readFileSync(archive);
+      for (const [member, wanted] of Object.entries({ pkg: path, info: 'info/licenses' })) {
+        await writeFile(archive, zstdDecompressSync(zip.subarray(zip.indexOf('28b52ffd', zip.indexOf(`${member}-${name}`), 'hex'))));
+        await runBuildTool(context, ['tar', '-xof', archive, '-C', directory, wanted], { remedy: 'see the log' });
+      }
+      await writeImageRoot(root, directory, {});
+      await writeAuthorities(root, directory);
     }),
   );
 }

@@ -35,7 +35,11 @@ export function addonFindings(data: unknown, draft: Draft): readonly Finding[] {
       return [
         finding(path, 'metrics-server cannot verify kubelets with serverTLSBootstrap: false', 'a kubeletConfiguration without that key'),
       ];
-    return [...keyFindings(name, entry, path), ...addressFindings(listOf(entry.addresses), [...path, 'addresses'], draft)];
+    return [
+      ...keyFindings(name, entry, path),
+      ...addressFindings(listOf(entry.addresses), [...path, 'addresses'], draft),
+      ...poolFindings(entry, entries.slice(0, index), path),
+    ];
   });
   if (typeof pods !== 'string' || network >= 0) return each;
   return [
@@ -92,6 +96,22 @@ function parseRange(text: string): Range | undefined {
   const ends = text.split('-').map(parseIpv4);
   const [first, last] = [ends[0], ends.at(-1)];
   return first === undefined || last === undefined || first > last || ends.length > 2 ? undefined : { first, last };
+}
+
+/** Without a pool that has it, a Service would wait for its address for ever. */
+function poolFindings({ address }: Entry, earlier: readonly Entry[], path: Path): readonly Finding[] {
+  const number = typeof address === 'string' ? parseIpv4(address) : undefined;
+  const metallb = earlier.find(({ name }) => name === 'metallb');
+  if (number === undefined || (metallb !== undefined && kindOf(metallb) !== 'named')) return [];
+  const pools = listOf(metallb?.addresses).flatMap((text) => parseRange(String(text).replaceAll(' ', '')) ?? []);
+  if (!/\.(0|255)$/.test(String(address)) && pools.some(({ first, last }) => first <= number && number <= last)) return [];
+  return [
+    finding(
+      [...path, 'address'],
+      `metallb does not hand out ${address}`,
+      'one of the addresses of the add-on metallb, which is listed before this one',
+    ),
+  ];
 }
 
 function addressFindings(texts: readonly unknown[], path: Path, draft: Draft): readonly Finding[] {

@@ -19,6 +19,11 @@ const image = (name: string) => ({
   source: { go: `go.universe.tf/metallb/${name}@${version}`, path: name },
 });
 
+export const nodeSelector = z
+  .record(z.string(), z.string({ error: 'a text, in quotes' }), { error: 'a map of labels' })
+  .optional()
+  .describe('metallb: labels of the nodes that announce the addresses. ingress: of those that it may run on. Default: all nodes.');
+
 export const metallb: NamedAddon = {
   name: 'metallb',
   summary: 'Services of type LoadBalancer, with addresses of your network',
@@ -29,10 +34,7 @@ export const metallb: NamedAddon = {
       .min(1, { error })
       .optional()
       .describe('metallb: free addresses in the subnet of the nodes. Each is FIRST-LAST, a subnet, or one address.'),
-    nodeSelector: z
-      .record(z.string(), z.string({ error: 'a text, in quotes' }), { error: 'a map of labels' })
-      .optional()
-      .describe('metallb: labels of the nodes that announce the addresses. Default: all nodes.'),
+    nodeSelector,
   },
   required: ['addresses'],
   images: { controller: image('controller'), speaker: image('speaker') },
