@@ -34,6 +34,7 @@ import { membersSchema, membersTable } from './parts/members-result.ts';
 import { operationsSchema, operationsTable } from './parts/operations-result.ts';
 import { outcomesSchema, outcomesTable } from './parts/outcomes-result.ts';
 import { planningSchema, planningTable } from './parts/planning-result.ts';
+import { reachSchema, reachTable } from './parts/reach-result.ts';
 import { restoreSchema, restoreTable } from './parts/restore-result.ts';
 import { loadResult, resultsDirectory } from './parts/results.ts';
 import { deadNodesSchema, deadNodesTable, routineSchema, routineTable, vipTimersSchema, vipTimersTable } from './parts/routine-results.ts';
@@ -53,6 +54,7 @@ const tables = {
   planning: (result: unknown) => planningTable(planningSchema.parse(result)),
   guard: (result: unknown) => guardTable(guardSchema.parse(result)),
   addons: (result: unknown) => addonsTable(addonsSchema.parse(result)),
+  reach: (result: unknown) => reachTable(reachSchema.parse(result)),
   security: (result: unknown) => securityTable(securitySchema.parse(result)),
   outcomes: (result: unknown) => outcomesTable(outcomesSchema.parse(result)),
   routine: (result: unknown) => routineTable(routineSchema.parse(result)),

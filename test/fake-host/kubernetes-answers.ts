@@ -28,7 +28,6 @@ import { moveAnswers } from './move-answers.ts';
 import { securityAnswers } from './security-answers.ts';
 import { settingsAnswers } from './settings-answers.ts';
 import { shellCondition } from './shell-condition.ts';
-import { processorOf } from './survey-answers.ts';
 import { toolsAnswers } from './tools-answers.ts';
 import { upgradeAnswers } from './upgrade-answers.ts';
 
@@ -220,7 +219,7 @@ const containerd: Answer = (argv, machine) => {
   const runs = machine.units.get('containerd.service')?.active === true;
   if (is(argv, ['readlink', '-m', '/opt/cni/bin'])) return { stdout: '/opt/cni/bin\n' };
   if (is(argv, ownPrograms.argv)) return { stdout: pluginsOf(machine) };
-  if (is(argv, ['uname', '-m'])) return { stdout: processorOf(machine) };
+  if (is(argv, ['uname', '-m'])) return { stdout: 'x86_64' };
   if (is(argv, installedContainerd.argv)) return { stdout: containerdOf(machine) };
   if (is(argv, ['ctr', '-n', 'k8s.io', 'images', 'ls', '-q'])) return runs ? { stdout: `${have.join('\n')}\n` } : { code: 1 };
   if (shell === 'sh' && flags === '-c' && script.startsWith('have=$(ctr -n k8s.io images ls -q)')) {

@@ -44,7 +44,7 @@ beforeAll(async () => {
   await filled.close();
   // The lab reaches no Debian mirror, for packages or for Go.
   mkdirSync(join(cache, 'build'), { recursive: true });
-  const packages = readdirSync(partsDirectory()).filter((part) => /^(packages|tools)-/.test(part));
+  const packages = readdirSync(partsDirectory()).filter((part) => /^(packages|tools|rclone)-/.test(part));
   await runTool(['cp', '-a', ...packages.map((part) => join(partsDirectory(), part)), join(cache, 'build')]);
   symlinkSync(join(cacheDirectory(), 'go'), join(cache, 'go'));
   writeFileSync(authFile, '{}');

@@ -78,6 +78,12 @@ export const stories: readonly Story[] = [
     source: ['**/security', 'addons/network-policy', 'components/{access,backup,settings}'],
   },
   {
+    name: 'reach',
+    proves: 'from a stand-in for a Mac: a cluster behind a proxy, with hooks; kubectl and an Ingress survive the loss of m1',
+    files: ['reach'],
+    source: ['addons/ingress', 'cli/kubeconfig', 'components/{hooks,containerd}', 'bundle', '../build'],
+  },
+  {
     name: 'hosts',
     proves: 'hosts and networks as they really are, official releases from a mirror, the examples of the help',
     files: ['bad-hosts', 'hosts', 'real-hosts', 'pod-network', 'official-bundle', 'help-examples'],

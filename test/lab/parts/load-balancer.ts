@@ -35,9 +35,9 @@ spec: { type: LoadBalancer, externalTrafficPolicy: Local, selector: { app: front
 }
 
 /** `measured` gets the gap of the address in seconds. */
-export async function drillAnnouncer(name: string, clientsOn: string, measured: (gap: number) => void): Promise<void> {
+export async function drillAnnouncer(name: string, clientsOn: string, measured: (gap: number) => void, target = url): Promise<void> {
   const { file } = addonLab(name);
-  const flags = ['--url', url, '--hold', '15', '--clients-on', clientsOn, '-f', file, ...drillFlags];
+  const flags = ['--url', target, '--hold', '15', '--clients-on', clientsOn, '-f', file, ...drillFlags];
   await expectDrill(async () => {
     await healthyStatus(file);
     const { stdout } = await trivet(['drill', 'run', 'announcer-power-off', ...flags]);

@@ -1,7 +1,7 @@
 /** A file mirror and a registry on 127.0.0.1 with the official releases of one version, but with other content. */
 
 import { spawn } from 'node:child_process';
-import { linkSync, mkdirSync, writeFileSync } from 'node:fs';
+import { appendFileSync, linkSync, mkdirSync, writeFileSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { basename, dirname, join } from 'node:path';
@@ -10,6 +10,7 @@ import type { BuildContext } from '../../../src/bundle/build-context.ts';
 import { defaultRelease, hostArchitecture } from '../../../src/bundle/bundle-paths.ts';
 import { download } from '../../../src/bundle/debian-packages.ts';
 import { debianRelease } from '../../../src/bundle/debian-release.ts';
+import { writeImageArchive } from '../../../src/bundle/image-archive.ts';
 import { releases, runtimeReleases } from '../../../src/bundle/official/official-programs.ts';
 import { runLocal } from '../../../src/local/run-local.ts';
 import type { Architecture } from '../../../src/model/bundle.ts';
@@ -41,6 +42,7 @@ export interface OfficialServers {
   readonly requests: string[];
   /** For the architecture of this computer, by reference: sha256:…. */
   readonly digests: Readonly<Record<string, string>>;
+  readonly kubectl: string;
   readonly close: () => Promise<void>;
 }
 
@@ -48,26 +50,44 @@ export interface OfficialServers {
 export async function officialServers(scratch: string, content: Content): Promise<OfficialServers> {
   const architecture = hostArchitecture();
   const files = join(scratch, 'mirror');
-  for (const release of [
-    ...releases(versionsToBuild(content.version ?? defaultKubernetesVersion), architecture),
-    ...runtimeReleases(architecture),
-    helmRelease(architecture),
-  ]) {
+  // For the other architecture, each program is a text, and each image has only that.
+  const other = architecture === 'amd64' ? 'arm64' : 'amd64';
+  const foreign = { program: join(scratch, other), archive: join(scratch, `${other}.tar`), references: content.references };
+  writeFileSync(foreign.program, other);
+  await writeImageArchive(foreign.archive, other, [
+    { references: content.references, layers: [{ name: 'root', entries: [{ kind: 'text', path: other, text: '' }] }] },
+  ]);
+  const versions = versionsToBuild(content.version ?? defaultKubernetesVersion);
+  const all = ([architecture, other] as const).flatMap((one) =>
+    [...releases(versions, one), ...runtimeReleases(one), helmRelease(one)].map((release) => ({ release, one })),
+  );
+  for (const { release, one } of all) {
+    const source = one === architecture ? content : foreign;
     const path = join(files, release.path);
     mkdirSync(dirname(path), { recursive: true });
-    if (release.programs === undefined) linkSync(fileOf(content, release.name), path);
-    else await pack(join(scratch, release.name), content, release.programs, path);
+    if (release.programs === undefined) linkSync(fileOf(source, release.name), path);
+    else await pack(join(scratch, `${release.name}-${one}`), source, release.programs, path);
     // As each project publishes it: the hash alone, or as sha256sum prints it.
     const hash = sha256Of(path);
     const isAlone = !['etcd', 'containerd', 'runc', 'cni-plugins', 'helm'].includes(release.name);
-    writeFileSync(join(files, release.checksum), isAlone ? hash : `${hash}  ${basename(path)}\n`);
+    appendFileSync(join(files, release.checksum), isAlone ? hash : `${hash}  ${basename(path)}\n`);
   }
   const registry = await startRegistry(scratch, architecture);
   const digests: Record<string, string> = {};
   for (const reference of content.references) {
     const target = reference.replace('registry.k8s.io', registry.host);
-    const from = `docker-archive:${content.archive}:${reference}`;
-    await run(['skopeo', 'copy', '--quiet', '--dest-tls-verify=false', from, `docker://${target}`]);
+    for (const [{ archive }, one] of [
+      [content, architecture],
+      [foreign, other],
+    ] as const)
+      await run([
+        'skopeo',
+        'copy',
+        '--quiet',
+        '--dest-tls-verify=false',
+        `docker-archive:${archive}:${reference}`,
+        `docker://${target}-${one}`,
+      ]);
     const [, path = '', tag = ''] = /^[^/]+\/(.+):(.+)$/.exec(reference) ?? [];
     digests[reference] = await addPlatforms(`http://${registry.host}/v2/${path}/manifests/${tag}`, architecture);
   }
@@ -78,6 +98,7 @@ export async function officialServers(scratch: string, content: Content): Promis
     paths: { mirror: files, registry: join(scratch, 'registry'), registryProgram: registry.program },
     requests: mirror.requests,
     digests,
+    kubectl: fileOf(content, 'kubectl'),
     close: async () => {
       await mirror.close();
       registry.stop();
@@ -97,18 +118,21 @@ async function pack(directory: string, content: Content, members: readonly strin
   await run(['tar', '--hard-dereference', '-I', 'gzip -1', '-C', directory, '-cf', path, ...members]);
 }
 
-/** Replaces an image by a list of images for several platforms, as official tags are. Returns the digest of the image. */
+/** Writes a list of the images for both platforms, as official tags are. Returns the digest of the image. */
 async function addPlatforms(url: string, architecture: Architecture): Promise<string> {
   const mediaType = 'application/vnd.docker.distribution.manifest.v2+json';
-  const found = await fetch(url, { headers: { accept: mediaType } });
-  const digest = found.headers.get('docker-content-digest') ?? '';
-  const size = (await found.arrayBuffer()).byteLength;
-  const platforms = ['s390x', architecture].map((name) => ({ mediaType, digest, size, platform: { os: 'linux', architecture: name } }));
+  const platforms = await Promise.all(
+    ['arm64', 'amd64'].map(async (name) => {
+      const found = await fetch(`${url}-${name}`, { headers: { accept: mediaType } });
+      const size = (await found.arrayBuffer()).byteLength;
+      return { mediaType, size, digest: found.headers.get('docker-content-digest'), platform: { os: 'linux', architecture: name } };
+    }),
+  );
   const type = 'application/vnd.docker.distribution.manifest.list.v2+json';
   const body = JSON.stringify({ schemaVersion: 2, mediaType: type, manifests: platforms });
   const written = await fetch(url, { method: 'PUT', headers: { 'content-type': type }, body });
   if (!written.ok) throw new Error(`${url}: ${await written.text()}`);
-  return digest;
+  return platforms.find(({ platform }) => platform.architecture === architecture)?.digest ?? '';
 }
 
 /** Debian's registry, which is not installed: its package would start a service. */
