@@ -186,7 +186,9 @@ async function recorded(
 ): Promise<DrillResult> {
   const { clock } = tools;
   const startedAt = clock.date();
-  const header = headerOf(plan, context, places, startedAt);
+  // So that the dashboard and later reports come to the same verdict.
+  const budgets = { ...context.cluster.drillBudgets, ...Object.fromEntries(options.budgets) };
+  const header = { ...headerOf(plan, context, places, startedAt), budgets };
   const victims = plan.victims.map(({ name }) => name);
   const startMs = clock.nowMs();
   const file = recordingFile(join(context.recordings, recordingName(header, victims)), header, startMs);
@@ -240,7 +242,7 @@ async function readWritesBack(
   }
 }
 
-function headerOf(plan: DrillPlan, { cluster, trivet }: DrillContext, places: Places, startedAt: Date): HeaderInput {
+function headerOf(plan: DrillPlan, { cluster, trivet }: DrillContext, places: Places, startedAt: Date): Omit<HeaderInput, 'budgets'> {
   const { drill } = plan;
   const expects: RecordingHeader['expects'] = drill.expects;
   return {
@@ -251,7 +253,6 @@ function headerOf(plan: DrillPlan, { cluster, trivet }: DrillContext, places: Pl
     probes: places.planned,
     startedAt: startedAt.toISOString(),
     ...(expects === 'no-writes' && { expects }),
-    budgets: cluster.drillBudgets,
   };
 }
 
