@@ -1,5 +1,5 @@
 /**
- * Generates docs/drill-results.md and the READMEs' table of what each scheme survives from bench/results/drills, and the READMEs' first screen
+ * Generates docs/drill-results.md from bench/results/drills, and the READMEs' first screen
  * with its picture from bench/results/power-cut.ndjson.gz: `npm run drills:docs`.
  * `--take FILE…` first judges recordings (from ~/.local/state/trivet/recordings) and adds them to the results, with the environment in which
  * they were measured. `--proof FILE` does the same with a recording of machine-power-off, and shows it on the first screen.
@@ -18,19 +18,11 @@ import { drillEvidence } from './parts/drill-evidence.ts';
 import { drillPage } from './parts/drill-page.ts';
 import { drillResultName, drillResultsDirectory, outcomeOf } from './parts/drill-result.ts';
 import { insertTable } from './parts/insert-table.ts';
-import {
-  chinesePowerCut,
-  englishPowerCut,
-  loadPowerCut,
-  powerCut,
-  powerCutProof,
-  powerCutRecording,
-  powerCutResult,
-} from './parts/power-cut.ts';
-import { powerCutPicture, powerCutPicturePath } from './parts/power-cut-picture.ts';
+import { languages, loadPowerCut, powerCut, powerCutProof, powerCutRecording, powerCutResult } from './parts/power-cut.ts';
+import { powerCutPicture } from './parts/power-cut-picture.ts';
 import { saveResult } from './parts/results.ts';
 import { surroundings } from './parts/surroundings.ts';
-import { chinese, english, refutedClaims, survivedTable } from './parts/survived-table.ts';
+import { refutedClaims } from './parts/survived-table.ts';
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
@@ -46,7 +38,9 @@ const taken = values.proof === undefined ? positionals : [...positionals, values
 if (values['ran-on'] !== undefined && taken.length === 0) throw new Error('--ran-on COMMIT requires --take FILE… or --proof FILE');
 
 for (const file of taken) {
-  const one = judged(await readRecording(file));
+  const recording = await readRecording(file);
+  // Published results are judged by the budgets of their scheme.
+  const one = judged({ ...recording, header: { ...recording.header, budgets: {} } });
   const { header } = one.recording;
   // The computer is assumed to be the same; its load at that time is unknown.
   const { load: _, ...here } = await surroundings();
@@ -63,14 +57,10 @@ for (const file of taken) {
 const evidence = await drillEvidence(values.results);
 await writeFile(join(packageRoot(), 'docs', 'drill-results.md'), drillPage(evidence));
 const cut = await loadPowerCut();
-await writeFile(powerCutPicturePath, powerCutPicture(cut));
-for (const [name, words, proofWords] of [
-  ['README.md', english, englishPowerCut],
-  ['README.zh-CN.md', chinese, chinesePowerCut],
-] as const) {
-  const path = join(packageRoot(), name);
-  const text = insertTable(await readFile(path, 'utf8'), 'power-cut', powerCutProof(cut, proofWords));
-  await writeFile(path, insertTable(text, 'drills', survivedTable(evidence, words)));
+for (const words of languages) {
+  const path = join(packageRoot(), words.readme);
+  await writeFile(path, insertTable(await readFile(path, 'utf8'), 'power-cut', powerCutProof(cut, words)));
+  await writeFile(join(packageRoot(), words.path), powerCutPicture(cut, words));
 }
 const outcomes = Map.groupBy(evidence.results, outcomeOf);
 console.log(

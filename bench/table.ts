@@ -18,6 +18,7 @@ import { drillReportSchema, drillReportTable } from './parts/drill-report-result
 import { endpointMoveSchema, endpointMoveTable } from './parts/endpoint-move-result.ts';
 import { failoverSchema } from './parts/failover-result.ts';
 import { failoverTable } from './parts/failover-table.ts';
+import { withoutGoals } from './parts/figures.ts';
 import {
   alarmSchema,
   alarmTable,
@@ -94,7 +95,7 @@ for (const page of ['README.md', 'components.md']) {
     const content = result === undefined ? 'Not measured yet.' : table(result);
     if (content === undefined) continue;
     if (!values.write) console.log(`## ${name}\n\n${content}\n`);
-    text = insertTable(text, name, content);
+    text = insertTable(text, name, withoutGoals(content));
   }
   if (values.write) await writeFile(path, text);
 }

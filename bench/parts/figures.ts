@@ -39,3 +39,11 @@ export function markdownTable(head: readonly string[], rows: readonly (readonly 
   const line = (cells: readonly string[]) => `| ${cells.join(' | ')} |`;
   return [line(head), line(head.map(() => '---')), ...rows.map(line)].join('\n');
 }
+
+/** Goals are for those who work on trivet, not for the readers of its pages. */
+export function withoutGoals(text: string): string {
+  return text.replaceAll(/^\|.*(\n\|.*)+/gm, (table) => {
+    const rows = table.split('\n').map((line) => line.split('|'));
+    return rows.map((cells) => cells.filter((_, index) => rows[0]?.[index] !== ' goal ').join('|')).join('\n');
+  });
+}

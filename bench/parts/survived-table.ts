@@ -1,4 +1,4 @@
-/** Renders the READMEs' table of what each scheme survives, from the results of drills. Pure. */
+/** Renders the table of what each scheme survives, from the results of drills. Pure. */
 
 import type { SchemeDescription } from '../../src/cli/describe-schemes.ts';
 import type { SurvivableFault } from '../../src/model/scheme.ts';
@@ -114,25 +114,4 @@ export const english: Words = {
   inconclusive: 'inconclusive',
   legend:
     'The longest time in which a client could not open a new connection, measured by `trivet drill`, which also checks that no acknowledged write is lost ([all results](docs/drill-results.md)). "over budget": the cluster survived, but some kind of request, such as writes, paused longer than the scheme allows. "inconclusive": a budget was exceeded while the computer was overloaded or the clients themselves were delayed. "no": the scheme does not claim to survive this. "depends": on your load balancer. "–": not applicable. ᵐ: from [the matrix](docs/scheme-results.md).',
-};
-
-export const chinese: Words = {
-  scheme: '方案',
-  faults: {
-    'machine-power-off': '控制平面节点断电',
-    'machine-isolated': '控制平面节点断网',
-    'apiserver-killed': 'API Server 崩溃',
-    'apiserver-frozen': 'API Server 无响应',
-    'kubelet-killed': 'kubelet 崩溃',
-    'balancer-killed': '负载均衡进程崩溃',
-    'balancer-power-off': '负载均衡主机断电',
-  },
-  notMeasured: '尚未测试',
-  no: '不支持',
-  yours: '视情况',
-  refuted: '未通过',
-  overBudget: '超出预期',
-  inconclusive: '无法判定',
-  legend:
-    '表中为故障期间客户端无法建立新连接的最长时间，由 `trivet drill` 实测；每次演练后还会逐条核对已确认的写入（[全部结果](docs/drill-results.md)）。“超出预期”：集群承受住了故障，但有客户端（不一定是新连接）的等待时间超出方案的预期；“无法判定”：有指标超出预期，但当时电脑过载，或客户端自身也有延迟；“不支持”：该方案不保证能承受此故障；“视情况”：取决于您的负载均衡器；“–”：不适用；ᵐ：取自[方案矩阵测试](docs/scheme-results.md)。',
 };

@@ -13,6 +13,6 @@ test('README.zh-CN.md shows the same commands as README.md', () => {
 });
 
 test('README.zh-CN.md uses full-width punctuation after Chinese characters', () => {
-  const text = read('README.zh-CN.md').replace(/<!-- begin drills -->[\s\S]*<!-- end drills -->/, '');
+  const text = read('README.zh-CN.md');
   expect(text.match(/[\u4e00-\u9fff][,:;()!?]/g) ?? []).toEqual([]);
 });

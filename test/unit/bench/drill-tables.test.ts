@@ -4,8 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { drillEvidence } from '../../../bench/parts/drill-evidence.ts';
 import { drillPage } from '../../../bench/parts/drill-page.ts';
 import { type DrillResult, drillResultName, drillResultSchema, outcomeOf, spoiledByOverload } from '../../../bench/parts/drill-result.ts';
-import { insertTable } from '../../../bench/parts/insert-table.ts';
-import { chinese, type Evidence, english, refutedClaims, survivedTable } from '../../../bench/parts/survived-table.ts';
+import { type Evidence, english, refutedClaims, survivedTable } from '../../../bench/parts/survived-table.ts';
 import { readRecording } from '../../../src/drill/recording/read-recording.ts';
 import { jsonReport } from '../../../src/drill/report/json-report.ts';
 import { judged } from '../../../src/drill/report/judged.ts';
@@ -106,14 +105,6 @@ it('drillPage: has a row for each drill', () => {
 describe('the recorded results', () => {
   it('refute no claim of a scheme', () => {
     expect(refutedClaims(recorded)).toEqual([]);
-  });
-
-  it.each([
-    ['README.md', english],
-    ['README.zh-CN.md', chinese],
-  ])('match %s (npm run drills:docs)', async (name, words) => {
-    const text = await readFile(join(root, name), 'utf8');
-    expect(text).toBe(insertTable(text, 'drills', survivedTable(recorded, words)));
   });
 
   it('match docs/drill-results.md (npm run drills:docs)', async () => {

@@ -66,7 +66,7 @@ const words = [
 ] as const;
 
 test.concurrent.each(everyVariant(words))('trivet %s', async (word, answer) => {
-  const { stdout, stderr } = await trivet.run([word]);
+  const { stdout, stderr } = await trivet.run(word.split(' '));
   expect(`${stdout}${stderr}`).toMatch(answer);
 });
 
