@@ -16,6 +16,7 @@ import { memberSources } from '../components/etcd/member-sources.ts';
 import { fencedBalancers, recordBalancers } from '../components/fencing/balancer-fencing.ts';
 import { fencing } from '../components/fencing/fencing.ts';
 import { barWorkers } from '../components/fencing/worker-fencing.ts';
+import { beforeJoin, ownFiles } from '../components/hooks/hooks.ts';
 import { clearLeftovers } from '../components/host/clear-leftovers.ts';
 import { machine } from '../components/host/host.ts';
 import { releaseVip } from '../components/keepalived/release-vip.ts';
@@ -116,9 +117,10 @@ export function withBackup(operation: Operation, leaving: readonly Host[], joini
     const phases = preparation[index] ?? [];
     return stage.kind === 'parallel' ? parallel(...stage.phases, ...phases.map(onlyThere)) : stage;
   });
-  // Records the name of the cluster on the host before anything else.
-  return { ...operation, stages: [parallel(onlyThere(machine)), parallel(onlyThere(mountDirectories)), ...prepared] };
+  // As in `up`: a hook may mount the disks that the next stages use.
+  const own = rolling([ownFiles, beforeJoin].map(onlyThere), []);
+  return { ...operation, stages: [own, parallel(onlyThere(machine)), parallel(onlyThere(mountDirectories)), ...prepared] };
 }
 
 /** By stage: beside the backup, and then those of `leave`. The stages of `up` find them done. */
-const preparation: readonly (readonly Phase[])[] = [[packages, binaries], [runtime, kernelState], [], [], [], [images]];
+const preparation: readonly (readonly Phase[])[] = [[packages, binaries], [], [runtime, kernelState], [], [], [], [images]];

@@ -349,10 +349,10 @@ describe('hosts that return', () => {
     machineOf(joining);
     const { leaving } = await plan(['m1']);
     const target = { ...cluster, hosts: [joining, ...cluster.hosts.slice(1)], leaving };
-    const [prepare, , , ...stages] = withBackup(replace, [first], [joining]).stages;
+    const [, prepare, , , ...stages] = withBackup(replace, [first], [joining]).stages;
     if (prepare === undefined) throw new Error('no stages');
     // A fake host makes no backup.
-    const beside = withBackup(replace, [first], [joining]).stages[2]?.phases.filter(({ name }) => name !== 'backup') ?? [];
+    const beside = withBackup(replace, [first], [joining]).stages[3]?.phases.filter(({ name }) => name !== 'backup') ?? [];
     const { error, events } = await run({ ...replace, stages: [prepare, parallel(...beside), ...stages] }, target);
     expect(error).toBeUndefined();
     const changes = events.flatMap((event) => (event.kind === 'step' && event.state === 'changed' ? [`${event.host} ${event.step}`] : []));
@@ -393,10 +393,12 @@ describe('withBackup', () => {
 
   test('nothing leaves etcd before the backup is made, and a new host is prepared in the meantime', () => {
     const stages = phasesOf(withBackup(replace, [m1], [m4]));
-    expect(stages.slice(0, 8)).toEqual([
+    expect(stages.slice(0, 10)).toEqual([
+      'own-files,before-join',
       'machine',
       'directories',
       'backup,packages,binaries',
+      'before-drain',
       'cordon,runtime,kernel-state',
       'drain,detach-volumes,await-workloads',
       'accepts-writes,keep-labels',
