@@ -1,5 +1,5 @@
 /**
- * Records the drills behind the READMEs' table, one cluster for each scheme, and with `picture` their first screen:
+ * Records the drills of docs/drill-results.md, one cluster for each scheme, and with `picture` that of the READMEs:
  * `node bench/drills.ts [--overloaded] [SCHEME…]`. With --overloaded, only the cells that are empty or that overload left inconclusive.
  * With `--name LAB` and its scheme, on the cluster of a running lab.
  */
@@ -70,5 +70,5 @@ await interruptible(180, async (signal) => {
     if (runs.length > 0) await record(variant, runs, '--take');
   }
   if (isWanted('picture') && !values.overloaded)
-    await record({ scheme: 'vip-on-masters', proxy: 'none', nodeFailover: 'fast' }, [['machine-power-off', '--application']], '--proof');
+    await record({ scheme: 'local-care', backend: 'nft' }, [['machine-power-off', '--application']], '--proof');
 });

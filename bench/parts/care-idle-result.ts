@@ -1,7 +1,7 @@
 /** The results of care-idle.ts and their table. */
 
 import { z } from 'zod';
-import { figure, goal, markdownTable, worst } from './figures.ts';
+import { figure, markdownTable, worst } from './figures.ts';
 import { describeEnvironment, environmentSchema } from './surroundings.ts';
 
 const careIdleNodeSchema = z.object({
@@ -40,7 +40,7 @@ export function careIdleTable({ on, variant, seconds, nodes }: CareIdle): string
       ]),
     ),
     '',
-    `Of one core, the worst node: ${goal(worst(nodes.map(({ cpuPercent }) => cpuPercent)), 2.5, ' %')}.`,
+    `Of one core, the worst node: ${figure(worst(nodes.map(({ cpuPercent }) => cpuPercent)), 2, ' %')}.`,
     '',
     describeEnvironment(on),
   ].join('\n');

@@ -19,7 +19,7 @@ afterEach(() => {
 function bundle(path: string, kubernetesVersion: string): string {
   const place = join(directory, path);
   mkdirSync(place, { recursive: true });
-  writeFileSync(join(place, 'manifest.json'), JSON.stringify({ kubernetesVersion }));
+  writeFileSync(join(place, 'manifest.json'), JSON.stringify({ kubernetesVersion, architecture: hostArchitecture() }));
   return place;
 }
 

@@ -21,7 +21,7 @@ test('parseManifest: returns a valid manifest', () => {
 
 test.each([
   ['text that is not JSON', '{', ['manifest.json: not JSON']],
-  ['another format', { ...sampleManifest(), formatVersion: 3 }, ['a newer trivet']],
+  ['another format', { ...sampleManifest(), formatVersion: 4 }, ['a newer trivet']],
   ['an unknown key', { ...sampleManifest(), comment: 'x' }, ['comment']],
   ['a digest of the wrong length', withFile(0, { sha256: 'abc' }), ['files.0.sha256']],
   ['a negative size', withFile(0, { bytes: -1 }), ['files.0.bytes']],

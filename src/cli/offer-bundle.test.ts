@@ -27,7 +27,7 @@ afterEach(() => {
 function created(): string {
   const path = defaultBundlePath('v1.34.4');
   mkdirSync(path, { recursive: true });
-  writeFileSync(join(path, 'manifest.json'), '{"kubernetesVersion":"v1.34.4"}');
+  writeFileSync(join(path, 'manifest.json'), JSON.stringify({ kubernetesVersion: 'v1.34.4', architecture: hostArchitecture() }));
   return path;
 }
 

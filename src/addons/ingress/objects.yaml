@@ -1,7 +1,8 @@
 # Traefik for Ingress and Gateway API, without its dashboard and its own kinds. Host ports need a privileged namespace.
 apiVersion: v1
 kind: Namespace
-metadata: { name: trivet-ingress, labels: { pod-security.kubernetes.io/enforce: <<security>>, pod-security.kubernetes.io/warn: <<security>> } }
+metadata:
+  { name: trivet-ingress, labels: { pod-security.kubernetes.io/enforce: <<security>>, pod-security.kubernetes.io/warn: <<security>> } }
 ---
 { apiVersion: v1, kind: List, items: <<gateway>> }
 ---
@@ -27,7 +28,12 @@ subjects: [{ kind: ServiceAccount, name: traefik, namespace: trivet-ingress }]
 { apiVersion: networking.k8s.io/v1, kind: IngressClass, metadata: { name: traefik }, spec: { controller: traefik.io/ingress-controller } }
 ---
 # The pods of a dead node stay in their Services for 12 s or more. Only a request that has not been sent is repeated.
-{ apiVersion: v1, kind: ConfigMap, metadata: { name: traefik }, data: { retry.yaml: "http: { middlewares: { retry: { retry: { attempts: 8 } } } }" } }
+{
+  apiVersion: v1,
+  kind: ConfigMap,
+  metadata: { name: traefik },
+  data: { retry.yaml: "http: { middlewares: { retry: { retry: { attempts: 8 } } } }" },
+}
 ---
 { apiVersion: v1, kind: Service, metadata: { name: traefik, annotations: <<annotations>> }, spec: <<service>> }
 ---

@@ -63,7 +63,7 @@ describe('officialImage', () => {
     await officialImage(context, sources, pause, 'amd64');
     await officialImage(context, sources, pause, 'amd64');
     expect(await readFile(join(scratch, 'calls'), 'utf8')).toMatch(
-      /^--override-os linux --override-arch amd64 copy .*--src-tls-verify=false docker:\/\/127\.0\.0\.1:5000\/google_containers\/pause:3\.10\.1 dir:\S+\n$/,
+      /^--version\n--override-os linux --override-arch amd64 copy .*--src-tls-verify=false docker:\/\/127\.0\.0\.1:5000\/google_containers\/pause:3\.10\.1 dir:\S+\n$/,
     );
   });
 

@@ -5,7 +5,7 @@ const servers = ['m1', 'm2', 'm3'].map((node) => ({ node, url: `https://${node}:
 
 test('nextSteps: what to do when the node of the context is down', () => {
   expect(nextSteps({ servers, current: 1, answers: true })).toBe(
-    'this context uses m2: if m2 is down, run trivet kubeconfig again\nnext: kubectl get nodes\n',
+    'this context uses m2: if m2 is down, choose the context of another node\nnext: kubectl get nodes\n',
   );
   expect(nextSteps({ servers: [{ node: undefined, url: 'https://192.0.2.100:6443' }], current: 0 })).toBe('next: kubectl get nodes\n');
 });

@@ -22,7 +22,7 @@ const clusterWith = (scheme: string, count = 3) =>
 const environment = { cgroupV1: false, insideContainer: false };
 
 async function filesOf(cluster: ReturnType<typeof clusterWith>, path: string) {
-  const read = () => Promise.reject(new Error('nothing may be read'));
+  const read = async (_, fact) => fact.parse({ code: 0, stdout: 'x86_64', stderr: '' });
   const found = await Promise.all(
     cluster.scheme.hosts(cluster).map(async (host) => {
       const steps = await cluster.scheme.plan({ cluster, host, read });

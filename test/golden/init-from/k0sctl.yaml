@@ -6,7 +6,7 @@
 # - the host 192.0.2.31: left out: trivet does not support Windows
 # - network.provider calico: trivet brings its own pod network. To use calico, add its chart or manifests to
 #   spec.addons, and set spec.network to cni: {addon: NAME}
-# - hooks.apply.before: trivet runs no commands of yours and copies no files: do it before trivet up
+# - hooks.apply.before: write them into spec.files and spec.hooks
 # - ssh.bastion.address: trivet connects with OpenSSH: write a ProxyJump for these hosts into ~/.ssh/config
 # - installFlags --profile: no counterpart in trivet
 # - uploadBinary, k0s: network.controlPlaneLoadBalancing: not needed: trivet does this by itself

@@ -16,7 +16,7 @@ for (const [name, code] of Object.entries({ online: 0, offline: 7 })) {
   place(scratch, `${name}/curl`, `#!/bin/sh\nexit ${code}\n`);
   chmodSync(join(scratch, name, 'curl'), 0o755);
 }
-const manifest = JSON.stringify({ kubernetesVersion: defaultKubernetesVersion });
+const manifest = JSON.stringify({ kubernetesVersion: defaultKubernetesVersion, architecture: hostArchitecture() });
 place(scratch, `full/trivet/bundles/${defaultKubernetesVersion}-trixie-${hostArchitecture()}/manifest.json`, manifest);
 
 test.each([

@@ -40,7 +40,7 @@ const read: ReadFact = async ({ name }, fact) => {
 };
 
 test.each(cluster.hosts)('every upload to $name is for its processor, also in an upgrade', async (host) => {
-  const care = schemeOf({ type: 'local-care', backend: 'nft' });
+  const care = schemeOf({ kind: 'local-care', backend: 'nft' });
   const phases = [packages, binaries, foundersImages, images, care, ...Object.values(upgradeSoftware([bundle]))];
   const steps = (await Promise.all(phases.map(({ plan }) => plan({ cluster, host, read })))).flat();
   const sources = steps.flatMap(({ action }) => (action.kind === 'upload' ? action.source : []));
