@@ -113,7 +113,7 @@ export const flagExplanations: Readonly<Record<string, string>> = {
   '--password': '--ask-passwd asks for the SSH password, --passwd-file FILE reads it',
   ...toEach(details, '-v', '--debug', '--verbose'),
   ...toEach('progress goes to standard error: add 2>/dev/null', '-q', '--quiet'),
-  '--all': 'leave it out: commands that take hosts, such as trivet reboot, mean all of them if you name none',
+  '--all': 'leave it out: trivet reboot means all hosts if you name none; trivet reset deletes the whole cluster',
   '--force': 'checks cannot be skipped: the error names what to fix. -y only answers the question',
   ...toEach('without a terminal trivet never asks; -y agrees', '--no-input', '--non-interactive'),
   '--timeout': 'each step has its own timeout; Ctrl-C stops a command, and the next run continues',

@@ -36,7 +36,9 @@ export function usageFailure({ message }: CommanderError, command: Command): Fai
     return new Failure('USAGE', 'a cluster file needs -f before it', { remedy: `trivet ${path} -f ${quote([file])}` });
   }
   if (text.startsWith('too many arguments') && path === 'up' && /^[a-z][a-z-]*$/.test(file))
-    return new Failure('USAGE', text, { remedy: `trivet up applies the cluster file; for an add-on: trivet addon add ${file}` });
+    return new Failure('USAGE', text, {
+      remedy: `trivet up applies the cluster file to all hosts; for an add-on: trivet addon add ${file}`,
+    });
   const [example] = examplesOf(command);
   const usage = `trivet${path === '' ? '' : ` ${path}`} --help shows the usage${example === undefined ? '' : `; for example: ${example}`}`;
   return new Failure('USAGE', text, { remedy: new Map(Object.entries(formats)).get(format) ?? usage });

@@ -39,7 +39,8 @@ export function undoPart(input: UndoInput): readonly Step[] {
 /** Returns the last steps for a host: they fail and list what is left or still running; otherwise they delete the receipt. */
 export function forgetHostSteps({ host, phase, entries }: UndoInput): readonly Step[] {
   const step: MakeStep = (id, title, action) => ({ id: `${phase}/${id}`, host, title, action });
-  const paths = entries.flatMap((entry) => ('path' in entry ? [entry.path] : []));
+  // The directory of a user's file may be older than trivet.
+  const paths = entries.flatMap((entry) => ('path' in entry && entry.component !== 'own-files' ? [entry.path] : []));
   const programs = entries.flatMap((entry) => (entry.kind === 'upload' ? [entry.path] : []));
   const directories = [...new Set(paths.flatMap(ownParents))].sort((one, other) => other.length - one.length);
   const hint = `stop or remove what is listed on ${host}, then run the same command again`;

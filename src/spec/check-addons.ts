@@ -103,15 +103,17 @@ function poolFindings({ address }: Entry, earlier: readonly Entry[], path: Path)
   const number = typeof address === 'string' ? parseIpv4(address) : undefined;
   const metallb = earlier.find(({ name }) => name === 'metallb');
   if (number === undefined || (metallb !== undefined && kindOf(metallb) !== 'named')) return [];
-  const pools = listOf(metallb?.addresses).flatMap((text) => parseRange(String(text).replaceAll(' ', '')) ?? []);
+  if (metallb === undefined)
+    return [
+      finding(
+        [...path, 'address'],
+        'an address needs the add-on metallb',
+        'metallb earlier in the list: trivet addon add metallb --addresses FIRST-LAST',
+      ),
+    ];
+  const pools = listOf(metallb.addresses).flatMap((text) => parseRange(String(text).replaceAll(' ', '')) ?? []);
   if (!/\.(0|255)$/.test(String(address)) && pools.some(({ first, last }) => first <= number && number <= last)) return [];
-  return [
-    finding(
-      [...path, 'address'],
-      `metallb does not hand out ${address}`,
-      'one of the addresses of the add-on metallb, which is listed before this one',
-    ),
-  ];
+  return [finding([...path, 'address'], `metallb does not hand out ${address}`, 'one of the addresses of the add-on metallb')];
 }
 
 function addressFindings(texts: readonly unknown[], path: Path, draft: Draft): readonly Finding[] {

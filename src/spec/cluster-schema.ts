@@ -172,6 +172,7 @@ const network = z.strictObject(
         'Where the built-in pod network uses its VXLAN tunnel. auto: between nodes that are not on one subnet. always: between all nodes, for networks that drop packets with the addresses of pods, as clouds do.',
       ),
     tunnelPort: port()
+      .refine((given) => given >= 1024 && given !== 7946, expects('a port from 1024 on, but not 7946, which MetalLB uses'))
       .optional()
       .describe('UDP port of the tunnel. Default: 8472, which VMware may drop. A change interrupts the tunnel for a moment.'),
   },

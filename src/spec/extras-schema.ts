@@ -18,7 +18,10 @@ export const proxy = z
         .describe('The proxy, for HTTP and HTTPS.'),
       login: login.optional().describe('Credentials. Hosts keep them in a file that only root can read.'),
       noProxy: z
-        .array(text('one domain, address or subnet, such as .example.org or 10.0.0.0/8', /^(\*?\.)?\w[\w.-]*(:\d+|\/\d\d?)?$/), list)
+        .array(
+          text('one domain, address or subnet, such as .example.org or 10.0.0.0/8', /^(\*?\.)?\w[\w.-]*(:\d+|\/([12]?\d|3[0-2]))?$/),
+          list,
+        )
         .max(500, expects('at most 500 entries'))
         .optional()
         .describe('Reached directly, beside the names and networks of the cluster and the /24 of each host.'),
@@ -33,7 +36,7 @@ const hosts = z
   .array(text('a role or the name of a host', /^[a-z0-9][a-z0-9.-]*$/), expects('a list such as [worker, m1]'))
   .min(1, expects('at least one role or host'))
   .optional()
-  .describe('Roles and names. Default: all hosts.');
+  .describe('Roles and names. Default: all hosts. Hooks run only on nodes.');
 
 /** trivet and kubeadm write there, or it does not last. */
 const reserved = new RegExp(
@@ -46,10 +49,13 @@ const reserved = new RegExp(
   ].join('|'),
 );
 
+const logins = /^\/etc\/(passwd|shadow|group|sudoers)$|\/\.ssh\/authorized_keys$/;
+
 const file = z.strictObject(
   {
     path: text('the absolute path of a file, such as /etc/multipath.conf', /^(?!.*\/\.{1,2}(\/|$))(\/[^\s\p{Cc}/\\]+)+$/u)
       .refine((given) => !reserved.test(given), expects('a lasting path that trivet and Kubernetes do not write themselves'))
+      .refine((given) => !logins.test(given), expects('another path: a mistake in this file would lock trivet out of every host'))
       .describe('On the host. A file that is there is kept, and trivet reset puts it back.'),
     source: path().describe('The file on this computer, relative to the cluster file. It is copied unchanged.'),
     mode: text('octal digits in quotes, such as "0644"', /^0?[0-7]{3}$/)
@@ -114,6 +120,8 @@ export function extrasFindings(data: unknown, draft: Draft): Meaning {
   );
   const gets = (host: DraftHost, words: readonly unknown[]) => words.length === 0 || wordsOf(host).some((one) => words.includes(one));
   const findings = copied.flatMap(({ at, target, words }, index): readonly Finding[] => {
+    if (listOf(spec.registries).some((one) => String(target).startsWith(`/etc/containerd/certs.d/${record(one).host}/`)))
+      return [{ path: [...at, 'path'], at: 'value', message: 'spec.registries writes this directory', expected: 'only one of the two' }];
     const same = copied.slice(0, index).filter((other) => typeof target === 'string' && other.target === target);
     const host = draft.hosts.find((one) => same.some((other) => gets(one, other.words) && gets(one, words)));
     return host ? [{ path: [...at, 'path'], at: 'value', message: `${host.label} gets this file twice`, expected: 'other hosts' }] : [];

@@ -75,7 +75,7 @@ function wrongValue(path: Path, value: unknown, expected: string): Finding {
     if (versions !== undefined) return { path, at: 'value', message: `${value} is incomplete: write ${versions.kubernetes}`, expected: '' };
   }
   const suggestion = probableValue(expected, value);
-  const message = `${describeValue(value)} is not valid`;
+  const message = `${path.at(-1) === 'login' ? 'this login' : describeValue(value)} is not valid`;
   return { path, at: 'value', message, expected, ...(suggestion === undefined ? {} : { suggestion }) };
 }
 

@@ -50,6 +50,8 @@ test('a proxy that refuses is named before the first change, and a hook that fai
   await on('m1', 'test ! -e /var/lib/trivet && echo theirs > /etc/company.bin');
   write('password', `\ufeff${password}\r\n`);
   write('company.bin', Buffer.from([0, 255, 13, 10]));
+  set('files', [{ path: '/etc/ssl', source: 'company.bin' }]);
+  expect(await refusal('up -y')).toContain('/etc/ssl is a directory');
   set('files', [{ path: '/etc/company.bin', source: 'company.bin' }]);
   set('hooks', { beforeJoin: [{ run: 'echo no disk; false | cat' }] });
   expect(await refusal('up -y')).toMatch(/no disk.*spec.hooks.beforeJoin/);

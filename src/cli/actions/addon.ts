@@ -1,5 +1,6 @@
 /** Implements trivet addon: list, and add and remove, which edit the cluster file and run `up`. */
 
+import { existsSync } from 'node:fs';
 import { dirname, isAbsolute, relative, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { namedAddons } from '../../addons/named-addons.ts';
@@ -62,8 +63,10 @@ export async function addonAdd(
   const file = clusterFileOf(options) ?? 'cluster.yaml';
   const path = names.find((name) => /\/|\.(ya?ml|json|tgz)$/.test(name));
   if (path !== undefined) {
-    const flag = /\.(ya?ml|json)$/.test(path) ? '--manifest' : '--chart';
-    throw new Failure('USAGE', 'an add-on needs a name before its path', { remedy: `trivet addon add NAME ${flag} ${quote([path])}` });
+    const isLocal = existsSync(path) || /^[./]|\.(ya?ml|json|tgz)$/.test(path);
+    const flag = path.endsWith('.tgz') || existsSync(`${path}/Chart.yaml`) ? '--chart' : '--manifest';
+    const source = isLocal ? `${flag} ${quote([path])}` : `--chart ${quote([path.replace(/.*\//, '')])} --repo URL --version 1.2.3`;
+    throw new Failure('USAGE', 'an add-on needs a name before its path', { remedy: `trivet addon add NAME ${source}` });
   }
   if (repo !== undefined && version === undefined)
     throw new Failure('USAGE', '--repo needs the exact version of the chart', { remedy: 'add it, as in --version 1.2.3' });

@@ -57,7 +57,7 @@ async function create(flags: CreateFlags, signal: AbortSignal): Promise<void> {
     ...(flags.mirror !== undefined && { mirror: flags.mirror }),
     ...(flags.registry !== undefined && { registry: flags.registry }),
     ...(versions !== undefined && { versions }),
-    ...(flags.arch && { architectures: [...new Set(flags.arch.map(architectureOf))].sort() }),
+    ...(flags.arch && { architectures: [...new Set(flags.arch.join().split(',').map(architectureOf))].sort() }),
     ...(flags.release !== undefined && { releases: flags.release }),
     ...(flags.output !== undefined && { output: flags.output }),
     ...(flags.containerd !== undefined && { containerd: flags.containerd }),
@@ -70,7 +70,7 @@ async function create(flags: CreateFlags, signal: AbortSignal): Promise<void> {
 function architectureOf(name: string): Architecture {
   if (/^(amd64|x86[_-]64|x64)$/i.test(name)) return 'amd64';
   if (/^(arm64|aarch64)$/i.test(name)) return 'arm64';
-  throw new Failure('USAGE', `--arch ${name}: unknown architecture`, { remedy: 'use amd64, arm64, or both: --arch amd64,arm64' });
+  throw new Failure('USAGE', `--arch ${name}: unknown architecture`, { remedy: 'use --arch amd64, --arch arm64, or --arch amd64,arm64' });
 }
 
 async function merge(paths: readonly string[], output: string, signal: AbortSignal): Promise<void> {

@@ -3,6 +3,7 @@
 import { hash, randomUUID } from 'node:crypto';
 import { type Cluster, nodes } from '../../model/cluster.ts';
 import type { Fact } from '../../model/fact.ts';
+import { Failure } from '../../model/failure.ts';
 import { forHost, type HookEvent } from '../../model/host-extras.ts';
 import type { Phase, PlanInput } from '../../model/phase.ts';
 import type { Step } from '../../model/step.ts';
@@ -20,14 +21,29 @@ export const ownFiles: Phase = {
   usualSeconds: 1,
   hosts: ({ hosts, extras }) => hosts.filter((host) => forHost(extras?.files, host).length > 0),
   adopted: true,
-  plan: async ({ cluster, host }) =>
-    forHost(cluster.extras?.files, host).map(({ path, source, sha256, bytes, mode }) => ({
+  plan: async ({ cluster, host, read }) => {
+    const files = forHost(cluster.extras?.files, host);
+    const [taken] = await read(host, directoriesAmong(files.map(({ path }) => path)));
+    if (taken) {
+      throw new Failure('CLUSTER_FILE', `${taken} is a directory`, {
+        host: host.name,
+        remedy: `in spec.files, name the file itself: path: ${taken}/NAME`,
+      });
+    }
+    return files.map(({ path, source, sha256, bytes, mode }) => ({
       id: `own-files/${hash('sha256', path).slice(0, 12)}`,
       host: host.name,
       title: `copy your file ${path} (mode ${mode})`,
       action: { kind: 'upload', source, path, sha256, bytes, mode: Number.parseInt(mode, 8) },
-    })),
+    }));
+  },
 };
+
+const directoriesAmong = (paths: readonly string[]): Fact<readonly string[]> => ({
+  name: 'own-directories',
+  argv: ['find', '-H', ...paths, '-maxdepth', '0', '-type', 'd'],
+  parse: ({ stdout }) => stdout.split('\n'),
+});
 
 export const beforeJoin: Phase = {
   name: 'before-join',

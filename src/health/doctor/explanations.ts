@@ -70,7 +70,7 @@ const ofStatus: Readonly<Record<string, Explanation>> = {
   },
   'pod-traffic': {
     means: 'Nodes are Ready, but pods do not reach those on other nodes, or the DNS.',
-    see: 'ip route show proto 201; tcpdump -ni any port 53 or udp port 8472',
+    see: 'ip route show proto 201; tcpdump -ni any udp',
   },
   'network-policies': { means: 'Kubernetes accepts these policies, but all pods reach each other.', see: 'kubectl get networkpolicies -A' },
   'policy-packets': { means: 'The firewall of this node does not do what the NetworkPolicies say.', see: 'iptables -S | grep KUBE-POD-FW' },

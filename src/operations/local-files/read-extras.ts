@@ -11,8 +11,11 @@ import { readLogin, readText } from './read-registries.ts';
 /** Throws CLUSTER_FILE if a file cannot be read, and PASSWORD_MISSING without a password. */
 export async function readExtras({ proxy, files = [] }: HostExtras): Promise<ExtrasContent> {
   const use = { what: 'the proxy', key: 'proxy' };
-  const proxyCa = proxy?.caFile && (await readText(use, proxy.caFile));
-  if (proxyCa?.includes('-----BEGIN CERTIFICATE-----') === false) {
+  // Such a file often has the private key too, which stays here.
+  const certificates = (text: string) =>
+    (text.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? []).map((one) => `${one}\n`);
+  const proxyCa = proxy?.caFile && certificates(await readText(use, proxy.caFile)).join('');
+  if (proxyCa === '') {
     throw new Failure('CLUSTER_FILE', `${proxy?.caFile}, for the proxy, has no certificate in the PEM format`, {
       remedy: 'correct spec.proxy.caFile, or convert it: openssl x509 -inform der -in FILE -out ca.pem',
     });
@@ -27,7 +30,15 @@ async function withDigest(file: HostFile): Promise<ExtrasContent['files'][number
     const found = await stat(file.source);
     if (!found.isFile()) throw unusable('is not a regular file');
     const hash = createHash('sha256');
-    for await (const chunk of createReadStream(file.source)) hash.update(chunk);
+    let start: string | undefined;
+    for await (const chunk of createReadStream(file.source)) {
+      start ??= chunk.toString('utf8', 0, 256);
+      hash.update(chunk);
+    }
+    if (/^(\ufeff#!|#!.*\r)/.test(start ?? ''))
+      throw new Failure('CLUSTER_FILE', `${file.source} was saved for Windows, so Linux cannot run it`, {
+        remedy: 'save it with LF line endings, and without a byte order mark',
+      });
     return { ...file, sha256: hash.digest('hex'), bytes: found.size };
   } catch (error) {
     throw error instanceof Failure ? error : unusable(fileProblem(error));

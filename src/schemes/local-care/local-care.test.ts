@@ -9,6 +9,7 @@ import { bind, clusterFile, specOf } from '../../../test/fake-host/rehearsal.ts'
 import { discoveryByFile, initDocuments, joinDocuments } from '../../components/kubeadm/kubeadm-config.ts';
 import { apiserverPatchPath } from '../../components/kubeadm/kubeadm-patches.ts';
 import { masters } from '../../model/cluster.ts';
+import type { PlanInput } from '../../model/phase.ts';
 
 schemeContract({ variant: 'local-care/nft', example: 'local-care.yaml', goldenHosts: ['m1', 'w1'] });
 schemeContract({ variant: 'local-care/ipvs', example: 'local-care-ipvs.yaml', goldenHosts: ['w1'] });
@@ -22,7 +23,7 @@ const clusterWith = (scheme: string, count = 3) =>
 const environment = { cgroupV1: false, insideContainer: false };
 
 async function filesOf(cluster: ReturnType<typeof clusterWith>, path: string) {
-  const read = async (_, fact) => fact.parse({ code: 0, stdout: 'x86_64', stderr: '' });
+  const read: PlanInput['read'] = async (_, fact) => fact.parse({ code: 0, stdout: 'x86_64', stderr: '' });
   const found = await Promise.all(
     cluster.scheme.hosts(cluster).map(async (host) => {
       const steps = await cluster.scheme.plan({ cluster, host, read });
