@@ -13,7 +13,10 @@ export const filesAtRunTime = [
   'package.json',
   'LICENSE',
   'src/bundle/modules',
-  ...globSync(['src/versions/*/go.{mod,sum}', 'src/**/*.sh', 'src/lab/fill/*.yaml', 'src/addons/*/*.{yaml,json}'], { cwd: root }),
+  ...globSync(['src/versions/*/go.{mod,sum}', 'src/**/*.{sh,yaml,json}'], {
+    cwd: root,
+    exclude: ['**/{golden,testdata}/**', '**/tsconfig.json'],
+  }),
 ];
 
 /** Wraps a part in a function expression with the arguments that CommonJS expects. */
