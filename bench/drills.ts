@@ -70,5 +70,5 @@ await interruptible(180, async (signal) => {
     if (runs.length > 0) await record(variant, runs, '--take');
   }
   if (isWanted('picture') && !values.overloaded)
-    await record({ scheme: 'local-care', backend: 'nft' }, [['machine-power-off', '--application']], '--proof');
+    await record({ scheme: 'local-care', backend: 'nft', nodeFailover: 'fast' }, [['machine-power-off', '--application']], '--proof');
 });

@@ -93,6 +93,7 @@ function condaRoot(context: BuildContext, { conda: name, sha256, path }: Extract
     });
   return cachedPart(context.parts, `root-${name}`, [defaultRelease, sha256, path], (directory) =>
     withProgramRoot(context, { part: name, architecture, packages: ['ca-certificates'] }, async (root) => {
+      context.emit({ kind: 'progress', task: 'bundle', message: `${name}: downloading from conda-forge`, usualSeconds: 10 });
       const archive = join(root.directory, name);
       await download(context, { url: `https://conda.anaconda.org/conda-forge/linux-64/${name}.conda`, sha256, path: archive });
       // A zip that stores its members uncompressed, each after its name.

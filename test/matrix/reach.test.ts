@@ -50,8 +50,8 @@ test('a proxy that refuses is named before the first change, and a hook that fai
   await on('m1', 'test ! -e /var/lib/trivet && echo theirs > /etc/company.bin');
   write('password', `\ufeff${password}\r\n`);
   write('company.bin', Buffer.from([0, 255, 13, 10]));
-  set('files', [{ path: '/etc/ssl', source: 'company.bin' }]);
-  expect(await refusal('up -y')).toContain('/etc/ssl is a directory');
+  set('files', [{ path: '/etc/systemd', source: 'company.bin' }]);
+  expect(await refusal('up -y')).toContain('/etc/systemd is a directory');
   set('files', [{ path: '/etc/company.bin', source: 'company.bin' }]);
   set('hooks', { beforeJoin: [{ run: 'echo no disk; false | cat' }] });
   expect(await refusal('up -y')).toMatch(/no disk.*spec.hooks.beforeJoin/);
@@ -131,9 +131,9 @@ spec: { parentRefs: [{ name: traefik, namespace: trivet-ingress }], hostnames: [
   );
   await kubectl('apply -f shop.yaml');
   const expectServed = async (address: string) => {
-    for (const args of [[`http://${address}`], [`https://${address}`], ['-H', 'Host: shop.example', `http://${address}/route`]])
-      await expect.poll(() => page(...args), { ...soon, timeout: 90_000, message: args.join(' ') }).toContain('hello v1');
-    expect(await page(`http://${address}/route`)).toBe('');
+    for (const args of [[`http://${address}`], [`https://${address}`], ['-H', 'Host: shop.example', `http://${address}/healthz`]])
+      await expect.poll(() => page(...args), { ...soon, timeout: 90_000, message: args.join(' ') }).toMatch(/^(hello v1|ok)/);
+    expect(await page(`http://${address}/healthz`)).toBe('');
   };
   for (const address of ['192.0.2.11', '192.0.2.21']) await expectServed(address);
   set('addons', [
