@@ -11,6 +11,7 @@ import type { ProbeEvent } from '../../src/drill/probes/probe-event.ts';
 import { requireLab } from '../../src/lab/lab-file.ts';
 import { powerOff } from '../../src/lab/power.ts';
 import { emit, expectNothingToChange, healthyStatus, onHost, outputOf, until } from '../lab/on-lab.ts';
+import { drillFlags, expectDrill } from '../lab/parts/expect-drill.ts';
 import { fill, harmingNothing } from '../lab/parts/in-use.ts';
 import { killInPhase } from '../lab/parts/kill-often.ts';
 import { measuredLab } from '../lab/parts/measured-lab.ts';
@@ -89,7 +90,7 @@ test('the level holds, and the lab and drills work under it', async () => {
   expect(new Set(copies)).toEqual(new Set(['600 /etc/kubernetes/pki/secret-keys.yaml']));
   await kubectl('-n shop delete deployment cache');
   await fill(name);
-  expect(await run('drill', 'run', 'rolling-update', '--half-rate')).toMatch(/pass/i);
+  await expectDrill(async () => (await ask('drill', 'run', 'rolling-update', '--half-rate', ...drillFlags)).stdout);
 });
 
 test('policies block and admit, and doctor notices a firewall that does not', async () => {
