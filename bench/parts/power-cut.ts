@@ -53,12 +53,12 @@ const english = {
   cut: 'power off',
   connections: 'connections to the API',
   writes: 'writes to the API',
-  application: 'an app with a pod there',
+  application: 'app partly on that node',
   pause: (seconds: string): string => `longest pause ${seconds} s`,
   errors: (seconds: string): string => `some errors for ${seconds} s`,
-  kept: (writes: number): string => `Green is served. None of ${writes} acknowledged writes was lost.`,
+  kept: (writes: number): string => `Green: served. Amber: some errors. Red: no answer. None of ${writes} acknowledged writes was lost.`,
   measured: (scheme: string, hosts: number, cores: number): string =>
-    `[One drill](docs/drills.md#results) that passed, with the scheme \`${scheme}\`, on ${hosts} practice hosts that share ${cores} cores. [Figures vary](bench/README.md#dead-nodes) with what the node was leading.`,
+    `[One drill](docs/drills.md#results) that passed, with the default scheme \`${scheme}\`, on ${hosts} practice hosts that share ${cores} cores. [It can take longer](bench/README.md#dead-nodes) if the node led etcd or the controllers.`,
 };
 
 export type PowerCutWords = typeof english;
@@ -75,9 +75,9 @@ export const languages: readonly PowerCutWords[] = [
     application: '有 Pod 在该节点的应用',
     pause: (seconds) => `最长停顿 ${seconds} 秒`,
     errors: (seconds) => `${seconds} 秒内部分请求失败`,
-    kept: (writes) => `绿色表示正常服务。${writes} 次已确认的写入无一丢失。`,
+    kept: (writes) => `绿色：正常；黄色：部分失败；红色：无响应。${writes} 次已确认的写入无一丢失。`,
     measured: (scheme, hosts, cores) =>
-      `这是[一次通过的演练](docs/drills.md#results)：方案为 \`${scheme}\`，${hosts} 台练习主机共用 ${cores} 个核心。该节点是否为 leader 会[影响结果](bench/README.md#dead-nodes)。`,
+      `这是[一次通过的演练](docs/drills.md#results)：使用默认方案 \`${scheme}\`，${hosts} 台练习主机共用 ${cores} 个核心。若该节点是 etcd 或控制器的 leader，[用时可能更长](bench/README.md#dead-nodes)。`,
   },
 ];
 

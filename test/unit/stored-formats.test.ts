@@ -83,6 +83,12 @@ test.each(samples('bundle'))('the bundle %s', async (sample) => {
   expect(parseManifest(later(text))).toEqual({ problems: [expect.stringContaining('a newer trivet')] });
 });
 
+test.each(samples('mixed-manifest.json'))('the manifest %s', (sample) => {
+  expect(parseManifest(textOf(sample))).not.toHaveProperty('problems');
+  const read = JSON.stringify(parseManifest(textOf(sample)));
+  for (const [path] of textOf(sample).matchAll(/"[^"]*(binaries|images)\/[^"]+"/g)) expect(read).toContain(path);
+});
+
 test.each([
   ['upgrade.json', upgradeRecord],
   ['endpoint-move.json', moveRecord],

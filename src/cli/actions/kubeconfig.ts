@@ -2,6 +2,7 @@
 
 import { stringify } from 'yaml';
 import { Failure, messageOf } from '../../model/failure.ts';
+import { quote } from '../../model/quote.ts';
 import { yamlStyle } from '../../model/yaml-style.ts';
 import { adminKubeconfig } from '../../operations/kubeconfig/admin-kubeconfig.ts';
 import { findControlPlaneNode } from '../../operations/kubeconfig/find-control-plane-node.ts';
@@ -41,7 +42,7 @@ export async function kubeconfig(options: KubeconfigOptions): Promise<void> {
     if (options.output === '-') return;
     if (redirected !== undefined) process.stderr.write("warning: the output has the administrator's key\n");
     // A script that keeps the output may still expect kubectl to work, but need not be able to change its file.
-    await merge(options, wanted, make, { cluster, adminConf, next: nextSteps(access, cluster.lab, options.output === undefined) }).catch(
+    await merge(options, wanted, make, { cluster, adminConf, next: nextSteps(access, cluster.lab, options.output === undefined, options.output) }).catch(
       (error: unknown) => {
         if (redirected?.to !== 'file' && !redirected?.byShell) throw error;
         process.stderr.write(`warning: ${messageOf(error)}\n`);
@@ -83,6 +84,7 @@ export function nextSteps(
   { servers, current, answers }: Pick<Access, 'servers' | 'current' | 'answers'>,
   lab?: string,
   forwards = false,
+  file?: string,
 ): string {
   const node = servers[current]?.node;
   const again =
@@ -92,5 +94,5 @@ export function nextSteps(
   const inLab = lab === undefined ? '' : `trivet lab exec --name ${lab} -- `;
   return answers === false
     ? 'warning: no apiserver answered, so kubectl will not work yet\nnext: trivet status; once an apiserver is ready, run trivet kubeconfig again\n'
-    : `${again}next: ${inLab}kubectl get nodes\n`;
+    : `${again}next: ${inLab}kubectl ${file === undefined ? '' : `--kubeconfig ${quote([file])} `}get nodes\n`;
 }

@@ -61,7 +61,7 @@ export async function withForwarder(direct: Kubeconfig, { cluster, adminConf, pa
   };
   makeDirectory(directory, 0o700);
   for (const [file, text] of Object.entries(files)) await replaceFile(join(directory, file), text, 0o600);
-  const copied = `this context works only where trivet kubeconfig has run; elsewhere: kubectl config use-context ${first.name}`;
+  const copied = `this context works only where trivet kubeconfig has run; elsewhere: kubectl config use-context ${first.name}, or take a file of trivet kubeconfig -o FILE`;
   const args = ['-c', 'if [ -r "$0" ]; then . "$0"; else echo "$1" >&2; exit 1; fi', join(directory, 'credential.sh'), copied];
   const exec = { apiVersion: 'client.authentication.k8s.io/v1', command: '/bin/sh', args, interactiveMode: 'Never' };
   const user = `${name}-forwarded`;

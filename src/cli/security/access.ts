@@ -49,6 +49,7 @@ export async function addAccess(name: string, options: AddOptions): Promise<void
       });
       if (grant.role !== 'view' && (grant.namespace ?? 'kube-system') === 'kube-system')
         printWarning('with this role, its owner can take over the cluster, and make credentials that no revoke ends');
+      if (admin.contexts.length > 1) printWarning('each context of this kubeconfig uses one node: if that is down, choose another context');
       const others = (await unlessUnreadable(findGrants(cluster, batchingFactReader(session))))?.grants ?? [];
       for (const other of others)
         if (other.name === grant.name && other.id !== grant.id && isValid(other))
