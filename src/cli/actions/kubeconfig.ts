@@ -42,12 +42,14 @@ export async function kubeconfig(options: KubeconfigOptions): Promise<void> {
     if (options.output === '-') return;
     if (redirected !== undefined) process.stderr.write("warning: the output has the administrator's key\n");
     // A script that keeps the output may still expect kubectl to work, but need not be able to change its file.
-    await merge(options, wanted, make, { cluster, adminConf, next: nextSteps(access, cluster.lab, options.output === undefined, options.output) }).catch(
-      (error: unknown) => {
-        if (redirected?.to !== 'file' && !redirected?.byShell) throw error;
-        process.stderr.write(`warning: ${messageOf(error)}\n`);
-      },
-    );
+    await merge(options, wanted, make, {
+      cluster,
+      adminConf,
+      next: nextSteps(access, cluster.lab, options.output === undefined, options.output),
+    }).catch((error: unknown) => {
+      if (redirected?.to !== 'file' && !redirected?.byShell) throw error;
+      process.stderr.write(`warning: ${messageOf(error)}\n`);
+    });
   });
 }
 
