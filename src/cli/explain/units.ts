@@ -46,11 +46,6 @@ export const units: Readonly<Record<string, UnitExplanation>> = {
     hosts: 'control-plane nodes, with spec.backup.copies.url',
     stopped: 'The backups of this host are copied later. Another host records the changes.',
   },
-  'trivet-backup-retry.timer': {
-    does: 'repeats a backup that has failed',
-    hosts: 'control-plane nodes, after such a failure',
-    stopped: 'The next backup is made at the usual time.',
-  },
   'trivet-backup.timer': {
     does: 'backs up etcd and the keys of the cluster',
     hosts: 'control-plane nodes, unless etcd is your own',
