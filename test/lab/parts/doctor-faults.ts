@@ -197,8 +197,9 @@ echo 'flush ruleset' >> /etc/nftables.conf; systemctl enable nftables`,
   {
     group: 'files',
     on: 'm2',
-    plant: 'ip route show default > /root/route; ip route del default',
-    undo: 'ip route add $(cat /root/route)',
+    // The second subnet of the lab stays within reach.
+    plant: 'ip route show default > /root/route; ip route add 198.51.100.0/24 via 192.0.2.1; ip route del default',
+    undo: 'ip route add $(cat /root/route); ip route del 198.51.100.0/24',
     check: 'routes',
     says: /there is no default route/,
   },
