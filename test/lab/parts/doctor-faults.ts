@@ -288,7 +288,8 @@ echo 'flush ruleset' >> /etc/nftables.conf; systemctl enable nftables`,
     plant: "nft add table ip filter; nft 'add chain ip filter FORWARD { type filter hook forward priority 0; policy drop; }'",
     undo: 'nft delete table ip filter',
     check: 'forwarding',
-    also: ['pod-traffic'],
+    // The webhook of lab fill runs there.
+    also: ['pod-traffic', 'webhooks'],
     says: /the firewall drops forwarded packets \(ip filter FORWARD\)/,
   },
   {
@@ -307,6 +308,7 @@ echo 'flush ruleset' >> /etc/nftables.conf; systemctl enable nftables`,
     undo: `${admin} -n kube-system scale deployment coredns --replicas=$(cat /root/replicas); ${admin} -n kube-system rollout status deployment coredns --timeout=60s`,
     check: 'addons',
     says: /DNS is scaled to 0 replicas/,
+    also: ['drift'],
   },
   {
     group: 'running',
