@@ -5,7 +5,6 @@ import { caCertificate } from '../../../test/fake-host/fake-cluster.ts';
 import { type Answer, fakeMachine } from '../../../test/fake-host/fake-machine.ts';
 import { bind, clusterFile, rehearse, specOf } from '../../../test/fake-host/rehearsal.ts';
 import { type Operation, parallel } from '../../model/operation.ts';
-import { joinToken } from '../kubeadm/join-secrets.ts';
 import { kubernetesState } from '../kubeadm/kubernetes-state.ts';
 import { hostCertificates } from './host-certificates.ts';
 import { renewKubelets, startKubelets } from './kubelet-renewal.ts';
@@ -22,7 +21,7 @@ const client = '/var/lib/kubelet/pki/kubelet-client-current.pem';
 
 /** `expired`: the hosts whose certificate has expired; `dying`: where the renewal is killed once. */
 function nodes(expired: readonly string[], dying: readonly string[] = []) {
-  const tokens: string[] = [];
+  const keys: string[] = [];
   const deaths = new Set(dying);
   const machines = cluster.hosts.map((host) => {
     const answer: Answer = (argv, machine, stdin) => {
@@ -33,9 +32,9 @@ function nodes(expired: readonly string[], dying: readonly string[] = []) {
         return { stdout: `\n==section now\n${now}\n\n==section joined\nyes\n\n==section client\n${content}` };
       }
       if (line === kubernetesState.argv.join(' ')) return { stdout: '/var/lib/trivet/completed\n' };
-      if (line === joinToken.argv.join(' ')) {
-        tokens.push(`abcdef.${String(tokens.length).padStart(16, '0')}`);
-        return { stdout: `${tokens.at(-1)}\n` };
+      if (line.startsWith('kubeadm kubeconfig user')) {
+        keys.push(btoa(`private key ${keys.length}`));
+        return { stdout: `  user:\n    client-certificate-data: Y2VydA==\n    client-key-data: ${keys.at(-1)}\n` };
       }
       if (line === `test -s ${bootstrap}`) return { code: machine.files.has(bootstrap) ? 0 : 1 };
       if (argv[3] !== 'renew-kubelet') return undefined;
@@ -45,7 +44,7 @@ function nodes(expired: readonly string[], dying: readonly string[] = []) {
           machine.files.delete(client);
           return {};
         case 'renew':
-          if (stdin !== `${tokens.at(-1)}\n`) return { code: 1, stderr: 'not the token' };
+          if (stdin !== `client-certificate-data: Y2VydA==, client-key-data: ${keys.at(-1)}\n`) return { code: 1, stderr: 'not the key' };
           machine.put(bootstrap, {});
           machine.files.delete(client);
           if (deaths.delete(host.name)) return { code: 137 };
@@ -63,37 +62,37 @@ function nodes(expired: readonly string[], dying: readonly string[] = []) {
     const content = `${expired.includes(host.name) ? 'expired\n' : ''}${caCertificate}`;
     return fakeMachine({ host, files: { [client]: { content, mode: 0o600 } }, answers: [answer] });
   });
-  return { tokens, machines, run: (mode: 'plan' | 'apply' = 'apply') => rehearse(operation, cluster, machines, { mode }) };
+  return { keys, machines, run: (mode: 'plan' | 'apply' = 'apply') => rehearse(operation, cluster, machines, { mode }) };
 }
 
-test('valid certificates: nothing changes, and no token is created', async () => {
-  const { tokens, machines, run } = nodes([]);
+test('valid certificates: nothing changes, and no key is created', async () => {
+  const { keys, machines, run } = nodes([]);
   const { error, result } = await run();
-  expect([error, result?.changed, tokens]).toEqual([undefined, 0, []]);
+  expect([error, result?.changed, keys]).toEqual([undefined, 0, []]);
   expect(machines.flatMap(({ changes }) => changes)).toEqual([]);
 });
 
-test('expired certificates: control-plane nodes start their kubelets first; one token serves all nodes, and appears nowhere', async () => {
-  const { tokens, machines, run } = nodes(['m1', 'w2']);
+test('expired certificates: control-plane nodes start their kubelets first; one key serves all nodes, and appears nowhere', async () => {
+  const { keys, machines, run } = nodes(['m1', 'w2']);
   const planned = await run('plan');
   expect(planned.steps('planned')).toEqual(['m1 start-kubelets/start', 'm1 renew-kubelets/client', 'w2 renew-kubelets/client']);
-  expect(tokens).toEqual([]);
+  expect(keys).toEqual([]);
   const { error, events, steps } = await run();
   expect(error).toBeUndefined();
   expect(steps('changed').filter((step) => !step.endsWith('/clean'))).toEqual(planned.steps('planned'));
-  expect(tokens).toHaveLength(1);
-  expect(JSON.stringify([events, machines.map(({ calls }) => calls)])).not.toContain(tokens[0]);
+  expect(keys).toHaveLength(1);
+  expect(JSON.stringify([events, machines.map(({ calls }) => calls)])).not.toContain(keys[0]);
   expect(machines.flatMap(({ host, changes }) => (changes.length > 0 ? [host.name] : []))).toEqual(['m1', 'w2']);
   expect((await run()).result?.changed).toBe(0);
 });
 
-test('an interrupted renewal: the next run completes it with another token, and leaves none behind', async () => {
-  const { tokens, machines, run } = nodes(['m2', 'w1'], ['m2', 'w1']);
+test('an interrupted renewal: the next run completes it with another key, and leaves none behind', async () => {
+  const { keys, machines, run } = nodes(['m2', 'w1'], ['m2', 'w1']);
   expect((await run()).error).toMatchObject({ remedy: expect.stringContaining('journalctl -u kubelet') });
   expect((await run()).error).toBeUndefined();
-  expect(tokens).toHaveLength(2);
+  expect(keys).toHaveLength(2);
   // Killed after the certificate had arrived.
   for (const machine of machines) machine.put(bootstrap, {});
   expect((await run()).error).toBeUndefined();
-  expect([tokens.length, machines.filter(({ files }) => files.has(bootstrap))]).toEqual([2, []]);
+  expect([keys.length, machines.filter(({ files }) => files.has(bootstrap))]).toEqual([2, []]);
 });

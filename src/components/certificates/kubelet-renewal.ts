@@ -1,16 +1,20 @@
 /** Phases: renew the certificates of kubelets that have expired. Valid ones are renewed by the kubelets themselves. */
 
 import { masters, nodes } from '../../model/cluster.ts';
+import type { Fact } from '../../model/fact.ts';
+import { Failure } from '../../model/failure.ts';
 import type { Host } from '../../model/host.ts';
 import type { Phase, PlanInput } from '../../model/phase.ts';
 import { Secret } from '../../model/secret.ts';
 import type { CommandAction, Step } from '../../model/step.ts';
-import { joinToken } from '../kubeadm/join-secrets.ts';
 import { completedMaster } from '../kubeadm/joining.ts';
 import { shellProgram } from '../shell-program.ts';
 import { type Certificate, type HostCertificates, hostCertificates } from './host-certificates.ts';
+import { renewalConfigPath } from './renewal-script.ts';
 
 const bootstrapKubeconfig = '/etc/kubernetes/bootstrap-kubelet.conf';
+const bootstrapper = ['--client-name', 'system:bootstrap:trivet', '--org', 'system:bootstrappers:kubeadm:default-node-token'];
+const notYet = new Secret('created when needed');
 
 /**
  * Before the control plane is renewed: after a reboot, a kubelet with an expired certificate does not start, and without it there are no
@@ -34,7 +38,7 @@ export const startKubelets: Phase = {
   },
 };
 
-/** Once the API answers. Creates a bootstrap token only if a client certificate has expired. */
+/** Once the API answers. Signs a bootstrap certificate only if a client certificate has expired. */
 export const renewKubelets: Phase = {
   name: 'renew-kubelets',
   summary: 'renew the expired certificates of kubelets',
@@ -51,7 +55,7 @@ export const renewKubelets: Phase = {
         ? [
             step(input, 'renew-kubelets/client', 'let the kubelet request a new client certificate', {
               argv: program(input, 'renew'),
-              stdin: await bootstrapToken(input),
+              stdin: await bootstrapUser(input),
               check: program(input, 'renewed'),
             }),
           ]
@@ -64,7 +68,7 @@ export const renewKubelets: Phase = {
       {
         id: 'renew-kubelets/clean',
         host: host.name,
-        title: 'remove the bootstrap token',
+        title: 'remove the bootstrap kubeconfig',
         action: { kind: 'remove', path: bootstrapKubeconfig },
       },
     ];
@@ -81,11 +85,29 @@ function kubeletClient({ certificates }: HostCertificates): Certificate | undefi
   return certificates.find(({ name }) => name === 'kubelet client');
 }
 
-async function bootstrapToken({ cluster, read }: PlanInput): Promise<Secret> {
+async function bootstrapUser({ cluster, read }: PlanInput): Promise<Secret> {
   const master = await completedMaster(cluster, read);
-  const token = master === undefined ? joinToken.instead : await read(master, joinToken);
-  return new Secret(`${token?.reveal() ?? ''}\n`);
+  return master === undefined ? notYet : read(master, bootstrapCertificate);
 }
+
+/**
+ * With the rights of a join token, for an hour, as the fields of a kubeconfig's user. A token is a Secret: a webhook may have to admit it,
+ * which cannot run before the kubelets do.
+ */
+const bootstrapCertificate: Fact<Secret> = {
+  name: 'bootstrap-certificate',
+  argv: ['kubeadm', 'kubeconfig', 'user', '--config', renewalConfigPath, '--validity-period', '1h', ...bootstrapper],
+  timeoutSeconds: 60,
+  secret: true,
+  instead: notYet,
+  parse: ({ stdout, stderr }) => {
+    const fields = stdout.match(/client-(certificate|key)-data: \S+/g);
+    if (fields?.length === 2) return new Secret(`${fields.join(', ')}\n`);
+    throw new Failure('KUBERNETES', `kubeadm signed no certificate for the kubelets: ${stderr.trim()}`, {
+      remedy: 'check /etc/kubernetes/pki/ca.key on that host; then run trivet certs renew again',
+    });
+  },
+};
 
 function step({ host }: PlanInput, id: string, title: string, action: Pick<CommandAction, 'argv' | 'check' | 'stdin'>): Step {
   const hint = `on ${host.name}: journalctl -u kubelet -n 50; on a control-plane node: kubectl get csr. Then run trivet certs renew again`;

@@ -1,8 +1,8 @@
 #!/bin/sh
 # Renews certificates that the kubelet cannot renew by itself, because they have expired or are missing. As in kubeadm join, the kubelet
-# creates a key and requests a certificate with a bootstrap token: the key never leaves the host.
+# creates a key and requests a certificate with a bootstrap kubeconfig: the key never leaves the host.
 #   start          lets the kubelet start without a certificate: it runs static pods, but cannot use the API
-#   renew          lets it request a client certificate; standard input: a bootstrap token
+#   renew          lets it request a client certificate; standard input: the user of that kubeconfig, in one line
 #   renewed        exits 0 if the API accepts the client certificate
 #   serve          lets it create another self-signed serving certificate
 #   served DIGEST  exits 0 if the serving certificate is not the one with this SHA-256 (hex)
@@ -54,7 +54,7 @@ wait_for() {
 case ${1:-} in
   start) write_bootstrap '' ;;
   renew)
-    read -r token && write_bootstrap "token: '$token'" || exit 1
+    read -r user && write_bootstrap "$user" || exit 1
     # After a failure the file remains: the kubelet may still succeed. The next run removes it.
     wait_for 'client certificate' renewed && rm -f "$bootstrap"
     ;;

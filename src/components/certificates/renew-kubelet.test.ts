@@ -23,14 +23,14 @@ const bootstrap = 'etc/kubernetes/bootstrap-kubelet.conf';
 const client = 'var/lib/kubelet/pki/kubelet-client-current.pem';
 const serving = 'var/lib/kubelet/pki/kubelet';
 // Only digits and a point: in YAML a number, unless it is quoted.
-const token = '123456.1234567890123456';
+const key = btoa('a private key');
 
 beforeEach(() => {
   root = mkdtempSync(join(tmpdir(), 'trivet-kubelet-'));
   put('etc/kubernetes/pki/ca.crt', 'the CA\n');
   put(kubeconfig, '- cluster:\n    server: https://192.0.2.12:6443\n');
   put(client, 'expired\n');
-  // The API accepts only new certificates. The kubelet gets one if its bootstrap kubeconfig has a token.
+  // The API accepts only new certificates. The kubelet gets one if its bootstrap kubeconfig has a key.
   put(
     'bin/curl',
     `#!/bin/sh
@@ -44,7 +44,7 @@ grep -qx new "$2"\n`,
     `#!/bin/sh
 echo "systemctl $*" >> ${at('log')}
 [ ! -e ${at('broken')} ] || exit 0
-cp ${at(bootstrap)} ${at('used')} 2> /dev/null && grep -q token: ${at(bootstrap)} && echo new > ${at(client)}
+cp ${at(bootstrap)} ${at('used')} 2> /dev/null && grep -q client-key-data: ${at(bootstrap)} && echo new > ${at(client)}
 [ -e ${at(serving)}.crt ] || { [ ! -e ${at(serving)}.key ] && echo new | tee ${at(serving)}.crt > ${at(serving)}.key; }
 exit 0\n`,
     0o755,
@@ -73,13 +73,13 @@ describe('renew-kubelet.sh', () => {
     expect([existsSync(at(client)), run(['renewed']).status]).toEqual([false, 1]);
   });
 
-  test('renew: requests a certificate with the token, which only root can read and which is removed', () => {
+  test('renew: requests a certificate with the key, which only root can read and which is removed', () => {
     expect(run(['renewed']).status).not.toBe(0);
     run(['start']);
-    const { status, output, log } = run(['renew'], `${token}\n`);
+    const { status, output, log } = run(['renew'], `client-key-data: ${key}\n`);
     expect([status, output]).toEqual([0, '']);
-    expect(log).not.toContain(token);
-    expect(parse(text('used')).users).toEqual([{ name: 'kubelet', user: { token } }]);
+    expect(log).not.toContain(key);
+    expect(parse(text('used')).users).toEqual([{ name: 'kubelet', user: { 'client-key-data': key } }]);
     expect(statSync(at('used')).mode & 0o777).toBe(0o600);
     expect([existsSync(at(bootstrap)), run(['renewed']).status]).toEqual([false, 0]);
   });
@@ -92,11 +92,11 @@ describe('renew-kubelet.sh', () => {
 
   test('renew: a kubelet that gets no certificate is reported with its messages, and may still succeed', () => {
     put('broken', '');
-    const { status, output } = run(['renew'], `${token}\n`);
+    const { status, output } = run(['renew'], `client-key-data: ${key}\n`);
     expect([status, output]).toEqual([1, 'the kubelet has no new client certificate after 1 s; its last messages:\nthe reason\n']);
     expect(existsSync(at(bootstrap))).toBe(true);
     rmSync(at('broken'));
-    expect(run(['renew'], `${token}\n`).status).toBe(0);
+    expect(run(['renew'], `client-key-data: ${key}\n`).status).toBe(0);
   });
 
   test('serve: replaces the certificate and its key, and completes an interrupted run', () => {
