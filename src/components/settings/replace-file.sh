@@ -30,7 +30,9 @@ waited_for_etcd() { [ "$component" = kube-apiserver ] && tail -qn 20 "$@" 2> /de
 
 restarts() { systemctl show --property=NRestarts kubelet | tr -cd 0-9; }
 
-# Whether it has ended several times since the change.
+end_of() { tail -n 5 "$1" | sed 's/^[^ ]* std[a-z]* [FP] //'; }
+
+# Whether it has ended several times since the change. Sets $last_words: the newest container may not have said anything yet.
 crashes() {
   if [ "$component" = kubelet ]; then
     now=$(restarts)
@@ -42,8 +44,8 @@ crashes() {
       for log in "$directory"/*.log; do
         number=${log##*/}
         # The log before it is that of the last container that has ended.
-        [ "${number%.log}" -ge 2 ] 2> /dev/null && [ -e "$directory/$((${number%.log} - 1)).log" ] &&
-          ! waited_for_etcd "$directory/$((${number%.log} - 1)).log" && return
+        [ "${number%.log}" -ge 2 ] 2> /dev/null && ended=$directory/$((${number%.log} - 1)).log && [ -e "$ended" ] &&
+          ! waited_for_etcd "$ended" && last_words=$(end_of "$ended") && return
       done
     done
     false
@@ -53,11 +55,13 @@ crashes() {
 explain() {
   if [ "$component" = kubelet ]; then
     journalctl --no-pager --output=cat --lines=5 --unit=kubelet
+  elif [ -n "${last_words:-}" ]; then
+    printf '%s\n' "$last_words"
   else
     patterns=$(new_logs | sed 's|$|/*.log|')
     # shellcheck disable=SC2012,SC2086 # patterns, and names without spaces
     latest=$([ -z "$patterns" ] || ls -t $patterns 2> /dev/null | head -n 1)
-    if [ -n "$latest" ]; then tail -n 5 "$latest" | sed 's/^[^ ]* std[a-z]* [FP] //'; else echo "no container was started: journalctl -u kubelet"; fi
+    if [ -n "$latest" ]; then end_of "$latest"; else echo "no container was started: journalctl -u kubelet"; fi
   fi
 }
 

@@ -92,7 +92,7 @@ describe('replace-file.sh', () => {
     addProcess(directory, 7, ['kube-scheduler', '--bad'], '/system.slice/docker-1.scope');
     expect(replace(manifest('bad'))).toEqual({
       status: 1,
-      stdout: 'Error: unknown flag: --bad, try 2\nkube-scheduler runs with its former settings again\n',
+      stdout: 'Error: unknown flag: --bad, try 1\nkube-scheduler runs with its former settings again\n',
       stderr: '',
       file: manifest('former'),
       left: [],
