@@ -1,17 +1,15 @@
-/** Measures `npm run demo` from an empty cache, with a mirror and a registry on this computer that have our own build. */
+/** Measures `npm run demo` from empty caches, on a computer that does not reach the official servers. */
 
 import { rm } from 'node:fs/promises';
-import { basename, dirname, join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { defaultBundlePath } from '../src/bundle/bundle-paths.ts';
 import { verifyBundle } from '../src/bundle/verify-bundle.ts';
 import { labDown } from '../src/lab/lab-down.ts';
 import { readLabFile } from '../src/lab/lab-file.ts';
 import { packageRoot } from '../src/local/package-root.ts';
 import { runLocal } from '../src/local/run-local.ts';
 import { emit } from '../test/lab/on-lab.ts';
-import type { OfficialServers } from '../test/lab/parts/official-servers.ts';
-import { largeScratch, serveOwnReleases } from '../test/lab/parts/own-releases.ts';
+import { largeScratch } from '../test/lab/parts/own-releases.ts';
 import { type DemoResult, demoTable, partsIn } from './parts/demo-result.ts';
 import { interruptible } from './parts/interruptible.ts';
 import { resultsDirectory, saveResult } from './parts/results.ts';
@@ -31,8 +29,7 @@ await interruptible(Number(values['limit-minutes']), async (signal) => {
   const on = await surroundings();
   const scratch = largeScratch();
   try {
-    const servers = await serveOwnReleases(scratch);
-    const result = { on, ...(await runDemo(servers, join(scratch, 'cache'), signal).finally(servers.close)) };
+    const result = { on, ...(await runDemo(join(scratch, 'cache'), signal)) };
     await saveResult('demo', result, values.results);
     console.log(demoTable(result));
     if (result.drillFailed) process.exitCode = 1;
@@ -44,15 +41,13 @@ await interruptible(Number(values['limit-minutes']), async (signal) => {
 });
 
 /** Throws if the demo does not reach its end. */
-async function runDemo(servers: OfficialServers, cache: string, signal: AbortSignal): Promise<Omit<DemoResult, 'on'>> {
+async function runDemo(cache: string, signal: AbortSignal): Promise<Omit<DemoResult, 'on'>> {
   const env = {
-    ...servers.env,
     XDG_CACHE_HOME: cache,
+    GOMODCACHE: join(cache, 'go-modules'),
     GOCACHE: join(cache, 'go-build'),
     PATH: `${dirname(process.execPath)}:${process.env.PATH}`,
   };
-  // Writing the mirror to disk is not part of the demo.
-  await runLocal(['sync']);
   const started = performance.now();
   const { code, stdout } = await runLocal(['npm', 'run', 'demo', '--', '--name', name], {
     cwd: packageRoot(),
@@ -63,6 +58,6 @@ async function runDemo(servers: OfficialServers, cache: string, signal: AbortSig
   const seconds = (performance.now() - started) / 1000;
   const parts = partsIn(stdout);
   if (parts.length === 0) throw new Error(`the demo did not finish (exit ${code} after ${seconds.toFixed(0)} s); see its output above`);
-  const { files } = await verifyBundle(join(cache, 'trivet', 'bundles', basename(defaultBundlePath())));
+  const { files } = await verifyBundle((await readLabFile(name))?.bundle ?? '');
   return { seconds, parts, drillFailed: code !== 0, bundleMegabytes: files.reduce((sum, { bytes }) => sum + bytes, 0) / 1e6 };
 }

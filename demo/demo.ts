@@ -7,14 +7,14 @@ import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { defaultRelease } from '../src/bundle/bundle-paths.ts';
-import { createdBundle } from '../src/bundle/find-bundle.ts';
+import { careExecutable } from '../src/bundle/care-executable.ts';
 import { cachedImage } from '../src/lab/image.ts';
 import { labDirectories } from '../src/lab/lab-directories.ts';
-import { requireHost, requireLab } from '../src/lab/lab-file.ts';
+import { readLabFile, requireHost, requireLab } from '../src/lab/lab-file.ts';
 import { stateDirectory } from '../src/local/directories.ts';
-import { defaultKubernetesVersion } from '../src/versions/versions.ts';
+import { demoBundle } from './demo-bundle.ts';
 import { part, partTimes } from './parts.ts';
-import { trivet, trivetOutput, trivetStatus } from './trivet.ts';
+import { trivet, trivetStatus } from './trivet.ts';
 
 const { values } = parseArgs({ options: { name: { type: 'string', default: 'demo' } } });
 const name = values.name;
@@ -44,10 +44,13 @@ try {
 async function demo(): Promise<void> {
   // The hosts' root file system is built beside the bundle. `lab up` waits for it, and after a failure tries again and reports the reason.
   void cachedImage({ release: defaultRelease, packages: [] }, { emit: () => undefined }).catch(() => undefined);
+  // Likewise the program of the drill's clients.
+  void careExecutable().catch(() => undefined);
   const bundle = await part(
     'Offline bundle: Kubernetes and packages',
-    'minutes the first time, 15 to 30 if it compiles',
-    async () => (await createdBundle(defaultKubernetesVersion)) ?? (await trivetOutput('bundle', 'create')).trim(),
+    'up to 7 min the first time',
+    // Another bundle may have come since, with a version that the cluster cannot reach in one step.
+    async () => (await readLabFile(name))?.bundle ?? (await demoBundle()),
   );
   const isNew = !existsSync(file);
   await part('Lab: three control-plane nodes and a worker', '2 min the first time, then 15 s', () =>

@@ -28,7 +28,7 @@ export function demoTable({ on, seconds: total, parts, drillFailed, bundleMegaby
       [`one run from an empty cache, with a bundle of ${bundleMegabytes.toFixed(0)} MB`, 'time', 'goal'],
       [
         ...parts.map((part) => [part.title, seconds(part.seconds, 1), '']),
-        ['`npm run demo`', seconds(total, 1), drillFailed ? '**the drill failed**' : goal(total, 240, ' s')],
+        ['`npm run demo`', seconds(total, 1), drillFailed ? '**the drill failed**' : goal(total, 900, ' s')],
       ],
     ),
     '',

@@ -3,16 +3,15 @@
 import { existsSync, globSync, readFileSync, statSync } from 'node:fs';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { zstdDecompressSync } from 'node:zlib';
 import type { ImageSource } from '../addons/named-addon.ts';
 import { Failure } from '../model/failure.ts';
 import { defaultKubernetesVersion, versionsToBuild } from '../versions/versions.ts';
 import { type BuildContext, runBuildTool } from './build-context.ts';
 import { defaultRelease, hostArchitecture } from './bundle-paths.ts';
 import { cachedPart, type Part } from './cached-part.ts';
+import { unpackConda } from './conda-package.ts';
 import { goVersion, runGo } from './go-programs.ts';
 import type { Image } from './image-archive.ts';
-import { download } from './official/download.ts';
 import { type ProgramRoot, place, withProgramRoot, writeImageRoot } from './program-root.ts';
 import { proxyRoot } from './proxy-root.ts';
 import type { TarEntry } from './write-tar.ts';
@@ -93,15 +92,7 @@ function condaRoot(context: BuildContext, { conda: name, sha256, path }: Extract
     });
   return cachedPart(context.parts, `root-${name}`, [defaultRelease, sha256, path], (directory) =>
     withProgramRoot(context, { part: name, architecture, packages: ['ca-certificates'] }, async (root) => {
-      context.emit({ kind: 'progress', task: 'bundle', message: `${name}: downloading from conda-forge`, usualSeconds: 10 });
-      const archive = join(root.directory, name);
-      await download(context, { url: `https://conda.anaconda.org/conda-forge/linux-64/${name}.conda`, sha256, path: archive });
-      // A zip that stores its members uncompressed, each after its name.
-      const zip = readFileSync(archive);
-      for (const [member, wanted] of Object.entries({ pkg: path, info: 'info/licenses' })) {
-        await writeFile(archive, zstdDecompressSync(zip.subarray(zip.indexOf('28b52ffd', zip.indexOf(`${member}-${name}`), 'hex'))));
-        await runBuildTool(context, ['tar', '-xof', archive, '-C', directory, wanted], { remedy: 'see the log' });
-      }
+      await unpackConda(context, { conda: name, sha256, path }, directory);
       await writeImageRoot(root, directory, {});
       await writeAuthorities(root, directory);
     }),

@@ -34,13 +34,6 @@ export function bundleImages(programs: Programs, proxy: Part, versions: Versions
       ),
     ],
   };
-  const nft: Layer = {
-    name: 'nft',
-    entries: [
-      { kind: 'text', path: 'etc/protocols', text: protocols },
-      ...Object.keys(proxy.files).map((path) => program(proxy, path, path)),
-    ],
-  };
   return {
     cluster: [
       {
@@ -50,16 +43,32 @@ export function bundleImages(programs: Programs, proxy: Part, versions: Versions
         ],
         layers: [kube],
       },
-      { references: [`${registry}/kube-proxy:${versions.kubernetes}`], layers: [kube, nft] },
-      { references: [pauseImage(versions)], layers: [single(programs.pause, 'pause')], entrypoint: ['/pause'] },
-      {
-        references: [`${registry}/coredns/coredns:${versions.coredns}`],
-        layers: [single(programs.coredns, 'coredns')],
-        entrypoint: ['/coredns'],
-      },
+      { references: [`${registry}/kube-proxy:${versions.kubernetes}`], layers: [kube, nftLayer(proxy)] },
+      ...nodeImages(programs, versions),
     ],
     hello: helloImages(programs.hello),
   };
+}
+
+export function nftLayer(proxy: Part): Layer {
+  return {
+    name: 'nft',
+    entries: [
+      { kind: 'text', path: 'etc/protocols', text: protocols },
+      ...Object.keys(proxy.files).map((path) => program(proxy, path, path)),
+    ],
+  };
+}
+
+export function nodeImages(programs: Pick<Programs, 'pause' | 'coredns'>, versions: Versions): readonly Image[] {
+  return [
+    { references: [pauseImage(versions)], layers: [single(programs.pause, 'pause')], entrypoint: ['/pause'] },
+    {
+      references: [`${registry}/coredns/coredns:${versions.coredns}`],
+      layers: [single(programs.coredns, 'coredns')],
+      entrypoint: ['/coredns'],
+    },
+  ];
 }
 
 /** The two versions of the drills' application. */
@@ -85,6 +94,6 @@ function single(part: Part, name: string): Layer {
   return { name, entries: [program(part, name, name)] };
 }
 
-function program(part: Part, name: string, path: string): TarEntry {
+export function program(part: Part, name: string, path: string): TarEntry {
   return { kind: 'file', path, source: join(part.directory, name), mode: 0o755 };
 }

@@ -56,6 +56,8 @@ export interface CreateOptions extends OriginChoice {
   /** Absent: nothing for add-ons. */
   readonly contents?: AddonContents;
   readonly base?: Base;
+  /** The programs and images of the only version, from neither its release nor its source. */
+  readonly supply?: (context: BuildContext) => Promise<readonly SourceFile[]>;
   readonly emit: Emit;
   readonly signal?: AbortSignal;
 }
@@ -115,6 +117,7 @@ async function clusterFiles(
   const { architecture, releases = (await hasTool('apt-config')) ? [defaultRelease] : [], refresh = '' } = options;
   const contents = { architecture, containerd: options.containerd, refresh };
   const programs = async (own: BuildContext): Promise<readonly (readonly SourceFile[])[]> => {
+    if (options.supply !== undefined) return [await options.supply(own)];
     // First, to name a missing tool before anything is compiled.
     const supplies = [];
     for (const one of versions)

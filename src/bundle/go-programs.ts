@@ -97,7 +97,7 @@ function kubernetes(context: BuildContext, compiler: string, versions: Versions)
   return compile(context, { compiler, name: 'kube', cwd, sources, program, flags, usualSeconds: 8 * 60 });
 }
 
-async function ownProgram(context: BuildContext, compiler: string, name: string, usualSeconds: number): Promise<Part> {
+export async function ownProgram(context: BuildContext, compiler: string, name: string, usualSeconds: number): Promise<Part> {
   const cwd = join(modules, name);
   const sources = (await readdir(cwd)).sort().map((file) => join(cwd, file));
   return compile(context, { compiler, name, cwd, sources, program: '.', flags: ['-ldflags', '-s -w'], usualSeconds });

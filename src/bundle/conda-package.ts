@@ -1,0 +1,33 @@
+/** Unpacks a package of conda-forge for amd64, without its package manager. */
+
+import { readFile, rm, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { zstdDecompressSync } from 'node:zlib';
+import { type BuildContext, runBuildTool } from './build-context.ts';
+import { download } from './official/download.ts';
+
+export interface CondaPackage {
+  /** NAME-VERSION-BUILD */
+  readonly conda: string;
+  readonly sha256: string;
+  /** A file or directory in it. */
+  readonly path: string;
+}
+
+/** Writes `path` and the licences. */
+export async function unpackConda(context: BuildContext, { conda: name, sha256, path }: CondaPackage, directory: string): Promise<void> {
+  context.emit({ kind: 'progress', task: 'bundle', message: `${name}: downloading from conda-forge`, usualSeconds: 10 });
+  const archive = join(directory, name);
+  await download(context, { url: condaUrl(name), sha256, path: archive });
+  // A zip that stores its members uncompressed, each after its name.
+  const zip = await readFile(archive);
+  for (const [member, wanted] of Object.entries({ pkg: path, info: 'info/licenses' })) {
+    await writeFile(archive, zstdDecompressSync(zip.subarray(zip.indexOf('28b52ffd', zip.indexOf(`${member}-${name}`), 'hex'))));
+    await runBuildTool(context, ['tar', '-xof', archive, '-C', directory, wanted], { remedy: 'see the log' });
+  }
+  await rm(archive);
+}
+
+export function condaUrl(name: string): string {
+  return `https://conda.anaconda.org/conda-forge/linux-64/${name}.conda`;
+}
