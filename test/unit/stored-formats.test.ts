@@ -19,6 +19,7 @@ import { parseManifest } from '../../src/bundle/parse-manifest.ts';
 import { verifyBundle } from '../../src/bundle/verify-bundle.ts';
 import { readChanges } from '../../src/care/dataplane/host-changes.ts';
 import { stateFile } from '../../src/care/state-file.ts';
+import { forwarderSettings } from '../../src/cli/kubeconfig/forwarder-files.ts';
 import { describeBackup, readBackup } from '../../src/components/backup/read-backup.ts';
 import { restoreState } from '../../src/components/backup/restore-record.ts';
 import { noteKey, noteOn } from '../../src/components/drain/workloads.ts';
@@ -198,6 +199,10 @@ test.each(samples('workloads.json'))('the note of the workloads of a node, %s', 
 
 test.each(samples('secret-keys.txt'))('the keys of the Secrets, %s', (sample) => {
   expect(keysIn(textOf(sample))?.map(({ name }) => name)).toEqual(textOf(sample).match(/key\d+-\w+/g));
+});
+
+test.each(samples('forwarder'))("the settings of kubectl's %s", async (sample) => {
+  expect({ formatVersion: 1, ...(await forwarderSettings(join(releases, sample))) }).toEqual(JSON.parse(textOf(`${sample}/settings.json`)));
 });
 
 test.each(samples('cluster-id'))("the cluster's id, %s", (sample) => {
