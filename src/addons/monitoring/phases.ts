@@ -1,6 +1,7 @@
 /** Phases: every host serves its metrics to Prometheus, and two nodes are prepared to run it. */
 
 import { snapshotDirectory } from '../../components/backup/backup-paths.ts';
+import { backups } from '../../components/backup/backups.ts';
 import { apiList, itemsOf } from '../../components/kubeadm/api-list.ts';
 import { completedMaster } from '../../components/kubeadm/joining.ts';
 import { kubectl, kubectlArgv } from '../../components/kubeadm/kubectl.ts';
@@ -90,8 +91,8 @@ export const metrics: Phase = {
     const { cluster, host } = input;
     const { keys, servers } = await placement(input);
     if (keys === undefined && !installs(input)) return [];
-    const { endpoint, backup, etcd } = cluster;
-    const hours = host.roles.includes('master') && !host.adopted && etcd.name !== 'foreign' ? backup.everyHours : undefined;
+    const { endpoint, backup } = cluster;
+    const hours = backups.hosts(cluster).includes(host) ? backup.everyHours : undefined;
     const program = shellProgram('addons/monitoring/metrics.sh', {
       vip: cluster.scheme.vipHosts(cluster).includes(host) ? endpoint.address : '',
       endpoint: nodes(cluster).includes(host) ? `https://${endpoint.domain}:${endpoint.port}` : '',
