@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../schema/cluster.v1alpha1.json
 # trivet care on every node connects it to healthy apiservers at 10.103.97.2, an address that each node keeps to itself. It
 # needs no free IP address and works on any network. This is the default without scheme and controlPlaneEndpoint.address.
-# For clients outside the cluster the kubeconfig has a context for each control-plane node.
+# From outside, trivet’s context for kubectl takes a control-plane node that answers.
 apiVersion: trivet.dev/v1alpha1
 kind: Cluster
 metadata:

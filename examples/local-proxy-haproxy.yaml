@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../schema/cluster.v1alpha1.json
 # haproxy on every node at 127.0.0.1:6443, in front of all apiservers. It needs no free IP address and works on any network.
 # The apiservers listen on the internal address of their hosts only. After adding or removing control-plane nodes, trivet up
-# updates all balancers. For clients outside the cluster the kubeconfig has a context for each control-plane node.
+# updates all balancers. From outside, trivet’s context for kubectl takes a control-plane node that answers.
 apiVersion: trivet.dev/v1alpha1
 kind: Cluster
 metadata:

@@ -35,7 +35,7 @@ test('endpointLines: local-care lists the control-plane nodes for clients outsid
 });
 
 test('endpointLines: the contexts belong to kubectl, not to the status', () => {
-  expect(linesOf('local-care')).toContain('gives kubectl access (a context for each control-plane node); trivet status');
+  expect(linesOf('local-care')).toContain('context for kubectl takes one that answers');
 });
 
 test('endpointLines: local-proxy lists the control-plane nodes for clients outside', () => {

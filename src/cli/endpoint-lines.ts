@@ -2,15 +2,13 @@
 
 import { type Cluster, isNodeLocal, masters } from '../model/cluster.ts';
 
-const noFailover = 'kubectl uses one of these: if it is down, run trivet kubeconfig. For one address that moves, see trivet schemes';
+const noSharedAddress = 'trivet’s context for kubectl takes one that answers. For one address that moves, see trivet schemes';
 
 /** The first line completes the report of `up`; the others describe the next steps. `kubectl`: replaces the hint at trivet kubeconfig. */
 export function endpointLines(cluster: Cluster, kubectl?: readonly string[]): readonly string[] {
   const { address, port } = cluster.endpoint;
   const url = `https://${address}:${port}`;
-  const access = (contexts = '') =>
-    kubectl ?? [`next: trivet kubeconfig gives kubectl access${contexts}; trivet status shows the health of the cluster`];
-  const client = access();
+  const client = kubectl ?? ['next: trivet kubeconfig gives kubectl access; trivet status shows the health of the cluster'];
   const own = 'after adding or removing a control-plane node, update your load balancer: trivet never changes it';
   const outside = `from outside it is at each control-plane node: ${directEndpoints(cluster).join(', ')}`;
   const owner = masters(cluster).find(({ internalAddress }) => internalAddress === address);
@@ -23,12 +21,7 @@ export function endpointLines(cluster: Cluster, kubectl?: readonly string[]): re
         ? [`on each node the API is at ${url}, your own load balancer`, outside, ...client, own]
         : [`the API is at ${url}, your own load balancer`, ...client, own];
     case 'every-node':
-      return [
-        `on each node the API is at ${url}`,
-        outside,
-        ...(masters(cluster).length > 1 ? [noFailover] : []),
-        ...access(' (a context for each control-plane node)'),
-      ];
+      return [`on each node the API is at ${url}`, outside, ...(masters(cluster).length > 1 ? [noSharedAddress] : []), ...client];
   }
 }
 

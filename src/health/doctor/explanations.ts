@@ -42,7 +42,7 @@ const ofStatus: Readonly<Record<string, Explanation>> = {
     means: 'Clients do not reach the API, or reach a different host each time.',
     see: 'ip -br address; journalctl -u keepalived',
   },
-  endpoint: { means: 'The kubelet there loses the API: after 40 s its node is NotReady.', see: 'trivet endpoint check' },
+  endpoint: { means: 'The kubelet there loses the API: within a minute its node is NotReady.', see: 'trivet endpoint check' },
   balancers: { means: 'The host uses only some of the apiservers, or none.', see: 'journalctl -u trivet-balancer -u trivet-care' },
   etcd: {
     means: 'etcd tolerates fewer failures than it should. Without a majority, the cluster refuses every change.',

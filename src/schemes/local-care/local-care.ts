@@ -40,7 +40,7 @@ function localCareWith(backend: CareBackend): SchemeParts {
     costs: [
       'a small daemon on every node: trivet itself',
       ...costsOf[backend],
-      'clients outside the cluster connect to a control-plane node: the kubeconfig has a context for each',
+      'clients outside the cluster connect to a control-plane node; only kubectl on a computer with trivet finds another one by itself',
     ],
     budgets: { newConnections: 1000, frozen: 1500, watchCut: 1000 },
     // sealos's default. It is local to each node and exists on no network.

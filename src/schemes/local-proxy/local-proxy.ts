@@ -30,7 +30,7 @@ export const localProxy = defineScheme({
     costs: [
       'a balancer on every node; trivet up updates it when control-plane nodes change',
       'if a balancer dies, its own node has no API until systemd restarts it',
-      'clients outside the cluster connect to a control-plane node: the kubeconfig has a context for each',
+      'clients outside the cluster connect to a control-plane node; only kubectl on a computer with trivet finds another one by itself',
       ...(proxy === 'nginx' ? ['a frozen apiserver is not detected'] : []),
     ],
     budgets: proxy === 'haproxy' ? { newConnections: 700, frozen: 1500, ...haproxyCuts } : { newConnections: 1200, frozen: 1500 },

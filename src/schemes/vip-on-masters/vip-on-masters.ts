@@ -46,7 +46,9 @@ export const vipOnMasters = defineScheme({
     proxy: z
       .enum(proxies, { error: 'none, haproxy or nginx' })
       .default('none')
-      .describe("What answers at the VIP. none: the holder's apiserver. haproxy, nginx: a balancer over all apiservers, on its own port."),
+      .describe(
+        "What answers at the VIP. none: the holder's apiserver. haproxy, nginx: a balancer over all apiservers, on its own port. Under local-proxy and external-pair the default is haproxy; only the latter has lvs.",
+      ),
     ...vrrpSchema,
   }),
   variants: { option: 'proxy', values: proxies },
