@@ -33,7 +33,8 @@ export function plainLines({ verbose }: { readonly verbose: boolean }): (event: 
   const ended = (event: PhaseEvent): readonly string[] => {
     const phase = phases.get(event.phase);
     phases.delete(event.phase);
-    if (phase?.shown !== true && event.state === 'finished') return [];
+    // Without any time, it had no turn before its stage failed.
+    if (phase?.shown !== true && (event.state === 'finished' || event.seconds === 0)) return [];
     const changed = phase?.changed ?? 0;
     // A step that has not finished may have changed something too.
     const changes = changed === 0 && event.state !== 'finished' ? '' : `${count(changed, 'change')}, `;
@@ -52,7 +53,7 @@ export function plainLines({ verbose }: { readonly verbose: boolean }): (event: 
         if (phase !== undefined) phase.changed += 1;
         return verbose ? [`${line} (${duration(event.seconds ?? 0)})`] : [];
       case 'failed':
-        return [`${line}: FAILED: ${event.message ?? ''}`];
+        return [`${line}: FAILED: ${event.message?.replace(`${event.title}: `, '') ?? ''}`];
       case 'unchanged':
         return event.seconds === undefined || !verbose ? [] : [`${line}: unchanged (${duration(event.seconds)})`];
       case 'planned':
