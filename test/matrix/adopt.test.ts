@@ -87,6 +87,7 @@ test('plan has nothing to do', async () => {
 test('status, doctor, certs, kubeconfig, endpoint check and backup work', async () => {
   expect(JSON.parse(await trivetOk('status', '-f', file, '-o', 'json'))).toMatchObject({ healthy: true });
   expect((await trivet(['doctor', '-f', file])).code).not.toBe(1);
+  expect((await trivet(['doctor', '--security', '-f', file])).stdout).toContain('encryption-provider-config');
   expect(await trivetOk('certs', 'status', '-f', file)).toContain('apiserver');
   expect(await trivetOk('kubeconfig', '-f', file, '-o', '-')).toContain('https://192.0.2.11:6443');
   expect(await trivetOk('endpoint', 'check', '-f', file)).toContain('The endpoint is healthy.');
