@@ -21,10 +21,13 @@ export async function unpackConda(context: BuildContext, { conda: name, sha256, 
   await download(context, { url: condaUrl(name), sha256, path: archive });
   // A zip that stores its members uncompressed, each after its name.
   const zip = await readFile(archive);
-  for (const [member, wanted] of Object.entries({ pkg: path, info: 'info/licenses' })) {
-    await writeFile(archive, zstdDecompressSync(zip.subarray(zip.indexOf('28b52ffd', zip.indexOf(`${member}-${name}`), 'hex'))));
-    await runBuildTool(context, ['tar', '-xof', archive, '-C', directory, wanted], { remedy: 'see the log' });
-  }
+  const tarOf = (member: string): Buffer =>
+    zstdDecompressSync(zip.subarray(zip.indexOf('28b52ffd', zip.indexOf(`${member}-${name}`), 'hex')));
+  // The licences are in either.
+  await writeFile(archive, ['pkg', 'info'].map(tarOf));
+  await runBuildTool(context, ['tar', '--ignore-zeros', '-xof', archive, '-C', directory, path, 'info/licenses'], {
+    remedy: 'see the log',
+  });
   await rm(archive);
 }
 
