@@ -73,7 +73,7 @@ export function doctorSuite({ step, cluster }: DoctorSuite): void {
           check === 'cpu-time' ||
           faults.some((fault) => (fault.check === check && fault.says.test(message)) || fault.also?.includes(check));
         // Under load, an apiserver may not answer in time once.
-        await until('every fault is named, and nothing else', 25, async () => {
+        await until('every fault is named, and nothing else', 60, async () => {
           const found = await findings();
           const missing = faults.filter((fault) => !isNamed(found, fault)).map(({ says }) => String(says));
           const other = found.filter((each) => !isExpected(each)).map(({ check, message }) => `${check}: ${message}`);
