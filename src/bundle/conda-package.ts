@@ -19,12 +19,10 @@ export async function unpackConda(context: BuildContext, { conda: name, sha256, 
   context.emit({ kind: 'progress', task: 'bundle', message: `${name}: downloading from conda-forge`, usualSeconds: 10 });
   const archive = join(directory, name);
   await download(context, { url: condaUrl(name), sha256, path: archive });
-  // A zip that stores its members uncompressed, each after its name.
   const zip = await readFile(archive);
-  const tarOf = (member: string): Buffer =>
-    zstdDecompressSync(zip.subarray(zip.indexOf('28b52ffd', zip.indexOf(`${member}-${name}`), 'hex')));
   // The licences are in either.
-  await writeFile(archive, ['pkg', 'info'].map(tarOf));
+  const tars = ['pkg', 'info'].map((kind) => zstdDecompressSync(storedMember(zip, `${kind}-${name}.tar.zst`)));
+  await writeFile(archive, tars);
   await runBuildTool(context, ['tar', '--ignore-zeros', '-xof', archive, '-C', directory, path, 'info/licenses'], {
     remedy: 'see the log',
   });
@@ -33,4 +31,12 @@ export async function unpackConda(context: BuildContext, { conda: name, sha256, 
 
 export function condaUrl(name: string): string {
   return `https://conda.anaconda.org/conda-forge/linux-64/${name}.conda`;
+}
+
+/** Of a zip without compression, by its entry in the directory at the end. */
+function storedMember(zip: Buffer, name: string): Buffer {
+  const entry = zip.lastIndexOf(name) - 46;
+  const [size, header] = [zip.readUInt32LE(entry + 20), zip.readUInt32LE(entry + 42)];
+  const start = header + 30 + name.length + zip.readUInt16LE(header + 28);
+  return zip.subarray(start, start + size);
 }
