@@ -206,6 +206,17 @@ describe('upgrade', () => {
     expect([runningVersions(fake), [...problems], fake.cordoned.size]).toEqual([after, [], 0]);
   });
 
+  test.each(['m1 etcd.yaml', `m1 kubelet ${v135}`])('m3 dies after %s: nothing restarts on m2, which the quorum needs', async (last) => {
+    const { fake, upgradeTo, powerOff } = await living();
+    const change = (connection: Connection): Connection => ({
+      ...connection,
+      run: (...args) => connection.run(...args).finally(() => fake.restarts.includes(last) && powerOff('m3')),
+    });
+    const { error, restarts } = await upgradeTo(v135, { change });
+    expect(restarts.at(-1)).toBe(last);
+    expect(error).toMatchObject({ code: 'WAIT_EXPIRED' });
+  });
+
   test('if no host answers, the error does not suggest removing them', async () => {
     const { upgradeTo, powerOff, at } = await living();
     for (const { name } of at(v135).hosts) powerOff(name);
