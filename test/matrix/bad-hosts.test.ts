@@ -307,9 +307,12 @@ printf '[Service]\nType=oneshot\nRemainAfterExit=yes\nExecStart=/bin/true\n' > /
 
   test('a full disk is reported, and up continues once there is space', async () => {
     await outputOf(lab, 'm1', 'mount -t tmpfs -o size=8m,mode=755 full /opt');
+    expectRefusal(await up(oneMaster), 'PREFLIGHT', /m1: 0\.0 GB free on \/opt/);
+    // Where preflight does not look, as if the disk had filled since.
+    await outputOf(lab, 'm1', `${unmount('/opt')}; mkdir /opt/trivet && mount -t tmpfs -o size=8m,mode=755 full /opt/trivet`);
     expectRefusal(await up(oneMaster, '--only', 'binaries'), 'DISK_FULL', /on m1/, /[Nn]o space left on device/, /df -h/);
     expect(await outputOf(lab, 'm1', 'find /opt -type f')).toBe('');
-    await outputOf(lab, 'm1', unmount('/opt'));
+    await outputOf(lab, 'm1', `${unmount('/opt/trivet')}; rmdir /opt/trivet`);
     expect((await up(oneMaster, '--only', 'binaries')).code).toBe(0);
     expect(await outputOf(lab, 'm1', 'kubelet --version')).toBe(`Kubernetes ${defaultKubernetesVersion}`);
     // If the receipt cannot be written, nothing else is.
