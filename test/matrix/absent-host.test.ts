@@ -5,39 +5,35 @@
 
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { beforeAll, expect, test } from 'vitest';
-import { variantFile } from '../../bench/parts/variant.ts';
+import { expect, test } from 'vitest';
 import { labDirectories } from '../../src/lab/lab-directories.ts';
-import { labDown } from '../../src/lab/lab-down.ts';
-import { labUp } from '../../src/lab/lab-up.ts';
 import { powerOff, powerOn } from '../../src/lab/power.ts';
 import { withoutHosts } from '../../src/spec/edit-hosts.ts';
-import { emit, expectNothingToChange, healthyStatus, outputOf, testBundle, trivet, trivetOk, vipHolder } from '../lab/on-lab.ts';
+import { emit, expectNothingToChange, healthyStatus, outputOf, trivet, trivetOk, vipHolder } from '../lab/on-lab.ts';
 import { untilDoctorFindsNothing } from '../lab/parts/doctor-suite.ts';
-import { endLabAfterAll } from '../lab/parts/end-lab.ts';
+import { storyLab } from '../lab/parts/story-lab.ts';
 
 const name = 'absent';
 const file = join(labDirectories(name).directory, 'absent.yaml');
 const ready = (worker: string) => `kubectl --kubeconfig /etc/kubernetes/admin.conf wait --for=condition=Ready node/${worker} --timeout=60s`;
-let complete = '';
+const complete = labDirectories(name).clusterFile;
 
 /** The workers that the cluster does not have yet leave the file. */
 const fileWithout = async (...workers: readonly string[]) => {
-  const text = workers.length === 0 ? complete : withoutHosts(complete, workers);
+  const all = await readFile(complete, 'utf8');
+  const text = workers.length === 0 ? all : withoutHosts(all, workers);
   if (text === undefined) throw new Error('the cluster file cannot be edited');
   await writeFile(file, text);
 };
 
-beforeAll(async () => {
-  const bundle = await testBundle();
-  await labDown(name, { emit });
-  const made = await labUp({ name, shape: { masters: 3, workers: 2, etcd: 0, lb: 0 }, bundle, emit });
-  complete = variantFile(await readFile(made.clusterFile, 'utf8'), { scheme: 'vip-on-masters', proxy: 'none' });
-  await fileWithout('w1', 'w2');
-  await trivetOk('up', '-f', file, '-y');
+storyLab(name, complete, {
+  masters: 3,
+  workers: 2,
+  async create() {
+    await fileWithout('w1', 'w2');
+    await trivetOk('up', '-f', file, '-y');
+  },
 });
-
-endLabAfterAll(name, file);
 
 test.each([
   { off: 'm1', on: 'm2', worker: 'w1', later: ['w2'] },

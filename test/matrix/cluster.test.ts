@@ -25,7 +25,7 @@ import {
   vipHolders,
 } from '../lab/on-lab.ts';
 import { drillSuite } from '../lab/parts/drill-suite.ts';
-import { endLabAfterAll } from '../lab/parts/end-lab.ts';
+import { endLabAfterAll, keptLab } from '../lab/parts/end-lab.ts';
 import { networkSuite } from '../lab/parts/network-suite.ts';
 import { vipSuite } from '../lab/parts/vip-suite.ts';
 
@@ -39,12 +39,17 @@ const admin = 'kubectl --kubeconfig /etc/kubernetes/admin.conf';
 let machines: Lab;
 
 beforeAll(async () => {
+  machines = (await keptLab(lab)) ?? (await createHosts());
+});
+
+async function createHosts(): Promise<Lab> {
   const bundle = await testBundle();
   await labDown(lab, { emit });
-  machines = (await labUp({ name: lab, shape: { masters: 3, workers: 1, etcd: 0, lb: 0 }, bundle, emit })).lab;
+  const made = (await labUp({ name: lab, shape: { masters: 3, workers: 1, etcd: 0, lb: 0 }, bundle, emit })).lab;
   const text = await readFile(file, 'utf8');
   writeFileSync(small, text.replace(/^.*name: (m2|m3),.*\n/gm, ''));
-});
+  return made;
+}
 
 endLabAfterAll(lab, file);
 

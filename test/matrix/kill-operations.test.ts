@@ -5,18 +5,16 @@
 
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { beforeAll, expect, test } from 'vitest';
 import { parseDocument } from 'yaml';
-import { variantFile } from '../../bench/parts/variant.ts';
 import { labDirectories } from '../../src/lab/lab-directories.ts';
-import { labDown } from '../../src/lab/lab-down.ts';
-import { type Lab, requireHost } from '../../src/lab/lab-file.ts';
-import { labUp } from '../../src/lab/lab-up.ts';
+import { type Lab, requireHost, requireLab } from '../../src/lab/lab-file.ts';
 import { powerOff } from '../../src/lab/power.ts';
-import { emit, testBundle, trivet, trivetOk, until, vipHolders } from '../lab/on-lab.ts';
+import { emit, healthyStatus, trivetOk, until, vipHolders } from '../lab/on-lab.ts';
 import { killOften } from '../lab/parts/kill-often.ts';
 import { sshProcesses, tracesOn } from '../lab/parts/killed-run-traces.ts';
 import { reinstall } from '../lab/parts/returning-host.ts';
+import { storyLab } from '../lab/parts/story-lab.ts';
 import { seededRandom } from '../parts/seeded-random.ts';
 
 const name = 'killoperations';
@@ -27,17 +25,9 @@ const kills = Number(process.env.TRIVET_KILLS ?? 20);
 const seed = Number(process.env.TRIVET_SEED ?? Date.now() % 1_000_000);
 let lab: Lab;
 
+storyLab(name, file, { masters: masters.length, workers: 1 });
 beforeAll(async () => {
-  const bundle = await testBundle();
-  await labDown(name, { emit });
-  const made = await labUp({ name, shape: { masters: masters.length, workers: 1, etcd: 0, lb: 0 }, bundle, emit });
-  lab = made.lab;
-  await writeFile(file, variantFile(await readFile(made.clusterFile, 'utf8'), { scheme: 'vip-on-masters', proxy: 'none' }));
-  await trivetOk('up', '-f', file, '-y');
-});
-
-afterAll(async () => {
-  await labDown(name, { emit });
+  lab = await requireLab(name);
 });
 
 /** `prepare`: returns the arguments of a command that has work to do. `round`: 0 at first, then the number of times it has completed. */
@@ -52,7 +42,7 @@ function killed(operation: string, prepare: (round: number) => Promise<readonly 
       prepare: () => prepare(round++),
       startsOver: operation === 'restore',
     });
-    await healthy();
+    await healthyStatus(file);
     expect(await vipHolders(name, masters)).toHaveLength(1);
   });
 }
@@ -87,13 +77,13 @@ killed('replace of a dead host, first of the founder', async (round) => {
   const victim = masters.find((_, index) => listed[index]) ?? '';
   // The last victim is off, and has its old data.
   if (round > 0) await reinstall(lab, spare);
-  await healthy();
+  await healthyStatus(file);
   await powerOff({ lab: name, machine: victim, emit });
   return ['replace', victim, at(spare), '-f', file];
 });
 
 killed('restore', async () => {
-  await healthy();
+  await healthyStatus(file);
   const { path } = JSON.parse(await trivetOk('backup', 'now', '-f', file, '-o', 'json'));
   return ['restore', path, '--discard-changes', '-f', file];
 });
@@ -120,12 +110,4 @@ async function withSetting(path: readonly string[], value: unknown): Promise<str
   const document = parseDocument(await readFile(file, 'utf8'));
   document.setIn(['spec', 'kubernetes', 'kubeadm', 'clusterConfiguration', ...path], document.createNode(value));
   return String(document);
-}
-
-async function healthy(): Promise<void> {
-  await until('the cluster is healthy', 180, async () => {
-    const { code, stdout } = await trivet(['status', '-f', file], { env: { TRIVET_TEST_QUIET: '1' } });
-    if (code !== 0) throw new Error(stdout);
-    return true;
-  });
 }

@@ -3,31 +3,19 @@
  * `restore` brings the cluster back without losing an object. About ten minutes.
  */
 
-import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { beforeAll, expect, test } from 'vitest';
-import { variantFile } from '../../bench/parts/variant.ts';
+import { expect, test } from 'vitest';
 import { labDirectories } from '../../src/lab/lab-directories.ts';
-import { labDown } from '../../src/lab/lab-down.ts';
-import { labUp } from '../../src/lab/lab-up.ts';
-import { emit, expectNothingToChange, healthyStatus, outputOf, testBundle, trivet, trivetOk } from '../lab/on-lab.ts';
+import { expectNothingToChange, healthyStatus, outputOf, trivet, trivetOk } from '../lab/on-lab.ts';
 import { untilDoctorFindsNothing } from '../lab/parts/doctor-suite.ts';
-import { endLabAfterAll } from '../lab/parts/end-lab.ts';
+import { storyLab } from '../lab/parts/story-lab.ts';
 
 const name = 'lostdata';
 const hosts = ['m1', 'm2', 'm3', 'w1'];
 const file = join(labDirectories(name).directory, 'lost-data.yaml');
 const admin = 'kubectl --kubeconfig /etc/kubernetes/admin.conf';
 
-beforeAll(async () => {
-  const bundle = await testBundle();
-  await labDown(name, { emit });
-  const made = await labUp({ name, shape: { masters: 3, workers: 1, etcd: 0, lb: 0 }, bundle, emit });
-  await writeFile(file, variantFile(await readFile(made.clusterFile, 'utf8'), { scheme: 'vip-on-masters', proxy: 'none' }));
-  await trivetOk('up', '-f', file, '-y');
-});
-
-endLabAfterAll(name, file);
+storyLab(name, file, { masters: 3, workers: 1 });
 
 /** The kubelet would start etcd without its data, and etcd would panic or be refused again and again. */
 const loseData = (machine: string) =>

@@ -2,30 +2,19 @@
 
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { beforeAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { parseDocument } from 'yaml';
-import { variantFile } from '../../bench/parts/variant.ts';
 import { labDirectories } from '../../src/lab/lab-directories.ts';
-import { labDown } from '../../src/lab/lab-down.ts';
-import { labUp } from '../../src/lab/lab-up.ts';
 import { powerOff, powerOn } from '../../src/lab/power.ts';
-import { emit, expectNothingToChange, healthyStatus, onHost, testBundle, trivet, trivetOk, until, vipHolder } from '../lab/on-lab.ts';
-import { endLabAfterAll } from '../lab/parts/end-lab.ts';
+import { emit, expectNothingToChange, healthyStatus, onHost, trivet, trivetOk, until, vipHolder } from '../lab/on-lab.ts';
 import { bootRemoved } from '../lab/parts/returning-host.ts';
+import { storyLab } from '../lab/parts/story-lab.ts';
 
 const name = 'powercut';
 const file = join(labDirectories(name).directory, 'three-masters.yaml');
 const manifest = '/etc/kubernetes/manifests/etcd.yaml';
 
-beforeAll(async () => {
-  const bundle = await testBundle();
-  await labDown(name, { emit });
-  const made = await labUp({ name, shape: { masters: 4, workers: 0, etcd: 0, lb: 0 }, bundle, emit });
-  await writeFile(file, variantFile(await readFile(made.clusterFile, 'utf8'), { scheme: 'vip-on-masters', proxy: 'none' }));
-  await trivetOk('up', '-f', file, '-y');
-});
-
-endLabAfterAll(name, file);
+storyLab(name, file, { masters: 4, workers: 0 });
 
 /** Runs trivet, and cuts the power of the host as soon as the shell condition holds there. */
 async function cutDuring(args: readonly string[], machine: string, condition: string): Promise<void> {

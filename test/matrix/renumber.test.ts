@@ -8,18 +8,16 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { type Variant, variantFile } from '../../bench/parts/variant.ts';
+import type { Variant } from '../../bench/parts/variant.ts';
 import { labDirectories } from '../../src/lab/lab-directories.ts';
-import { labDown } from '../../src/lab/lab-down.ts';
-import { type Lab, requireHost } from '../../src/lab/lab-file.ts';
+import { type Lab, requireHost, requireLab } from '../../src/lab/lab-file.ts';
 import { labHostId, namespacePath } from '../../src/lab/lab-names.ts';
-import { labUp } from '../../src/lab/lab-up.ts';
-import { emit, outputOf, testBundle, trivet, trivetOk, until } from '../lab/on-lab.ts';
-import { endLabAfterAll } from '../lab/parts/end-lab.ts';
+import { healthyStatus, outputOf, trivet, trivetOk } from '../lab/on-lab.ts';
 import { hostDiagnostics } from '../lab/parts/host-state.ts';
 import { fill, harmingNothing } from '../lab/parts/in-use.ts';
 import { runKilledAfter } from '../lab/parts/kill-often.ts';
 import { lostWrites, outages, type SteadyClients, startSteadyClients } from '../lab/parts/steady-clients.ts';
+import { storyLab } from '../lab/parts/story-lab.ts';
 
 const name = 'renumber';
 const file = join(labDirectories(name).directory, 'renumbered.yaml');
@@ -30,22 +28,18 @@ const variants: Readonly<Record<string, Variant>> = {
 const variant: Variant = variants[process.env.TRIVET_RENUMBER ?? ''] ?? { scheme: 'vip-on-masters', proxy: 'none' };
 const hasPair = variant.scheme === 'external-pair';
 
+// A lab that was kept has that of the last run.
+const namespace = `clients-${Date.now()}`;
 let lab: Lab;
 let steady: SteadyClients | undefined;
 let broken: string | undefined;
 
+storyLab(name, file, { masters: 3, workers: 2, lb: hasPair ? 2 : 0, variant });
 beforeAll(async () => {
-  const bundle = await testBundle();
-  await labDown(name, { emit });
-  const made = await labUp({ name, shape: { masters: 3, workers: 2, etcd: 0, lb: hasPair ? 2 : 0 }, bundle, emit });
-  lab = made.lab;
-  await writeFile(file, variantFile(await readFile(made.clusterFile, 'utf8'), variant));
-  await trivetOk('up', '-f', file, '-y');
+  lab = await requireLab(name);
   await fill(name);
-  steady = await startSteadyClients(lab, variant);
+  steady = await startSteadyClients(lab, variant, { namespace });
 });
-
-endLabAfterAll(name, file);
 
 afterAll(async () => {
   await steady?.stop().catch((error: unknown) => console.log(error));
@@ -103,14 +97,7 @@ async function hasNewAddress(machine: string): Promise<void> {
   expect(names).not.toContain(`${formerOf(machine)} `);
 }
 
-async function healthy(): Promise<void> {
-  await until('the cluster is healthy', 180, async () => {
-    const { stdout, stderr } = await trivet(['status', '-f', file, '-o', 'json'], { env: { TRIVET_TEST_QUIET: '1' } });
-    const { problems } = stdout === '' ? { problems: [stderr] } : JSON.parse(stdout);
-    if (problems.length > 0) throw new Error(problems.join('; '));
-    return true;
-  });
-}
+const healthy = () => healthyStatus(file);
 
 step('refused, and the cluster file stays as it was', async () => {
   const before = await readFile(file, 'utf8');
@@ -171,7 +158,7 @@ step('up continues after kill -9', async () => {
 test('no acknowledged write is lost, and clients were served', async () => {
   const acknowledged = (await steady?.stop()) ?? [];
   expect(acknowledged.length).toBeGreaterThan(500);
-  expect(await lostWrites(lab, 'm3', acknowledged)).toEqual([]);
+  expect(await lostWrites(lab, 'm3', acknowledged, namespace)).toEqual([]);
   expect(outages(steady?.noticed ?? [])).toEqual([]);
 });
 

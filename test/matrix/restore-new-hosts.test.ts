@@ -6,19 +6,16 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
-import { variantFile } from '../../bench/parts/variant.ts';
 import { labDirectories } from '../../src/lab/lab-directories.ts';
-import { labDown } from '../../src/lab/lab-down.ts';
-import { type Lab, requireHost } from '../../src/lab/lab-file.ts';
-import { labUp } from '../../src/lab/lab-up.ts';
+import { type Lab, requireHost, requireLab } from '../../src/lab/lab-file.ts';
 import { powerOff } from '../../src/lab/power.ts';
 import { withReplacedHost } from '../../src/spec/edit-hosts.ts';
-import { emit, expectNothingToChange, healthyStatus, outputOf, testBundle, trivet, trivetOk, vipHolder } from '../lab/on-lab.ts';
+import { emit, expectNothingToChange, healthyStatus, outputOf, trivet, trivetOk, vipHolder } from '../lab/on-lab.ts';
 import { untilDoctorFindsNothing } from '../lab/parts/doctor-suite.ts';
-import { endLabAfterAll } from '../lab/parts/end-lab.ts';
 import { fill, harmingNothing } from '../lab/parts/in-use.ts';
 import { runKilledAfter } from '../lab/parts/kill-often.ts';
 import { bootRemoved, reinstall } from '../lab/parts/returning-host.ts';
+import { storyLab } from '../lab/parts/story-lab.ts';
 
 const name = 'restorenew';
 const first = ['m1', 'm2', 'm3'];
@@ -27,18 +24,18 @@ const file = join(labDirectories(name).directory, 'three-masters.yaml');
 const admin = 'kubectl --kubeconfig /etc/kubernetes/admin.conf';
 let lab: Lab;
 
-beforeAll(async () => {
-  const bundle = await testBundle();
-  await labDown(name, { emit });
-  const made = await labUp({ name, shape: { masters: first.length + others.length, workers: 1, etcd: 0, lb: 0 }, bundle, emit });
-  lab = made.lab;
-  await writeFile(file, variantFile(await readFile(made.clusterFile, 'utf8'), { scheme: 'vip-on-masters', proxy: 'none' }));
-  await off(others);
-  await trivetOk('up', '-f', file, '-y');
-  await fill(name);
+storyLab(name, file, {
+  masters: first.length + others.length,
+  workers: 1,
+  async create() {
+    await off(others);
+    await trivetOk('up', '-f', file, '-y');
+    await fill(name);
+  },
 });
-
-endLabAfterAll(name, file);
+beforeAll(async () => {
+  lab = await requireLab(name);
+});
 
 /** Whatever happens to the control-plane nodes, the worker and the objects must stay as they are. */
 function step(what: string, work: () => Promise<void>): void {
