@@ -37,6 +37,13 @@ describe('keepalivedConfig', () => {
     expect(alone).toBe(pair?.replace('192.0.2.12', input.address));
   });
 
+  test('two hosts differ only in name, addresses and priority: with another router or interval, both would hold the VIP', () => {
+    const first = keepalivedConfig(input).split('\n');
+    const second = keepalivedConfig({ ...input, name: 'm2', address: '192.0.2.12', peers: ['192.0.2.11', '192.0.2.13'], priority: 165 });
+    const own = second.split('\n').flatMap((line) => (first.includes(line) ? [] : [line.trim()]));
+    expect(own).toEqual(['router_id m2', 'priority 165', 'unicast_src_ip 192.0.2.12', '192.0.2.11']);
+  });
+
   test('braces are balanced', () => {
     const code = keepalivedConfig(input).replaceAll(/#.*/g, '');
     expect(code.split('{').length).toBe(code.split('}').length);
