@@ -65,15 +65,19 @@ explain() {
   fi
 }
 
+# same FILE FILE: whether they make the same pod. kubeadm, trivet and people indent, quote and comment differently.
+same() { [ "$(bare "$1")" = "$(bare "$2")" ]; }
+bare() { sed -e 's/^ *//' -e '/^#/d' -e '/^$/d' -e "s/ [\"']\(.*\)[\"']\$/ \1/" "$1"; }
+
 # put FILE: replaces the configuration, and waits until a process that has it has been healthy for 4 s.
 put() {
   known=$(pod_logs "$component")
   if [ "$component" = kubelet ]; then
     outdated=$(instances)
-  elif cmp -s "$1" "$former"; then
-    outdated=$(cmp -s "$1" "$file" || instances | grep -vxF -f "$first")
+  elif same "$1" "$former"; then
+    outdated=$(same "$1" "$file" || instances | grep -vxF -f "$first")
   else
-    outdated=$(cat "$first" && { cmp -s "$1" "$file" || instances; })
+    outdated=$(cat "$first" && { same "$1" "$file" || instances; })
   fi
   # The virtual IP, if it goes with the apiserver, leaves about a second after that begins to end.
   held=$([ -n "${vip:-}" ] && ! cmp -s "$1" "$file" && hold_connections "$vip" && echo yes)

@@ -32,7 +32,7 @@ const kubelet = (name: string) => `${passTime(10)}
 now=\${now%%.*}
 [ ! -e stuck ] && [ "$now" -ge "$(cat late)" ] || exit 0
 cmp -s seen ${file} || { cp ${file} seen; echo $(($(cat pid) + 1)) > pid; rm -rf proc/1??; }
-pid=$(cat pid) uid=$(md5sum < seen | cut -c 1-32)
+pid=$(cat pid) uid=$(tr -d ' ' < seen | md5sum | cut -c 1-32)
 logs=pods/kube-system_${name}-m1_$uid/${name}
 mkdir -p "$logs"
 n=$(ls "$logs" | wc -l)
@@ -148,6 +148,14 @@ describe('replace-file.sh', () => {
     start('kube-scheduler');
     interrupt(manifest('wanted'));
     expect(replace(manifest('former'))).toMatchObject({ status: 0, file: manifest('former'), left: [] });
+  });
+
+  test.each([0, 3])('%i rounds after an interruption, the former settings in another layout make the former pod', (rounds) => {
+    start('kube-scheduler');
+    interrupt(manifest('bad'));
+    for (let round = 0; round < rounds; round += 1) run(['sleep']);
+    const indented = manifest('former').replace('name:', '  name:');
+    expect(replace(indented)).toMatchObject({ status: 0, file: indented, left: [] });
   });
 
   test.each([
