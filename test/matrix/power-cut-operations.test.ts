@@ -19,7 +19,12 @@ storyLab(name, file, { masters: 4, workers: 0 });
 /** Runs trivet, and cuts the power of the host as soon as the shell condition holds there. */
 async function cutDuring(args: readonly string[], machine: string, condition: string): Promise<void> {
   const running = trivet([...args, '-f', file, '-y']);
-  await until(`${condition} on ${machine}`, 180, async () => (await onHost(name, machine, condition)).code === 0, 500);
+  let ended: string | undefined;
+  void running.then(({ stderr }) => {
+    ended = stderr;
+  });
+  await until(`${condition} on ${machine}`, 180, async () => ended !== undefined || (await onHost(name, machine, condition)).code === 0);
+  expect(ended).toBeUndefined();
   await powerOff({ lab: name, machine, emit });
   expect((await running).code).toBe(1);
 }
