@@ -21,6 +21,7 @@ import { fixedSettings } from '../components/settings/fixed-settings.ts';
 import { kubeletRoom } from '../components/settings/kubelet-room.ts';
 import { type Check, checksOf, type Judge } from '../model/check.ts';
 import { addonCheck } from './addon-status.ts';
+import { amongJoined } from './among-joined.ts';
 import { clusterFacts } from './cluster-facts.ts';
 import { clusterJudges } from './cluster-judges.ts';
 import { examine } from './doctor/examine.ts';
@@ -74,6 +75,9 @@ const serving = ['apiservers', 'virtual-ip', 'balancers', 'leaders'];
 
 /** For gates between control-plane nodes: clients are served without the node that changes next. Other problems must not block a repair. */
 export const servingChecks: readonly Check[] = clusterChecks.filter(({ name }) => serving.includes(name));
+
+/** The same before the joins of an operation. */
+export const joinedServe: readonly Check[] = servingChecks.map(amongJoined);
 
 /** For the end of an operation: clients are served everywhere, and no load balancer holds an apiserver back. */
 export const settledChecks: readonly Check[] = clusterChecks.filter(({ name }) => name === 'endpoint' || serving.includes(name));

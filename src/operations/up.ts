@@ -41,21 +41,18 @@ import { controlPlaneSettings, etcdSettings, kubeletSettings, workerSettings } f
 import { publishSettings } from '../components/settings/publish-settings.ts';
 import { reservedMemory, workersMemory } from '../components/settings/reserved-memory.ts';
 import { replacedTools } from '../components/tools/tools.ts';
-import { amongJoined } from '../health/among-joined.ts';
-import { servingChecks, settledChecks } from '../health/checks.ts';
+import { joinedServe, settledChecks } from '../health/checks.ts';
 import { podTraffic } from '../health/pod-traffic.ts';
 import { enforcedPolicies } from '../health/security/network-policies.ts';
 import { type Operation, parallel, rolling, type Stage, tenthOfWorkers } from '../model/operation.ts';
 import { endpoint, movableVip } from '../schemes/endpoint.ts';
 
-const serving = servingChecks.map(amongJoined);
-
 /** Changed settings, such as the endpoints of an external etcd: first on the nodes, one control-plane node after another; then one worker, and the others. */
 export const settings: readonly Stage[] = [
   parallel(fastFailover),
   { ...rolling([workersFirst], []), atOnce: tenthOfWorkers },
-  rolling([controlPlaneSettings, liveness, kubeletSettings, reservedMemory], serving),
-  rolling([etcdSettings], [etcdRedundancy, ...serving]),
+  rolling([controlPlaneSettings, liveness, kubeletSettings, reservedMemory], joinedServe),
+  rolling([etcdSettings], [etcdRedundancy, ...joinedServe]),
   { ...rolling([workerSettings, workersMemory], []), atOnce: tenthOfWorkers },
   parallel(publishSettings, standardFailover),
 ];
@@ -77,7 +74,7 @@ export const up: Operation = {
     parallel(etcdAccess, approver),
     parallel(clearAlarm),
     parallel(firstMaster, images, staleLearners),
-    rolling([replacedRuntime, replacedTools], serving),
+    rolling([replacedRuntime, replacedTools], joinedServe),
     ...settings,
     parallel(restoreLabels),
     parallel(joinersFencing, joinMasters, joinWorkers, registeredNodes, addons),

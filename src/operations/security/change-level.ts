@@ -13,7 +13,7 @@ import { rotation } from '../../components/security/rotation.ts';
 import { currentSettings } from '../../components/settings/cluster-settings.ts';
 import { controlPlaneSettings, kubeletSettings, workerSettings } from '../../components/settings/phases.ts';
 import { wantedSettings } from '../../components/settings/settings.ts';
-import { servingChecks } from '../../health/checks.ts';
+import { joinedServe } from '../../health/checks.ts';
 import type { Problem } from '../../model/check.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import { masters, reachableHosts, rejoins, type SecurityLevel } from '../../model/cluster.ts';
@@ -110,11 +110,11 @@ function lostWith(former: SecurityLevel, next: SecurityLevel | undefined): reado
 
 /** No apiserver demands a signed certificate while a kubelet lacks one. */
 function ordered(verifies: boolean): readonly Stage[] {
-  if (!verifies) return [rolling([controlPlaneSettings], servingChecks)];
+  if (!verifies) return [rolling([controlPlaneSettings], joinedServe)];
   const joined: Phase = {
     ...kubeletCertificates,
     name: 'signed-kubelets',
     plan: async (input) => ((await input.read(input.host, kubernetesState)).completed ? kubeletCertificates.plan(input) : []),
   };
-  return [rolling([kubeletSettings], servingChecks), { ...rolling([workerSettings], []), atOnce: tenthOfWorkers }, parallel(joined)];
+  return [rolling([kubeletSettings], joinedServe), { ...rolling([workerSettings], []), atOnce: tenthOfWorkers }, parallel(joined)];
 }
