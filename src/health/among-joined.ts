@@ -4,7 +4,7 @@ import { kubernetesState } from '../components/kubeadm/kubernetes-state.ts';
 import type { Check } from '../model/check.ts';
 import { nodes } from '../model/cluster.ts';
 
-/** Without the problems of nodes that are still to join, which no waiting ends. */
+/** Ignores the problems of nodes that have not joined yet: waiting would not solve them. */
 export function amongJoined({ name, run }: Check): Check {
   return {
     name,

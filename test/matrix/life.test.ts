@@ -1,3 +1,8 @@
+/**
+ * The life of one cluster of mixed hosts on two subnets, under a virtual IP.
+ * Once the cluster is in use, no step may lose an acknowledged write, violate a disruption budget, or change what is not trivet's.
+ */
+
 import { test } from 'vitest';
 import { totalLossSuite } from '../lab/parts/backup-suite.ts';
 import { certsSuite } from '../lab/parts/certs-suite.ts';

@@ -97,7 +97,7 @@ async function hasNewAddress(machine: string): Promise<void> {
   expect(names).not.toContain(`${formerOf(machine)} `);
 }
 
-const healthy = () => healthyStatus(file);
+const healthy = async () => expect((await healthyStatus(file)).problems).toEqual([]);
 
 step('refused, and the cluster file stays as it was', async () => {
   const before = await readFile(file, 'utf8');
