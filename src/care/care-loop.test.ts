@@ -277,6 +277,21 @@ describe('startCareLoop', () => {
     expect(loop.pool().map(({ health }) => health.state)).toEqual(['UP', 'UP']);
   });
 
+  it('the first table waits for a slow backend that has only accepted a connection so far', async () => {
+    const addresses = [1, 2].map((port): Address => ({ ip: '10.0.0.1', family: 4, port }));
+    const well = wellProber();
+    const connected = Promise.withResolvers<void>();
+    const probe = async (kind: ProbeKind): Promise<Probe> => {
+      if (kind === 'connect') setTimeout(connected.resolve, 20);
+      else await connected.promise;
+      return well.probe(kind);
+    };
+    const { dataplane, loop } = start(addresses, { openProber: ({ port }) => (port === 1 ? well : { ...well, held: false, probe }) });
+    const both = serve('10.0.0.1:1=1', '10.0.0.1:2=1');
+    await dataplane.until(both);
+    expect(loop.changes().filter(({ subject }) => subject === 'table')).toMatchObject([{ what: both }]);
+  });
+
   it('probes two hundred backends', async () => {
     const addresses = Array.from({ length: 200 }, (_, index): Address => ({ ip: `10.0.${index >> 8}.${index & 255}`, family: 4, port: 1 }));
     const { dataplane, loop } = start(addresses, { openProber: wellProber });

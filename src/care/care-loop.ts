@@ -55,7 +55,7 @@ export interface GuardedMember extends PoolMember, Pick<Member, 'origin'> {
   readonly guard: BackendGuard;
 }
 
-/** Until then the data plane stays as it was found, unless all backends have been probed. */
+/** Until then the data plane stays as it was found, unless all backends have had a full check, or are DOWN. */
 const settleMs = 1000;
 const tickMs = 1000;
 
@@ -93,7 +93,7 @@ export function startCareLoop(input: CareLoopInput): CareLoop {
   const decide = (): void => {
     const current = pool();
     unhealthy = current.filter(({ health }) => health.state !== 'UP').length;
-    settled ||= now() - startedMs >= settleMs || [...guards.values()].every((guard) => guard.history().lastProbe !== undefined);
+    settled ||= now() - startedMs >= settleMs || current.every(({ health }) => health.lastCheck !== 'never');
     if (!settled) return;
     const table = decideTable(current, settings);
     const text = tableText(table);
