@@ -84,7 +84,9 @@ export async function holdConnections(
   const command = quote([...enter, 'node', '-e', client, host, `${port}`, `${count}`]);
   const found = requireHost(await requireLab(lab), machine);
   const [program = '', ...rest] = enterLab(lab, labSshCommand(lab, found, [command]));
-  const child = spawn(program, rest, { stdio: ['pipe', 'pipe', 'inherit'], env: { ...process.env, PATH: toolPath() } });
+  const child = spawn(program, rest, { env: { ...process.env, PATH: toolPath() } });
+  // If inherited, a client that a failed test leaves behind keeps the test runner from ending.
+  child.stderr.on('data', (text) => process.stderr.write(text));
   const answers: string[] = [];
   const ends: string[] = [];
   let wake: () => void = () => undefined;
