@@ -20,6 +20,7 @@ import { verifyBundle } from '../../src/bundle/verify-bundle.ts';
 import { readChanges } from '../../src/care/dataplane/host-changes.ts';
 import { stateFile } from '../../src/care/state-file.ts';
 import { forwarderSettings } from '../../src/cli/kubeconfig/forwarder-files.ts';
+import { revokedIds } from '../../src/components/access/grants.ts';
 import { describeBackup, readBackup } from '../../src/components/backup/read-backup.ts';
 import { restoreState } from '../../src/components/backup/restore-record.ts';
 import { noteKey, noteOn } from '../../src/components/drain/workloads.ts';
@@ -38,6 +39,7 @@ import { recordText } from '../../src/model/stored-format.ts';
 import { parseClusterFile } from '../../src/spec/parse-cluster-file.ts';
 import { readSpec } from '../../src/spec/read-spec.ts';
 import { renderClusterFile } from '../../src/spec/render-cluster-file.ts';
+import { bind, clusterFile, specOf } from '../fake-host/rehearsal.ts';
 
 const releases = join(import.meta.dirname, '../releases');
 const scratch = mkdtempSync(join(tmpdir(), 'trivet-stored-'));
@@ -199,6 +201,16 @@ test.each(samples('workloads.json'))('the note of the workloads of a node, %s', 
 
 test.each(samples('secret-keys.txt'))('the keys of the Secrets, %s', (sample) => {
   expect(keysIn(textOf(sample))?.map(({ name }) => name)).toEqual(textOf(sample).match(/key\d+-\w+/g));
+});
+
+test.each(samples('revoked-access'))('the revoked kubeconfigs, %s, on a control-plane node and on a worker', async (sample) => {
+  const cluster = bind(specOf(clusterFile({ masters: 1, workers: 1 })), undefined);
+  for (const kept of ['m1 /var/lib/trivet-backup/revoked-access', 'w1 /var/lib/trivet/revoked-access']) {
+    const ids = await revokedIds(cluster, async (host, { argv, parse }) =>
+      parse({ code: 0, stdout: `${host.name} ${argv.at(-1)}` === kept ? textOf(sample) : '', stderr: '' }),
+    );
+    expect(ids).toEqual(textOf(sample).trimEnd().split('\n'));
+  }
 });
 
 test.each(samples('forwarder'))("the settings of kubectl's %s", async (sample) => {
