@@ -59,5 +59,17 @@ export function serviceRemoval({ name: host }: Host, name: string, further: read
     ...paths.map(
       (path, index): Step => ({ id: `remove-${name}/${index}`, host, title: `remove ${path}`, action: { kind: 'remove', path } }),
     ),
+    // systemd lists a unit whose stop went badly as failed, also without its file, and calls the host degraded.
+    {
+      id: `remove-${name}/forget`,
+      host,
+      title: `let systemd forget ${unit}`,
+      action: {
+        kind: 'command',
+        argv: ['sh', '-c', '! systemctl -q is-failed "$1" || systemctl reset-failed "$1"', 'forget-unit', unit],
+        check: ['sh', '-c', '[ ! -e "/etc/systemd/system/$1" ] && ! systemctl -q is-failed "$1"', 'forget-unit', unit],
+        timeoutSeconds: 60,
+      },
+    },
   ];
 }

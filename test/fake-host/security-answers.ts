@@ -25,6 +25,7 @@ export function securityAnswers(cluster: FakeCluster): Answer {
     if (program === 'false') return exit(false);
     if (program === 'test' && path?.endsWith('kubelet-server-current.pem')) return exit(machine.files.has(config));
     if (name === 'encryption-in-use') return { stdout: `# ${keysPath}\n${text(keysPath)}` };
+    if (name === 'forget-unit') return exit(!machine.files.has(`/etc/systemd/system/${verb}`));
     if (name === 'extensions') return { stdout: 'listed' };
     if (program === 'kubectl' && verb === 'label' && argument === 'namespaces') return {};
     if (name === 'ca-hashes')

@@ -44,11 +44,14 @@ export function anySizeSuite(name: string, step: (what: string, work: () => Prom
 
   // test/matrix/addons.test.ts has charts, and the add-ons that must be compiled.
   step('addon add monitoring scrapes every host, and addon remove takes it away', async () => {
-    const { length } = (await requireLab(name)).machines;
+    const { machines } = await requireLab(name);
+    const { length } = machines;
     await bundle('--addon', 'monitoring');
     await run('addon', 'add', 'monitoring');
     await expectTargets('w1', jobsOf(length - 1, length));
     await run('addon', 'remove', 'monitoring');
+    for (const machine of machines)
+      expect(await outputOf(name, machine.name, "systemctl list-units --failed --no-legend 'trivet-*'")).toBe('');
     expect(await outputOf(name, 'w1', 'ls /var/lib/trivet-monitoring')).toContain('prometheus');
     expect(await get('daemonsets -n trivet-monitoring', '{.items[*].metadata.name}')).toBe('');
   });
