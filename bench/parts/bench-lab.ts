@@ -9,6 +9,7 @@ import { labUp } from '../../src/lab/lab-up.ts';
 import type { Emit } from '../../src/model/event.ts';
 import { withoutHosts } from '../../src/spec/edit-hosts.ts';
 import { trivetSucceeds } from './timed-run.ts';
+import { withSettings } from './with-settings.ts';
 
 const shape = { masters: 3, workers: 1, etcd: 0, lb: 0 };
 
@@ -68,7 +69,7 @@ export async function labWithCluster(
 
 /** Sets kubeadm's certificateValidityPeriod, such as 30m0s, in the cluster file of a lab. */
 export function withValidity(clusterText: string, validity: string): string {
-  return clusterText.replace('kubernetes:', `kubernetes:\n    kubeadm: {clusterConfiguration: {certificateValidityPeriod: ${validity}}}`);
+  return withSettings(clusterText, `kubeadm: {clusterConfiguration: {certificateValidityPeriod: ${validity}}}`);
 }
 
 function shapeOf({ machines }: Lab): LabShape {

@@ -5,6 +5,7 @@
 
 import { readFile, writeFile } from 'node:fs/promises';
 import { beforeAll, test } from 'vitest';
+import { withSettings } from '../../bench/parts/with-settings.ts';
 import { labDirectories } from '../../src/lab/lab-directories.ts';
 import { labDown } from '../../src/lab/lab-down.ts';
 import { type Lab, requireLab } from '../../src/lab/lab-file.ts';
@@ -26,7 +27,7 @@ async function createCluster(): Promise<void> {
   await labUp({ name, shape: { masters: 3, workers: 1, etcd: 0, lb: 0 }, bundle, emit });
   // With etcd's free pages, the data may exceed its default quota.
   const text = (await readFile(file, 'utf8')).replace(/^spec:$/m, 'spec:\n  etcd: {topology: stacked, quota: 4Gi}');
-  await writeFile(file, text.replace(/^ {4}version: .*$/m, `$&\n    kubeadm: {kubeletConfiguration: ${kubelet}}`));
+  await writeFile(file, withSettings(text, `kubeadm: {kubeletConfiguration: ${kubelet}}`));
   await trivetOk('up', '-f', file, '-y');
 }
 

@@ -4,6 +4,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { expect } from 'vitest';
 import { specOf } from '../../../bench/parts/by-hand.ts';
+import { withSettings } from '../../../bench/parts/with-settings.ts';
 import { bindCluster } from '../../../src/cli/bind-cluster.ts';
 import { turnEffects } from '../../../src/components/drain/drain-effects.ts';
 import { nodeTurns } from '../../../src/components/drain/node-turns.ts';
@@ -33,7 +34,7 @@ export function drainSuite({ step, cluster }: DrainSuite): void {
   const withKubelet = async (settings: string) => {
     const path = join(dirname(cluster().file), 'kubelet.yaml');
     const text = await readFile(cluster().file, 'utf8');
-    await writeFile(path, text.replace(/^( {4}version: .*)$/m, `$1\n    kubeadm: { kubeletConfiguration: { ${settings} } }`));
+    await writeFile(path, withSettings(text, `kubeadm: { kubeletConfiguration: { ${settings} } }`));
     return path;
   };
 

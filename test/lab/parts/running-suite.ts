@@ -3,6 +3,7 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { expect } from 'vitest';
+import { withSettings } from '../../../bench/parts/with-settings.ts';
 import type { Lab } from '../../../src/lab/lab-file.ts';
 import { healthyStatus, outputOf, trivet, trivetOk, until } from '../on-lab.ts';
 
@@ -19,9 +20,9 @@ const pki = '/etc/kubernetes/pki/etcd';
 /** Each test leaves the cluster as it found it. */
 export function runningSuite({ step, cluster }: RunningSuite): void {
   const onM1 = (command: string) => outputOf(cluster().lab.name, 'm1', command);
-  const variant = async (before: RegExp, after: string) => {
+  const variant = async (change: (text: string) => string) => {
     const path = join(dirname(cluster().file), 'running.yaml');
-    await writeFile(path, (await readFile(cluster().file, 'utf8')).replace(before, after));
+    await writeFile(path, change(await readFile(cluster().file, 'utf8')));
     return path;
   };
   const status = () => trivet(['status', '-f', cluster().file]);
@@ -78,7 +79,7 @@ id=$(etcdctl "$@" endpoint status -w fields | sed -n 's/^"MemberID" : //p')
 curl -sf "$@" https://127.0.0.1:2379/v3/maintenance/alarm -d "{\\"action\\":\\"ACTIVATE\\",\\"memberID\\":\\"$id\\",\\"alarm\\":\\"NOSPACE\\"}"`);
     expect(await status()).toMatchObject({ code: 1, stdout: expect.stringMatching(/NOSPACE.*room\s+again/s) });
     await until('the leaders have lost their leases', 30, async () => (await status()).stdout.includes('lease has expired'), 2000);
-    await trivetOk('up', '-y', '-f', await variant(/^spec:$/m, 'spec:\n  etcd: {topology: stacked, quota: 3Gi}'));
+    await trivetOk('up', '-y', '-f', await variant((text) => text.replace(/^spec:$/m, 'spec:\n  etcd: {topology: stacked, quota: 3Gi}')));
     await onM1(`${admin} create configmap written && ${admin} delete configmap written`);
     const { etcd } = await healthyStatus(cluster().file);
     expect(etcd.members).toMatchObject(Array(3).fill({ quotaBytes: 3 * 1024 ** 3 }));
@@ -87,7 +88,7 @@ curl -sf "$@" https://127.0.0.1:2379/v3/maintenance/alarm -d "{\\"action\\":\\"A
 
   step('settings: a copy of the manifest is refused; an etcd that runs without answering goes back; namesakes are left alone', async () => {
     const deaf = 'etcd: {local: {extraArgs: [{name: listen-client-urls, value: "https://127.0.0.1:12379"}]}}';
-    const file = await variant(/^( {4}version: .*)$/m, `$1\n    kubeadm: {clusterConfiguration: {${deaf}}}`);
+    const file = await variant((text) => withSettings(text, `kubeadm: {clusterConfiguration: {${deaf}}}`));
     const manifest = '/etc/kubernetes/manifests/etcd.yaml';
     const before = await onM1(`cat ${manifest}`);
     await onM1(`cp /bin/sleep /root/etcd; systemd-run -q --unit=namesake /root/etcd infinity; cp ${manifest} ${manifest}.bak`);

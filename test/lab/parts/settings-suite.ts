@@ -4,6 +4,7 @@ import { randomBytes } from 'node:crypto';
 import { readFile, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { expect } from 'vitest';
+import { withSettings } from '../../../bench/parts/with-settings.ts';
 import type { Lab } from '../../../src/lab/lab-file.ts';
 import { expectNothingToChange, outputOf, trivet, trivetOk, until } from '../on-lab.ts';
 import { whileProbed } from './measure-endpoint.ts';
@@ -22,9 +23,7 @@ export function settingsSuite({ step, cluster }: SettingsSuite): void {
   const lab = () => cluster().lab.name;
   const variant = async (name: string, kubernetes: string, endpoint = '') => {
     const text = await readFile(cluster().file, 'utf8');
-    const changed = text
-      .replace(/^( {4}version: .*)$/m, `$1\n${kubernetes}`)
-      .replace('controlPlaneEndpoint: {', `controlPlaneEndpoint: {${endpoint}`);
+    const changed = withSettings(text, kubernetes).replace('controlPlaneEndpoint: {', `controlPlaneEndpoint: {${endpoint}`);
     expect(changed).not.toBe(text);
     const path = join(dirname(cluster().file), name);
     await writeFile(path, changed);

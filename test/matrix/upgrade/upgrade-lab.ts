@@ -4,6 +4,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { parseDocument } from 'yaml';
 import { type Variant, variantFile } from '../../../bench/parts/variant.ts';
+import { withSettings } from '../../../bench/parts/with-settings.ts';
 import { labDirectories } from '../../../src/lab/lab-directories.ts';
 import { labDown } from '../../../src/lab/lab-down.ts';
 import type { Lab } from '../../../src/lab/lab-file.ts';
@@ -37,8 +38,7 @@ export async function createOlderCluster(wanted: UpgradeLab): Promise<Lab> {
   const { lab, clusterFile } = await labUp({ name, shape: { masters, workers, etcd: 0, lb: 0 }, bundle, emit });
   const document = parseDocument(variantFile(await readFile(clusterFile, 'utf8'), variant));
   document.setIn(['spec', 'kubernetes', 'version'], versionsToBuild(minors[0]).kubernetes);
-  if (kubeadm !== undefined) document.setIn(['spec', 'kubernetes', 'kubeadm'], kubeadm);
-  await writeFile(fileOf(wanted), document.toString());
+  await writeFile(fileOf(wanted), withSettings(document.toString(), JSON.stringify({ kubeadm })));
   await trivetOk('up', '-f', fileOf(wanted), '-y');
   return lab;
 }
