@@ -1,5 +1,5 @@
 /**
- * Hosts join, leave and return under each kind of scheme, while clients use the cluster: about ten minutes each. TRIVET_MEMBERS_ONLY: a
+ * Hosts join, leave and return under each kind of scheme, while clients use the cluster: about 25 minutes each. TRIVET_MEMBERS_ONLY: a
  * regular expression that selects cases by name.
  */
 

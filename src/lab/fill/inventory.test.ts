@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { describeDifference, differences, type Item, nodeItems, objectItem } from './inventory.ts';
+import { describeDifference, differences, type Item, nodeItems, objectItem, replicasItem } from './inventory.ts';
 
 const secret = {
   kind: 'Secret',
@@ -49,4 +49,16 @@ test('nodeItems has only the labels and taints of users', () => {
     { kind: 'label', name: 'disk', host: 'w1', state: { value: 'ssd' } },
     { kind: 'taint', name: 'example.com/gpu:NoSchedule', host: 'w1', state: { value: '' } },
   ]);
+});
+
+test.each([
+  ['may follow new nodes', {}, 4, 0],
+  ['must stay on the same nodes', {}, 2, 1],
+  ['must stay if they were scaled by hand', { 'example.com/scaled': 'by-hand' }, 4, 1],
+])('the replicas of DNS %s', (_, annotations, nodesAfter, found) => {
+  const dns = (replicas: number, nodes: number) => ({
+    hosts: [],
+    items: [replicasItem({ metadata: { name: 'coredns', annotations }, spec: { replicas } }, nodes)],
+  });
+  expect(differences(dns(1, 2), dns(3, nodesAfter))).toHaveLength(found);
 });

@@ -28,6 +28,8 @@ const itemSchema = z.object({
   host: z.string().optional(),
   /** What must stay the same. Contents are digests. */
   state: z.record(z.string(), z.string()),
+  /** The state need only stay the same while the cluster has this many nodes. */
+  nodes: z.number().optional(),
 });
 const inventorySchema = z.object({ hosts: z.array(z.string()), items: z.array(itemSchema) });
 
@@ -35,7 +37,7 @@ export type Item = z.infer<typeof itemSchema>;
 /** `hosts`: those that were on. */
 export type Inventory = z.infer<typeof inventorySchema>;
 
-export interface Difference extends Omit<Item, 'state'> {
+export interface Difference extends Omit<Item, 'state' | 'nodes'> {
   /** unknown: it is on a host that is off. */
   readonly change: 'gone' | 'changed' | 'unknown';
   /** For changed: each field with its values before and after. */
@@ -56,11 +58,7 @@ export async function readInventory({ hosts, run, kubectl }: LabCluster): Promis
     get('deployments', '-n', 'kube-system'),
     ...hosts.map(async (host) => fileItems(host.name, await run(host, ['sh', '-c', script, 'host-files', 'read', host.role]))),
   ]);
-  const replicas = addons.map(({ metadata, spec }) => ({
-    kind: 'replicas',
-    name: `kube-system/${fieldsOf(metadata).name}`,
-    state: { replicas: String(fieldsOf(spec).replicas) },
-  }));
+  const replicas = addons.map((addon) => replicasItem(addon, nodes.length));
   return {
     hosts: hosts.map(({ name }) => name),
     items: [...objects.map(objectItem), ...replicas, ...nodes.flatMap(nodeItems), ...files.flat()],
@@ -70,12 +68,13 @@ export async function readInventory({ hosts, run, kubectl }: LabCluster): Promis
 /** Returns what `after` lacks or has changed. What was added is no difference. */
 export function differences(before: Inventory, after: Inventory): readonly Difference[] {
   const keyOf = ({ kind, name, host }: Item) => `${kind} ${name} ${host}`;
-  const now = new Map(after.items.map((item) => [keyOf(item), item.state]));
+  const now = new Map(after.items.map((item) => [keyOf(item), item]));
   return before.items.flatMap((item): readonly Difference[] => {
-    const { state: was, ...which } = item;
-    const is = now.get(keyOf(item));
+    const { state: was, nodes, ...which } = item;
+    const { state: is, nodes: nodesNow } = now.get(keyOf(item)) ?? {};
     if (is === undefined)
       return [{ ...which, change: onDisk.includes(item.kind) && !after.hosts.includes(item.host ?? '') ? 'unknown' : 'gone' }];
+    if (nodes !== undefined && nodes !== nodesNow) return [];
     const fields = Object.keys({ ...was, ...is }).filter((field) => was[field] !== is[field]);
     const details = fields.map((field) => `${field}: ${was[field] ?? 'none'} → ${is[field] ?? 'none'}`);
     return details.length === 0 ? [] : [{ ...which, change: 'changed', details }];
@@ -105,6 +104,13 @@ export function objectItem({ apiVersion, kind, metadata, status, ...content }: K
     ...(kind === 'Pod' && { host: textOf(spec.nodeName) }),
     state: { uid: String(uid), ...('spec' in counted && { generation: String(generation) }), ...Object.fromEntries(digests) },
   };
+}
+
+/** The replicas of DNS follow the nodes, unless by-hand.sh has scaled them, which it cannot do to an only one. */
+export function replicasItem({ metadata, spec }: KubernetesObject, nodes: number): Item {
+  const { name, annotations } = fieldsOf(metadata);
+  const follows = name === 'coredns' && !('example.com/scaled' in fieldsOf(annotations));
+  return { kind: 'replicas', name: `kube-system/${name}`, state: { replicas: String(fieldsOf(spec).replicas) }, ...(follows && { nodes }) };
 }
 
 /** The labels and taints that neither Kubernetes nor trivet sets. */

@@ -46,7 +46,8 @@ export async function harmingNothing(lab: string, work: () => Promise<unknown>, 
   const printed = printedByTrivet.slice(start).join('\n');
   const found = differences(before, await inventoryOf(lab));
   const harmed = found.filter((difference) => !isAccepted(difference, losses, printed));
-  expect({ harmed: harmed.map(describeDifference), violations: budgets.violations }).toEqual({ harmed: [], violations: [] });
+  const harm = [...harmed.map(describeDifference), ...budgets.violations];
+  expect(harm, harm.join('; ')).toEqual([]);
   return { ...budgets, compared: before.items.length, accepted: found.map(describeDifference) };
 }
 
