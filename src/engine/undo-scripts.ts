@@ -79,6 +79,6 @@ true
 /**
  * Exits 1 and prints what trivet left behind on a host: those directories if they are empty; units and nftables tables named trivet-…,
  * including those of an interrupted drill; processes of programs that trivet uploaded. Ignores a trivet care that the user runs for
- * other services.
+ * other services, and clients such as kubectl.
  */
 export const PROVE_GONE = hostScript('engine/scripts/prove-gone.sh');

@@ -12,6 +12,9 @@ left=$(
   printf '%s\n' "$tables" | grep ' trivet-' | grep -v ' trivet-care'
   for process in /proc/[0-9]*; do
     program=$(readlink "$process/exe") || continue
+    # Somebody may be watching the removal from this host.
+    { read -r name < "$process/comm"; } 2> /dev/null || continue
+    case $name in kubectl | crictl | ctr | etcdctl | helm) continue ;; esac
     # reset itself may run from a program that it removes.
     case $(tr '\0' ' ' < "$process/cmdline" 2> /dev/null) in *' reset '*) continue ;; esac
     for path; do [ "${program% (deleted)}" = "$path" ] && echo "process ${process##*/}: $path"; done

@@ -81,10 +81,13 @@ export function memberCase(name: string, variant: Variant): void {
     step(
       'remove: the founder, which works, and a dead host',
       async ({ during }) => {
+        // Somebody's kubectl, which outlasts the removal.
+        await outputOf(name, 'm1', `systemd-run -q --unit=watching ${admin} proxy`);
         await during('remove m1', async () => {
           await run('remove', 'm1');
           await healthy(file, 4);
         });
+        await outputOf(name, 'm1', 'systemctl is-active watching && systemctl stop watching');
         expect(await leftOn(lab, 'm1')).toBe('');
         await during('remove m5, which is off', async () => {
           await off('m5');
