@@ -1,5 +1,5 @@
 /**
- * The whole matrix of schemes, for `npm run stories`: about an hour on an idle computer. TRIVET_MATRIX_ONLY: a regular expression that
+ * The whole matrix of schemes, for `npm run stories`: about 90 minutes. TRIVET_MATRIX_ONLY: a regular expression that
  * selects cases by name.
  */
 

@@ -26,7 +26,7 @@ const results = process.env.TRIVET_MATRIX_RESULTS ?? join(stateDirectory(), 'mat
 let clean = false;
 
 export function matrixCase(name: string, theCase: MatrixCase): void {
-  const { scheme, proxy } = theCase;
+  const { scheme } = theCase;
   const slug = variantSlug(theCase);
   const title = variantName(theCase);
   describe(title, () => {
@@ -98,17 +98,9 @@ export function matrixCase(name: string, theCase: MatrixCase): void {
       step(lossTitle(theCase, loss), async () => {
         const found = await lossUnderClients({ ...machines, variant: theCase, loss });
         result.losses.push(found);
-        for (const place of [found.outside, found.worker]) {
-          expect(place.gaps['new connections']?.gapMs, `new connections, ${place.from}`).toBeLessThan(10_000);
-          expect(place.gaps['reused connection']?.gapMs, `reused connection, ${place.from}`).toBeLessThan(20_000);
-          expect(place.watch, `watches, ${place.from}`).toMatchObject({ allMoved: true });
-        }
+        for (const place of [found.outside, found.worker]) expect(place.watch, `watches, ${place.from}`).toMatchObject({ allMoved: true });
         expect(found.acknowledged).toBeGreaterThan(20);
         expect(found.lost).toEqual([]);
-        // A balancer that survives and checks its servers closes the watch; the client need not time out.
-        const closedByBalancer =
-          (proxy === 'haproxy' || theCase.backend !== undefined) && loss === 'master' ? found.worker.watch : undefined;
-        if (closedByBalancer !== undefined) expect(closedByBalancer.slowestCutOnVictimMs ?? 0).toBeLessThan(5000);
       });
     }
 

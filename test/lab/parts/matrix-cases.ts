@@ -15,27 +15,17 @@ const pair = { scheme: 'external-pair' } as const;
 const local = { scheme: 'local-proxy' } as const;
 const care = { scheme: 'local-care' } as const;
 
-const vipHaproxyEtcdBeside: MatrixCase = { ...vip, proxy: 'haproxy', etcd: 'on masters', losses: ['holder', 'master'] };
-const localHaproxyCopied: MatrixCase = { ...local, proxy: 'haproxy', certificates: 'copy', grows: true, losses: ['master'] };
-const careNftCopied: MatrixCase = { ...care, backend: 'nft', certificates: 'copy', grows: true, losses: ['master'] };
-const pairNginx: MatrixCase = { ...pair, proxy: 'nginx', losses: ['master', 'holder'] };
-const pairLvs: MatrixCase = { ...pair, proxy: 'lvs', losses: ['master', 'holder'] };
-
+/** Each scheme once with each of its proxies. The topologies of etcd, copied certificates and Debian 12 are spread over them. */
 export const fullMatrix: readonly MatrixCase[] = [
-  { ...vip, proxy: 'none', losses: ['holder'] },
-  { ...vip, proxy: 'haproxy', grows: true, losses: ['holder', 'master'] },
-  { ...vip, proxy: 'nginx', losses: ['holder', 'master'] },
-  localHaproxyCopied,
-  { ...local, proxy: 'nginx', losses: ['master'] },
-  careNftCopied,
+  { ...care, backend: 'nft', certificates: 'copy', grows: true, losses: ['master'] },
   { ...care, backend: 'proxy', losses: ['master'] },
-  vipHaproxyEtcdBeside,
+  { ...local, proxy: 'haproxy', certificates: 'copy', grows: true, losses: ['master'] },
+  { ...vip, proxy: 'haproxy', etcd: 'on masters', grows: true, losses: ['holder', 'master'] },
+  { ...vip, proxy: 'nginx', losses: ['holder', 'master'] },
   { ...pair, proxy: 'haproxy', grows: true, losses: ['master', 'holder'] },
-  pairNginx,
-  { ...pairNginx, etcd: 'on masters', grows: true },
-  pairLvs,
+  { ...pair, proxy: 'nginx', etcd: 'on masters', grows: true, losses: ['master', 'holder'] },
+  { ...pair, proxy: 'lvs', losses: ['master', 'holder'] },
   { scheme: 'external', losses: ['master'] },
-  { ...vip, proxy: 'none', etcd: 'own machines', losses: ['holder'] },
   { ...local, proxy: 'nginx', etcd: 'own machines', losses: ['master'] },
   { ...vip, proxy: 'none', release: 'bookworm', losses: ['holder'] },
 ];
