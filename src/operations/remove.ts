@@ -29,6 +29,7 @@ import { finishRemoval } from '../components/nodes/finish.ts';
 import { leaveEtcd } from '../components/nodes/leave-etcd.ts';
 import { awaitWorkloads, cordon, deleteNodes, detachVolumes, drain, leavingHooks } from '../components/nodes/leaving-nodes.ts';
 import { registeredNodes } from '../components/nodes/registered-nodes.ts';
+import { stopServing } from '../components/nodes/stop-serving.ts';
 import { packages } from '../components/packages/packages.ts';
 import { podNetwork } from '../components/pod-network/pod-network.ts';
 import { settledChecks } from '../health/checks.ts';
@@ -52,6 +53,7 @@ const leave: readonly Stage[] = [
   parallel(acceptsWrites, keepLabels),
   // The point of no return.
   parallel(releaseVip, clearLeftovers),
+  parallel(stopServing),
   parallel(leaveEtcd),
   parallel(kubeadmReset),
   parallel(undo),
@@ -123,4 +125,4 @@ export function withBackup(operation: Operation, leaving: readonly Host[], joini
 }
 
 /** By stage: beside the backup, and then those of `leave`. The stages of `up` find them done. */
-const preparation: readonly (readonly Phase[])[] = [[packages, binaries], [], [runtime, kernelState], [], [], [], [images]];
+const preparation: readonly (readonly Phase[])[] = [[packages, binaries], [], [runtime, kernelState], [], [], [], [], [images]];

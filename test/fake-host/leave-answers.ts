@@ -15,6 +15,7 @@ export function leaveAnswers(cluster: FakeCluster): Answer {
       return healthy(cluster, machine.host.name) ? { stdout: JSON.stringify(membersOf(cluster)) } : { code: 7 };
     }
     if (shell !== 'sh' || flags !== '-c') return undefined;
+    if (verb === 'stop_serving' || verb === 'has_stopped') return stopServing(verb, machine);
     if (script.includes('Was the raft log corrupted')) return { code: machine.files.has(memberLog) ? 0 : 1 };
     if (script.includes('# register-node.sh')) {
       if (verb !== 'check') register(cluster, machine);
@@ -44,6 +45,16 @@ export function leaveAnswers(cluster: FakeCluster): Answer {
     if (keepsFenced) return keepFenced(cluster, verb, value('hosts'), value('records'));
     return deleteNode(cluster, verb, value('node'), value('record'));
   };
+}
+
+/** Not the state of the unit, which also stands for its member of etcd. */
+const stoppedKubelets = new WeakSet<object>();
+
+function stopServing(verb: string, { units }: FakeMachine): Partial<RunResult> {
+  const kubelet = units.get('kubelet.service');
+  if (kubelet?.active !== true) return {};
+  if (verb === 'stop_serving') stoppedKubelets.add(kubelet);
+  return { code: stoppedKubelets.has(kubelet) ? 0 : 1 };
 }
 
 /** trivet-fence-balancer, and the record of a removed load balancer. Any of them that runs keepalived holds the VIP. */

@@ -46,15 +46,18 @@ pass_vip() {
   return $stopped
 }
 
-# step_aside SUCCESSOR: no client and no leadership stays here. The member of etcd keeps its vote.
-step_aside() {
-  [ -z "$vip" ] || pass_vip || return
-  hand_over "$1"
-  [ "$apiserver" = shared ] || return 0
+stop_serving() {
   stop_unit kubelet || return
   end kube-controller-manager kube-scheduler
   release_lease
   end kube-apiserver
+}
+
+# step_aside SUCCESSOR: no client and no leadership stays here. The member of etcd keeps its vote.
+step_aside() {
+  [ -z "$vip" ] || pass_vip || return
+  hand_over "$1"
+  [ "$apiserver" != shared ] || stop_serving
 }
 # Whoever has deleted the record by hand has left the drop-ins.
 leave() { unhold && save drained && step_aside "$@"; }

@@ -393,7 +393,7 @@ describe('withBackup', () => {
 
   test('nothing leaves etcd before the backup is made, and a new host is prepared in the meantime', () => {
     const stages = phasesOf(withBackup(replace, [m1], [m4]));
-    expect(stages.slice(0, 10)).toEqual([
+    expect(stages.slice(0, 11)).toEqual([
       'own-files,before-join',
       'machine',
       'directories',
@@ -403,6 +403,7 @@ describe('withBackup', () => {
       'drain,detach-volumes,await-workloads',
       'accepts-writes,keep-labels',
       'release-vip,clear-leftovers',
+      'stop-serving',
       'leave-etcd,images',
     ]);
   });
