@@ -62,6 +62,7 @@ case $task in
     ensure_optional shellcheck
     ensure_optional chromium
     ensure_system_tools
+    ensure_optional nft nftables
     bundle_cli
     exec "$node" "$here/$task.ts" "$@"
     ;;

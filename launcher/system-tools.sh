@@ -45,10 +45,10 @@ install_packages() {
   } > "$log" 2>&1 || fail "apt-get could not install: $*" "$log"
 }
 
-# ensure_optional PROGRAM: in the package of that name. What needs it is skipped without it, with a message.
+# ensure_optional PROGRAM [PACKAGE]: by default in the package of that name. What needs it is skipped without it, with a message.
 ensure_optional() {
   if ! command -v "$1" > /dev/null && command -v apt-get > /dev/null && [ "$(id -u)" -eq 0 ]; then
-    (locked packages install_packages "$1") || true
+    (locked packages install_packages "${2:-$1}") || true
   fi
 }
 
