@@ -80,13 +80,14 @@ export function memberCase(name: string, variant: Variant): void {
 
     step(
       'remove: the founder, which works, and a dead host',
-      async ({ during }) => {
+      async ({ during, noticed }) => {
         // Somebody's kubectl, which outlasts the removal.
         await outputOf(name, 'm1', `systemd-run -q --unit=watching ${admin} proxy`);
         await during('remove m1', async () => {
           await run('remove', 'm1');
           await healthy(file, 4);
         });
+        expect(noticed.at(-1)?.failures).toEqual([]);
         await outputOf(name, 'm1', 'systemctl is-active watching && systemctl stop watching');
         expect(await leftOn(lab, 'm1')).toBe('');
         await during('remove m5, which is off', async () => {
