@@ -34,7 +34,7 @@ export function fillSuite({ step, cluster }: FillSuite): void {
       );
     };
     await expect(harmingNothing(lab(), harm)).rejects.toMatchObject({
-      actual: { violations: expect.arrayContaining([expect.stringContaining('budget shop/web demands 2')]) },
+      actual: expect.arrayContaining([expect.stringContaining('budget shop/web demands 2')]),
     });
     const { code, stdout } = await trivet(['lab', 'fill', '--check', '--name', lab(), '-o', 'json']);
     expect([code, JSON.parse(stdout).differences]).toEqual([
