@@ -1,5 +1,5 @@
 #!/bin/sh
-# Installs what trivet needs to run from a checkout, then runs a task: demo, test, stories, check, build, executable, package, release, site, bundle (of the CLI) or tools.
+# Installs what trivet needs to run from a checkout, then runs a task: demo, test, stories, check, build, executable, package, release, site, bundle (of the CLI), tools or node.
 # Installs only into node_modules/ and $XDG_CACHE_HOME/trivet, except Debian packages. Can be interrupted and repeated.
 # shellcheck source-path=SCRIPTDIR
 set -eu
@@ -17,9 +17,9 @@ mkdir -p "$cache" "$logs"
 task=${1:-}
 [ $# -eq 0 ] || shift
 case $task in
-  demo | test | stories | check | build | executable | package | release | site | bundle | tools) ;;
+  demo | test | stories | check | build | executable | package | release | site | bundle | tools | node) ;;
   *)
-    echo "usage: launcher/launch.sh demo|test|stories|check|build|executable|package|release|site|bundle|tools [ARGS]" >&2
+    echo "usage: launcher/launch.sh demo|test|stories|check|build|executable|package|release|site|bundle|tools|node [ARGS]" >&2
     exit 2
     ;;
 esac
@@ -28,6 +28,7 @@ ensure_node sources
 ensure_modules
 case $task in
   bundle) bundle_cli ;;
+  node) exec "$node" "$@" ;;
   check)
     ensure_optional shellcheck
     exec "$node" "$here/check.ts" "$@"
@@ -58,7 +59,7 @@ case $task in
     exec "$node" "$root/demo/demo.ts" "$@"
     ;;
   test | stories)
-    case "$task $*" in stories*--list*) exec "$node" "$here/stories.ts" "$@" ;; esac
+    case "$task $*" in stories*--list* | stories*--help*) exec "$node" "$here/stories.ts" "$@" ;; esac
     ensure_optional shellcheck
     ensure_optional chromium
     ensure_system_tools

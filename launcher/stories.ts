@@ -8,17 +8,23 @@ import { runLive } from './run-live.ts';
 
 const words = process.argv.slice(2);
 const names = stories.map(({ name }) => name);
+const usage = `usage: npm run stories -- [--list] [--release] [--again] [STORY…]\nstories: ${names.join(', ')}`;
+if (words.includes('--help')) {
+  console.log(usage);
+  process.exit(0);
+}
 const unknown = words.filter((word) => ![...names, '--list', '--release', '--again'].includes(word));
 if (unknown.length > 0) {
-  console.error(`${unknown.join(', ')}: neither a story nor a flag`);
-  console.error(`usage: npm run stories -- [--list] [--release] [--again] [STORY…]\nstories: ${names.join(', ')}`);
+  console.error(`${unknown.join(', ')}: neither a story nor a flag\n${usage}`);
   process.exit(2);
 }
 const named = stories.filter(({ name }) => words.includes(name));
 const chosen = named.length > 0 ? named : stories.filter(({ release }) => !release || words.includes('--release'));
 const root = packageRoot();
+const selection = words.filter((word) => word !== '--list' && word !== '--again');
+const command = selection.length > 0 ? `npm run stories -- ${selection.join(' ')}` : undefined;
 
-console.log(await dueText(chosen));
+console.log(await dueText(chosen, command));
 if (words.includes('--list')) process.exit(0);
 if (process.getuid?.() !== 0) {
   console.error('Stories need root, to create practice hosts. Run the same command as root.');
@@ -32,4 +38,4 @@ for (const story of chosen) {
     await runLive([process.execPath, 'bench/matrix-docs.ts'], root);
   }
 }
-console.log(await dueText(chosen));
+console.log(await dueText(chosen, command));

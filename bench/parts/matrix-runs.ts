@@ -27,9 +27,12 @@ const directory = join(resultsDirectory, 'runs');
 /** test/matrix/upgrade/one-node.test.ts → upgrade-one-node */
 const nameOf = (file: string): string => file.replace(/^test\/\w+\/|\.test\.ts$/g, '').replaceAll('/', '-');
 
-/** `file`: relative to the checkout. Empty if it has never run. */
-export async function loadRuns(file: string): Promise<readonly TestRun[]> {
-  return z.array(runSchema).parse((await loadResult(nameOf(file), directory)) ?? []);
+/** `file`: relative to the checkout. Empty if it has never run. A damaged result is red, until a run replaces it. */
+export function loadRuns(file: string, from: string = directory): Promise<readonly TestRun[]> {
+  const why = `bench/results/runs/${nameOf(file)}.json is damaged: take it from a commit, or run the story`;
+  return loadResult(nameOf(file), from)
+    .then((stored) => z.array(runSchema).parse(stored ?? []))
+    .catch(() => [{ name: 'its stored result', result: 'failed', why }]);
 }
 
 export function saveRuns(file: string, runs: readonly TestRun[]): Promise<string> {
@@ -70,13 +73,19 @@ export async function dueFiles(story: Story): Promise<ReadonlyMap<string, Verdic
   return new Map((await Promise.all(all)).filter(([, verdict]) => verdict !== 'green'));
 }
 
-export async function dueText(chosen: readonly Story[]): Promise<string> {
-  const lines: string[] = [];
+/** `command` runs them. */
+export async function dueText(chosen: readonly Story[], command: string = 'npm run stories'): Promise<string> {
+  const entries: string[] = [];
   for (const story of chosen) {
     const due = await dueFiles(story);
-    if (due.size > 0) lines.push(`  ${story.name.padEnd(14)} ${verdictsText([...due])}`);
+    if (due.size === 0) continue;
+    const runs = (await Promise.all([...due.keys()].map((file) => loadRuns(file)))).flat();
+    const minutes = Math.ceil(runs.reduce((sum, { seconds = 0 }) => sum + seconds, 0) / 60);
+    const line = `  ${story.name.padEnd(14)} ${verdictsText([...due])}${minutes > 0 ? ` (${minutes} min or more)` : ''}`;
+    entries.push([line, ...runs.flatMap(({ name, why }) => (why === undefined ? [] : `    ${name}: ${why}`))].join('\n'));
   }
-  return [`— ${lines.length} of ${chosen.length} stories are not proved for this source (npm run stories)`, ...lines].join('\n');
+  const proved = `— ${chosen.length - entries.length} of ${chosen.length} stories are proved for this source`;
+  return [entries.length === 0 ? proved : `${proved}. To run the others: ${command}`, ...entries].join('\n');
 }
 
 /** `red: life; never run: adopt, members` */
@@ -96,7 +105,7 @@ export async function storiesPage(): Promise<string> {
   });
   return `# Stories: the long tests and their results
 
-These tests take too long for \`npm test\`. \`npm run stories\` runs those whose source has changed since they were green, and generates this page from bench/results/runs. A result holds for the commits beside it; \`+\` means uncommitted changes. The figures of every scheme are on [their own page](scheme-results.md).
+These tests take too long for \`npm test\`. \`npm run stories\` runs those whose source has changed since they were green, and generates this page from bench/results/runs. Those marked "release" run only with \`-- --release\`. A result holds for the commits beside it (\`+\` means uncommitted changes); \`npm run stories -- --list --release\` says which are stale now. The figures of every scheme are on [their own page](scheme-results.md).
 
 ${markdownTable(['story', 'what it proves', 'result', 'commit'], await Promise.all(rows))}
 `;

@@ -16,6 +16,11 @@ export async function saveResult(name: string, result: unknown, directory: strin
 
 /** Returns undefined if there is no result. */
 export async function loadResult(name: string, directory: string = resultsDirectory): Promise<unknown> {
-  const text = await readFile(join(directory, `${name}.json`), 'utf8').catch(() => undefined);
-  return text === undefined ? undefined : JSON.parse(text);
+  const path = join(directory, `${name}.json`);
+  const text = await readFile(path, 'utf8').catch(() => undefined);
+  try {
+    return text === undefined ? undefined : JSON.parse(text.trim());
+  } catch (cause) {
+    throw new Error(`${path} is no JSON. Take it from a commit (git checkout HEAD -- FILE), or measure again.`, { cause });
+  }
 }

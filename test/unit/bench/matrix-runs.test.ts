@@ -2,7 +2,7 @@ import { globSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { mergeRuns, sourceDigest, sourceFiles, storiesPage, verdictOf } from '../../../bench/parts/matrix-runs.ts';
+import { loadRuns, mergeRuns, sourceDigest, sourceFiles, storiesPage, verdictOf } from '../../../bench/parts/matrix-runs.ts';
 import { packageRoot } from '../../../src/local/package-root.ts';
 import { pathsOf, stories } from '../../matrix/stories.ts';
 
@@ -17,6 +17,17 @@ test('mergeRuns: a run that leaves a test out does not hide its failure', () => 
 test('verdictOf: green only if all tests have passed with the present source', () => {
   const files = [[passed], [passed, failed], [passed, left], [], [passed, { ...passed, source: 'before' }]];
   expect(files.map((runs) => verdictOf(runs, 'now'))).toEqual(['green', 'red', 'incomplete', 'never run', 'stale']);
+});
+
+test('loadRuns: a damaged result is red and names its file; a byte order mark is no damage', async () => {
+  const directory = mkdtempSync(join(tmpdir(), 'trivet-story-'));
+  const load = (text: string) => {
+    writeFileSync(join(directory, 'a.json'), text);
+    return loadRuns('test/matrix/a.test.ts', directory);
+  };
+  for (const text of ['', '[{', '<<<<<<< HEAD\n[]', '[{"name":"a","result":"pass"}]'])
+    expect(await load(text)).toMatchObject([{ result: 'failed', why: expect.stringContaining('runs/a.json is damaged') }]);
+  expect(await load(`\ufeff${JSON.stringify([passed])}\r\n`)).toEqual([passed]);
 });
 
 test('sourceDigest: changes with the story and its source, and with nothing else', () => {
