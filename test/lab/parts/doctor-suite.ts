@@ -36,11 +36,12 @@ function isAboutFill({ severity, message }: Finding): boolean {
   return severity !== 'error' && /virtual-1|metrics\.k8s\.io|example-policy|secrets\.example\.com|: 2 replicas instead of 3$/.test(message);
 }
 
-/** Neither errors nor warnings. */
-export async function untilDoctorFindsNothing(file: string): Promise<void> {
+/** Neither errors nor warnings, except that the lab runs no time service: doctor must say so of each host with its own kernel. */
+export async function untilDoctorFindsNothing(file: string, machines: Lab['machines'] = []): Promise<void> {
+  const expected = machines.filter(({ kind }) => kind === 'uml').map(({ name }) => `time-service: ${name} no time service runs`);
   await until('doctor finds nothing', 90, async () => {
-    const found = await findingsOf(file);
-    if (found.length > 0) throw new Error(found.map(({ check, host, message }) => `${check}: ${host ?? ''} ${message}`).join('\n'));
+    const found = (await findingsOf(file)).map(({ check, host, message }) => `${check}: ${host ?? ''} ${message}`).join('\n');
+    if (found !== expected.join('\n')) throw new Error(found || 'the lack of a time service is not reported');
     return true;
   });
 }

@@ -45,7 +45,7 @@ export function matrixCase(name: string, theCase: MatrixCase): void {
           clean = false;
           result ??= await emptyResult(theCase);
           result.failed = { step: what, why: reasonOf(error) };
-          if (machines !== undefined) console.log(await hostDiagnostics(machines.lab));
+          if (machines !== undefined) console.log(await hostDiagnostics(machines.lab), error);
           throw error;
         }
       });
@@ -76,7 +76,7 @@ export function matrixCase(name: string, theCase: MatrixCase): void {
       expect(JSON.parse(await trivetOk('plan', '-f', machines.file, '-o', 'json')).steps).toEqual([]);
     });
 
-    step('doctor finds nothing', () => untilDoctorFindsNothing(machines.file));
+    step('doctor finds nothing', () => untilDoctorFindsNothing(machines.file, machines.lab.machines));
 
     if (scheme === 'local-care') {
       step('discovery finds apiservers that are not in the configuration', async () => {
