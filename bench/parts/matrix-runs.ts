@@ -105,7 +105,7 @@ export async function storiesPage(): Promise<string> {
   });
   return `# Stories: the long tests and their results
 
-These tests take too long for \`npm test\`. \`npm run stories\` runs those whose source has changed since they were green, and generates this page from bench/results/runs. Those marked "release" run only with \`-- --release\`. A result holds for the commits beside it (\`+\` means uncommitted changes); \`npm run stories -- --list --release\` says which are stale now. The figures of every scheme are on [their own page](scheme-results.md).
+These tests take too long for \`npm test\`. \`npm run stories\` runs those whose source has changed since they were green, and generates this page from bench/results/runs. Those marked "release" run only if you name them, or with \`-- --release\`. A result holds for the commits beside it (\`+\` means uncommitted changes); \`npm run stories -- --list --release\` says which are stale now. The figures of every scheme are on [their own page](scheme-results.md).
 
 ${markdownTable(['story', 'what it proves', 'result', 'commit'], await Promise.all(rows))}
 `;
