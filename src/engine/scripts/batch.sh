@@ -13,8 +13,8 @@ trap 'exit 143' HUP INT TERM PIPE
 work() {
   set -C
   # timeout has its own process group. Its command would outlive the batch, on a host that is too busy already.
-  running=''
-  trap '[ -z "$running" ] || kill "$running"; exit 143' TERM
+  # The signal may come before a variable could take $!, or before timeout knows its child: only the group then reaches that.
+  trap '[ -z "$!" ] || kill -TERM "$!" "-$!" 2> /dev/null; exit 143' TERM
   number=0
   for command do
     number=$((number + 1))
@@ -22,10 +22,8 @@ work() {
     # Most commands are a shell already.
     case $command in 'sh -c '*) eval "set -- $command" ;; *) set -- sh -c "$command" ;; esac
     timeout -k 5 60 "$@" < /dev/null >> "$directory/$number" 2> "$directory/$number.errors" &
-    running=$!
-    wait "$running"
+    wait "$!"
     echo "$separator $?" > "$directory/$number.status"
-    running=''
   done
 }
 workers=0
