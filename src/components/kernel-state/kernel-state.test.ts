@@ -7,6 +7,7 @@ import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { fakeHost } from '../../../test/fake-host/fake-machine.ts';
 import { runSync } from '../../../test/fake-host/lasting-shell.ts';
+import { passTime } from '../../../test/fake-host/run-program.ts';
 import { reveal } from '../../model/secret.ts';
 import { type KernelState, keepStep, kernelStateScript } from './kernel-state.ts';
 import { missingStateProblems } from './missing-state.ts';
@@ -33,7 +34,8 @@ beforeEach(() => {
   write('bin/nft', `#!/bin/sh\n[ "$*" = 'list tables' ] && cat ${at('tables')}\n`, 0o755);
   write('bin/ip', `#!/bin/sh\n[ "$*" = '-o route show proto 201' ] && cat ${at('routes')}\n`, 0o755);
   // The watching program ends at its second pause.
-  write('bin/sleep', `#!/bin/sh\n[ "$1" != 5 ] || { [ -e ${at('slept')} ] && kill "$PPID"; : > ${at('slept')}; }\n`, 0o755);
+  const ends = `[ "$1" != 5 ] || { [ -e ${at('slept')} ] && kill "$PPID"; : > ${at('slept')}; }`;
+  write('bin/sleep', `#!/bin/sh\n${passTime('$1')}\n${ends}\n`, 0o755);
   keep({ name: 'host', sysctls: [['net/ipv4/ip_forward', '1']] });
   keep({
     name: 'pods',
@@ -47,12 +49,13 @@ beforeEach(() => {
   write('good-tables', readFileSync(at('tables'), 'utf8'));
   write('good-routes', readFileSync(at('routes'), 'utf8'));
   write('log', '');
+  write('clock', '0.00 0\n');
 });
 // A child of the killed watcher may still be writing there.
 afterEach(() => rm(directory, { recursive: true, maxRetries: 5 }));
 
 function run(verb: string) {
-  const env = { PATH: `${at('bin')}:/usr/bin:/bin`, sysctls: at('sysctls') };
+  const env = { PATH: `${at('bin')}:/usr/bin:/bin`, sysctls: at('sysctls'), clock: at('clock') };
   const { status, stdout, stderr } = runSync('sh', ['-c', kernelStateScript(at('wanted'), 5), 'kernel-state', verb], {
     env,
     timeout: 120_000,
@@ -128,7 +131,8 @@ describe('kernel-state', () => {
   });
 
   test('restore: gives up after 30 tries and reports what is still missing', () => {
-    keep({ name: 'broken', tables: ['ip broken'], restore: 'true' });
+    keep({ name: 'broken', tables: ['ip broken'], restore: `echo tried >> ${at('log')}` });
     expect(run('restore')).toEqual({ status: 1, lines: ['still missing: broken:table ip broken'] });
+    expect(readFileSync(at('log'), 'utf8')).toBe('tried\n'.repeat(30));
   });
 });
