@@ -132,6 +132,8 @@ function serve(one: FakeApiserver, list: object, watch: (response: ServerRespons
   };
 }
 
+/** Longer than a test may take. */
+const neverMs = 3_600_000;
 const pace = { waitMs: 20, tickMs: 40, answerMs: 300, idleMs: 400, verifyMs: 300, backoffMs: 10, maxBackoffMs: 40, stableMs: 60 };
 
 function start(apiservers: readonly FakeApiserver[], changes: Partial<DiscoverInput> = {}) {
@@ -225,21 +227,23 @@ describe('discover', () => {
     ]);
   });
 
-  it('leaves a silent apiserver after the idle time, and an unhealthy one at the next tick', async () => {
-    const [m1, m2, m3] = [await apiserver('127.0.0.1'), await apiserver('127.0.0.2'), await apiserver('127.0.0.3')];
-    for (const one of [m1, m2, m3]) serve(one, listOf(slice(one.address.port, [one.address.ip])));
-    let healthy = [m1, m2];
-    const { next, lines } = start([], {
-      apiservers: () => healthy.map(({ address }) => address),
-      pace: { ...pace, idleMs: 1500 },
-    });
+  it('leaves a silent apiserver after the idle time', async () => {
+    const [m1, m2] = [await apiserver('127.0.0.1'), await apiserver('127.0.0.2')];
+    for (const one of [m1, m2]) serve(one, listOf(slice(one.address.port, [one.address.ip])));
+    const { next, lines } = start([m1, m2], { pace: { ...pace, idleMs: 1500, answerMs: neverMs } });
     expect(await next()).toEqual([addressText(m1.address)]);
     expect(await next()).toEqual([addressText(m2.address)]);
     expect(lines.some((line) => line.includes('no data for 1500 ms'))).toBe(true);
-    const asked = performance.now();
-    healthy = [m3];
-    expect(await next()).toEqual([addressText(m3.address)]);
-    expect(performance.now() - asked).toBeLessThan(1400);
+  });
+
+  it('leaves an unhealthy apiserver without waiting for the idle time', async () => {
+    const [m1, m2] = [await apiserver('127.0.0.1'), await apiserver('127.0.0.2')];
+    for (const one of [m1, m2]) serve(one, listOf(slice(one.address.port, [one.address.ip])));
+    let healthy = m1;
+    const { next } = start([], { apiservers: () => [healthy.address], pace: { ...pace, idleMs: neverMs, answerMs: neverMs } });
+    expect(await next()).toEqual([addressText(m1.address)]);
+    healthy = m2;
+    expect(await next()).toEqual([addressText(m2.address)]);
   });
 
   it('lists again after 410, as an answer or an event, without a warning', async () => {
@@ -408,13 +412,11 @@ describe('discover, with invalid answers', () => {
     const m1 = await apiserver('127.0.0.1');
     m1.answer = () => undefined;
     for (const apiservers of [[m1], []]) {
-      const { next, end } = start(apiservers, { pace: { ...pace, waitMs: 60_000, answerMs: 60_000 } });
+      const { next, end } = start(apiservers, { pace: { ...pace, waitMs: neverMs, answerMs: neverMs } });
       const pending = next();
       await delay(50);
-      const asked = performance.now();
       end.abort();
       expect(await pending).toBeUndefined();
-      expect(performance.now() - asked).toBeLessThan(2000);
     }
   });
 });
