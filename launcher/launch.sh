@@ -59,7 +59,9 @@ case $task in
     exec "$node" "$root/demo/demo.ts" "$@"
     ;;
   test | stories)
-    case "$task $*" in stories*--list* | stories*--help*) exec "$node" "$here/stories.ts" "$@" ;; esac
+    [ "$task ${npm_config_list:-}" != 'stories true' ] || set -- --list "$@"
+    # Neither a list nor a usage needs the tools.
+    case "$task $*" in stories*--list* | stories*--help* | test\ ?*) exec "$node" "$here/$task.ts" "$@" ;; esac
     ensure_optional shellcheck
     ensure_optional chromium
     ensure_system_tools

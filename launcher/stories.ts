@@ -5,19 +5,17 @@ import { dueFiles, dueText } from '../bench/parts/matrix-runs.ts';
 import { packageRoot } from '../src/local/package-root.ts';
 import { pathsOf, stories } from '../test/matrix/stories.ts';
 import { runLive } from './run-live.ts';
+import { taskWords } from './task-words.ts';
 
-const words = process.argv.slice(2);
 const names = stories.map(({ name }) => name);
-const usage = `usage: npm run stories -- [--list] [--release] [--again] [STORY…]\nstories: ${names.join(', ')}`;
-if (words.includes('--help')) {
-  console.log(usage);
-  process.exit(0);
-}
-const unknown = words.filter((word) => ![...names, '--list', '--release', '--again'].includes(word));
-if (unknown.length > 0) {
-  console.error(`${unknown.join(', ')}: neither a story nor a flag\n${usage}`);
-  process.exit(2);
-}
+const words = taskWords(
+  [...names, '--list', '--release', '--again'],
+  `npm run stories -- [--list] [--release] [--again] [STORY…]
+  --list     only print what is stale, red or has never run
+  --release  include the set that only a release needs
+  --again    also run what is proved
+stories: ${names.join(', ')}`,
+);
 const named = stories.filter(({ name }) => words.includes(name));
 const chosen = named.length > 0 ? named : stories.filter(({ release }) => !release || words.includes('--release'));
 const root = packageRoot();
@@ -25,6 +23,7 @@ const selection = words.filter((word) => word !== '--list' && word !== '--again'
 const command = selection.length > 0 ? `npm run stories -- ${selection.join(' ')}` : undefined;
 
 console.log(await dueText(chosen, command));
+if (selection.length === 0) console.log('  Not counted: the set for a release (npm run stories -- --list --release)');
 if (words.includes('--list')) process.exit(0);
 if (process.getuid?.() !== 0) {
   console.error('Stories need root, to create practice hosts. Run the same command as root.');

@@ -6,7 +6,7 @@ import { z } from 'zod';
 
 const root = join(import.meta.dirname, '..');
 const path = join(root, 'test/unit/seconds.json');
-const stored = z.record(z.string(), z.number()).parse(JSON.parse(readFileSync(path, 'utf8')));
+const stored = readSeconds();
 const reportSchema = z.object({ testResults: z.array(z.object({ name: z.string(), startTime: z.number(), endTime: z.number() })) });
 
 /** Only slower files are stored. */
@@ -22,4 +22,14 @@ export function storeSeconds(report: string): void {
   const all = testResults.map(({ name, startTime, endTime }) => [relative(root, name), Math.round((endTime - startTime) / 1000)] as const);
   const slow = all.filter(([, seconds]) => seconds > leastSeconds).toSorted(([, one], [, other]) => other - one);
   writeFileSync(path, `${JSON.stringify(Object.fromEntries(slow), undefined, 2)}\n`);
+}
+
+/** The times only order and choose tests, which also run without them. */
+function readSeconds(): Readonly<Record<string, number>> {
+  try {
+    return z.record(z.string(), z.number()).parse(JSON.parse(readFileSync(path, 'utf8')));
+  } catch {
+    console.error(`${relative(root, path)} is missing or damaged. To write it again: npm run check -- --store-times`);
+    return {};
+  }
 }

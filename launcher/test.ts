@@ -6,8 +6,10 @@ import { stories } from '../test/matrix/stories.ts';
 import { runChecks } from './checks.ts';
 import { runLabTests, startBundle } from './lab-tests.ts';
 import { printLogs } from './logs.ts';
+import { taskWords } from './task-words.ts';
 import { countText } from './test-count.ts';
 
+taskWords([], 'npm test\none file: npx vitest run --project unit FILE, or --project lab for those in test/lab');
 const root = packageRoot();
 const started = new Date();
 
