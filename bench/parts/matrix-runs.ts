@@ -44,10 +44,12 @@ export function mergeRuns(former: readonly TestRun[], now: readonly TestRun[]): 
   return now.map((run) => (run.result === 'not run' ? (former.find(({ name }) => name === run.name) ?? run) : run));
 }
 
-/** Without their unit tests. */
+/** Without their unit tests, and what editors and merges leave behind. */
 export function sourceFiles(patterns: readonly string[], root: string = packageRoot()): readonly string[] {
   const inside = patterns.flatMap((pattern) => [join('src', pattern), join('src', pattern, '**')]);
-  return globSync(inside, { cwd: root }).filter((path) => !path.endsWith('.test.ts') && statSync(join(root, path)).isFile());
+  return globSync(inside, { cwd: root }).filter(
+    (path) => !/(\.test\.ts|\.orig|\.rej|\.bak|[~#])$/.test(path) && statSync(join(root, path), { throwIfNoEntry: false })?.isFile(),
+  );
 }
 
 /** Of a test file, and the source that it proves. */

@@ -16,18 +16,18 @@ const members = [
   'operations/{members,remove.ts,plan-removal.ts,returning-hosts.ts,safe-membership.ts,skipped-hosts.ts,renumber*}',
   'components/{etcd,fencing,drain,kept-labels,nodes}',
 ];
-const restore = ['operations/{backup.ts,restore*,lost-quorum.ts}', 'components/backup'];
-const upgrade = ['operations/upgrade*', 'components/{upgrade,drain}', 'versions'];
-const move = ['operations/endpoint-move*', 'components/endpoint-move', '**/adopt*'];
+const restore = ['operations/{backup.ts,restore*,lost-quorum.ts}', '{components,cli}/backup'];
+const upgrade = ['{operations,cli}/upgrade*', 'components/{upgrade,drain}', 'versions'];
+const move = ['operations/endpoint-move*', 'components/endpoint-move', 'cli/endpoint', '**/adopt*'];
 const hosts = ['health/preflight', 'components/{host,packages,tools,containerd,data-directories,pod-network}'];
-const settings = ['{operations,components}/certificates', 'components/{settings,control-plane-files}'];
+const settings = ['{operations,components,cli}/*certificates*', 'components/{settings,control-plane-files}'];
 
 export const stories: readonly Story[] = [
   {
     name: 'failover',
     proves: 'a cluster grows from one control-plane node to three; the virtual IP has one holder; drills undo themselves',
     files: ['cluster'],
-    source: [...schemes, 'drill', 'components/kernel-state'],
+    source: [...schemes, 'drill', 'cli/drill', 'components/kernel-state'],
   },
   {
     name: 'life',
@@ -51,7 +51,14 @@ export const stories: readonly Story[] = [
     name: 'outcomes',
     proves: 'reboots, add-ons and the past succeed only if the workloads run afterwards; doctor sends full packets',
     files: ['outcomes'],
-    source: ['components/{drain,maintenance}', 'addons/install', 'archive/{past,recorder}', 'operations/past', 'health/pod-traffic.ts'],
+    source: [
+      'components/{drain,maintenance}',
+      'addons/install',
+      'archive/{past,recorder}',
+      'operations/{past,maintenance*}',
+      'cli/past',
+      'health/pod-traffic.ts',
+    ],
   },
   {
     name: 'security',
@@ -63,7 +70,7 @@ export const stories: readonly Story[] = [
     name: 'reach',
     proves: 'from a stand-in for a Mac: a cluster behind a proxy, with hooks; kubectl and an Ingress survive the loss of m1',
     files: ['reach'],
-    source: ['addons/ingress', 'cli/kubeconfig', 'components/{hooks,containerd}', 'bundle', '../build'],
+    source: ['addons/ingress', '{operations,cli}/kubeconfig', 'components/{hooks,containerd}', 'bundle', '../build'],
   },
   {
     name: 'hosts',

@@ -41,7 +41,7 @@ test('sourceDigest: changes with the story and its source, and with nothing else
     return digest() !== before;
   };
   const own = ['story.ts', 'src/own.ts', 'src/own/deep/a.sh'];
-  expect([...own, 'src/own/a.test.ts', 'src/other.ts'].filter(changes)).toEqual(own);
+  expect([...own, 'src/own/a.test.ts', 'src/own.ts~', 'src/own.ts.orig', 'src/other.ts'].filter(changes)).toEqual(own);
 });
 
 test('every long test belongs to one story, whose source exists', () => {
