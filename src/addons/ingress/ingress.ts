@@ -62,6 +62,7 @@ export const ingress: NamedAddon = {
         ...(gatewayApi === 'none' ? [] : gateway),
       ],
       args: argumentsOf(addon),
+      retry: 'http: { middlewares: { retry: { retry: { attempts: 30, initialInterval: 25ms } } } }',
     };
   },
   problems: ingressProblems,

@@ -28,12 +28,7 @@ subjects: [{ kind: ServiceAccount, name: traefik, namespace: trivet-ingress }]
 { apiVersion: networking.k8s.io/v1, kind: IngressClass, metadata: { name: traefik }, spec: { controller: traefik.io/ingress-controller } }
 ---
 # The pods of a dead node stay in their Services for 12 s or more. Only a request that has not been sent is repeated.
-{
-  apiVersion: v1,
-  kind: ConfigMap,
-  metadata: { name: traefik },
-  data: { retry.yaml: "http: { middlewares: { retry: { retry: { attempts: 8 } } } }" },
-}
+{ apiVersion: v1, kind: ConfigMap, metadata: { name: traefik }, data: { retry.yaml: <<retry>> } }
 ---
 { apiVersion: v1, kind: Service, metadata: { name: traefik, annotations: <<annotations>> }, spec: <<service>> }
 ---
@@ -52,7 +47,8 @@ spec:
   minReadySeconds: 3
   selector: { matchLabels: &labels { app: traefik } }
   template:
-    metadata: { labels: *labels }
+    # Traefik reads its file once, so a change must replace the pods.
+    metadata: { labels: *labels, annotations: { trivet.dev/retry: <<retry>> } }
     spec:
       serviceAccountName: traefik
       priorityClassName: system-cluster-critical
