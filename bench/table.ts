@@ -43,6 +43,7 @@ import { securitySchema, securityTable } from './parts/security-result.ts';
 import { recorderSchema, recorderTable, timeMachineSchema, timeMachineTable } from './parts/time-machine-result.ts';
 import { tunnelSchema, tunnelTable } from './parts/tunnel-result.ts';
 import { upgradeSchema, upgradeTable } from './parts/upgrade-result.ts';
+import { vipFaultsSchema, vipFaultsTable } from './parts/vip-faults-result.ts';
 
 const { values } = parseArgs({
   options: { write: { type: 'boolean', default: false }, results: { type: 'string', default: resultsDirectory } },
@@ -63,6 +64,7 @@ const tables = {
   'time-machine': (result: unknown) => timeMachineTable(timeMachineSchema.parse(result)),
   recorder: (result: unknown) => recorderTable(recorderSchema.parse(result)),
   'vip-timers': (result: unknown) => vipTimersTable(vipTimersSchema.parse(result)),
+  'vip-faults': (result: unknown) => vipFaultsTable(vipFaultsSchema.parse(result)),
   tunnel: (result: unknown) => tunnelTable(tunnelSchema.parse(result)),
   'backup-alarm': (result: unknown) => alarmTable(alarmSchema.parse(result)),
   'large-etcd': (result: unknown) => largeEtcdTable(largeEtcdSchema.parse(result)),

@@ -13,7 +13,8 @@ import type { CareStatus } from '../../src/care/status.ts';
 import { monotonicMs } from '../../src/drill/probes/monotonic.ts';
 import { quote } from '../../src/model/quote.ts';
 import { emit, onHost as tryOnHost } from './on-lab.ts';
-import { endsOf, hostState, sendRequests, timeOne } from './parts/care-clients.ts';
+import { endsOf, hostState, sendRequests } from './parts/care-clients.ts';
+import { refusalOf } from './parts/tcp-on-host.ts';
 
 /** Generous, because the computer may be busy: these tests check the behaviour, and bench/care.ts measures the times. */
 const deadlineSeconds = 160;
@@ -167,9 +168,7 @@ describe.each(['nft', 'proxy'] as const)('trivet care --backend %s', (dataplane)
   test('without backends connections are refused at once; they work again once backends return', async () => {
     for (const machine of careMasters) care.backend(machine).signal('SIGKILL');
     await daemon.until('reject', deadlineSeconds, (status) => status.table === 'reject');
-    const refused = await timeOne(care);
-    expect([7, 35, 56]).toContain(refused.status);
-    expect(refused.seconds).toBeLessThan(2);
+    expect(await onMachine(care.lab, careNode, refusalOf(`https://${careVip}:${httpsPort}/`))).toMatch(/^curl (7|35|56), 0 repeats/);
     for (const machine of careMasters) await care.restart(machine);
     await daemon.until('all UP again', deadlineSeconds, allUp);
     expect(new Set(await sendRequests(care, 6))).toEqual(new Set(careMasters));

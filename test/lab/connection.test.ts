@@ -19,6 +19,7 @@ import type { EventBody } from '../../src/model/event.ts';
 import type { Host, Ssh } from '../../src/model/host.ts';
 import { Secret } from '../../src/model/secret.ts';
 import { emit, until } from './on-lab.ts';
+import { longestGapMs } from './parts/drill-troubles.ts';
 
 const lab = `conn${process.pid}`;
 const password = `pw ${randomBytes(12).toString('hex')}$'"`;
@@ -138,9 +139,11 @@ test('run: an abort ends the command on the host', async () => {
 });
 
 test('run: does not wait for background processes', async () => {
-  const start = performance.now();
-  expect((await connection.run(['sh', '-c', 'sleep 20 & echo started'])).stdout).toBe('started\n');
-  expect(performance.now() - start).toBeLessThan(15_000);
+  // It outlasts both the command's timeout and the test.
+  expect(await connection.run(['sh', '-c', 'sleep 98763 & echo started'], { timeoutSeconds: 60 })).toMatchObject({
+    code: 0,
+    stdout: 'started\n',
+  });
 });
 
 test('write and read: content, mode and owner; creates parents; a missing file is undefined', async () => {
@@ -197,7 +200,7 @@ test('connect: an unused address fails within the timeout', async () => {
   const start = performance.now();
   const connect = connections().connect(hostAs({}, '192.0.2.250'));
   await expect(connect).rejects.toMatchObject({ code: 'CONNECTION_TIMEOUT', remedy: expect.stringContaining('ssh ') });
-  expect(performance.now() - start).toBeLessThan(30_000);
+  expect(performance.now() - start).toBeLessThan(longestGapMs);
 });
 
 test('connect: a closed port is CONNECTION_REFUSED', async () => {

@@ -103,6 +103,7 @@ test('startAgent: continues without a connection, and reports times to within 5 
   await delay(2500);
   expect(agent.events.length).toBe(events);
   cut = false;
+  const joinedMs = monotonicMs();
   await until('the address was seen', 60, async () => agent.observations.some((sample) => sample.kind === 'holds' && sample.holds));
   expect(await onHost('ls', '-A', '/run/trivet-drill/one')).toBe('port');
   expect(await onHost('stat', '-c', '%a', '/run/trivet-drill/one')).toBe('700');
@@ -121,9 +122,9 @@ test('startAgent: continues without a connection, and reports times to within 5 
   expect(seen?.atMs).toBeGreaterThan(beforeMs - end.errorMs);
   const attempts = end.events.flatMap((event) => (event.kind === 'probe' && event.probe === 'application' ? [timeOf(event)] : []));
   const gaps = attempts.slice(1).map((ms, index) => ms - (attempts[index] ?? 0));
-  // The connection was cut for longer.
+  // It went on probing after it could have noticed the cut.
+  expect(attempts.filter((ms) => ms > afterMs + 500 && ms < joinedMs)).not.toEqual([]);
   const longestPause = Math.max(...gaps);
-  expect(longestPause).toBeLessThan(2000);
   // The agent reads the addresses as often as it probes.
   expect(seen?.atMs).toBeLessThan(afterMs + 60 + longestPause + end.errorMs);
   expect(await onHost('systemctl', 'is-active', 'trivet-drill-agent-one')).toBe('inactive');

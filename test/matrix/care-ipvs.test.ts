@@ -10,8 +10,9 @@ import { labDown } from '../../src/lab/lab-down.ts';
 import { requireLab } from '../../src/lab/lab-file.ts';
 import { labUp } from '../../src/lab/lab-up.ts';
 import { emit, onHost, outputOf, until } from '../lab/on-lab.ts';
+import { longestGapMs } from '../lab/parts/drill-troubles.ts';
 import { installDriverOnDisk, openRemoteDataplane, type RemoteDataplane } from '../lab/parts/remote-dataplane.ts';
-import { holdConnections, sendRequests, startServer } from '../lab/parts/tcp-on-host.ts';
+import { holdConnections, refusalOf, sendRequests, startServer } from '../lab/parts/tcp-on-host.ts';
 
 const lab = 'careipvs';
 const shape = { masters: 0, workers: 0, etcd: 0, lb: 1, lbKernel: 'own' } as const;
@@ -84,8 +85,7 @@ describe('the daemon as a systemd unit', () => {
   test('without backends the virtual server has no real servers, and connections are refused at once', async () => {
     await stopBackend(8083);
     await untilListed();
-    const { stdout } = await onHost(lab, 'l1', `curl -sS -m 3 -o /dev/null -w '%{exitcode} %{time_total}' http://${vip}:6443/`);
-    expect(stdout).toMatch(/^7 0\.\d+$/);
+    expect(await outputOf(lab, 'l1', refusalOf(`http://${vip}:6443/`))).toBe('curl 7, 0 repeats');
   });
 
   test('restores the rule of each restarted backend', async () => {
@@ -103,7 +103,7 @@ describe('the daemon as a systemd unit', () => {
     const seconds = await silenced(8082, () => held.ended(1));
     process.stderr.write(`IPVS: the connection to a silent backend ended after ${seconds.toFixed(2)} s\n`);
     // Without a cut, TCP would retransmit for a quarter of an hour.
-    expect(seconds).toBeLessThan(15);
+    expect(seconds * 1000).toBeLessThan(longestGapMs);
     await untilListed(8081, 8082, 8083);
     expect(held.ends()).toEqual(['ECONNABORTED']);
     expect(await logOfDaemon()).toContainEqual(expect.objectContaining({ backend: '127.0.0.1:8082', connections: 1 }));

@@ -77,7 +77,7 @@ const choose = (value: string) => () =>
 test('without the key, the pod of a dead node waits for its return', async () => {
   const standard = await measure(80);
   figures.standard = standard;
-  expect(standard.worker.replaced).toBeGreaterThan(80);
+  expect(standard.worker.replaced).toBeGreaterThan(standard.worker.off);
 });
 
 test('no node becomes NotReady on the way to fast', choose('fast'));
@@ -85,7 +85,7 @@ test('no node becomes NotReady on the way to fast', choose('fast'));
 test('with fast, the pod is replaced while its node is off', async () => {
   const fast = await measure(60);
   figures.fast = fast;
-  expect(Math.max(fast.worker.replaced, fast.leader.replaced)).toBeLessThan(60);
+  for (const { replaced, off } of [fast.worker, fast.leader]) expect(replaced).toBeLessThan(off);
 });
 
 // The power-off is above. Multicast, netem, a load balancer, a disk and a clock of its own are not part of this lab.

@@ -11,18 +11,6 @@ export async function sendRequests({ lab }: CareLab, times: number, { vip = care
   return (await onMachine(lab, careNode, script)).trim().split('\n');
 }
 
-/** Sends one request and returns curl's exit status and duration. */
-export async function timeOne({ lab }: CareLab): Promise<{ readonly status: number; readonly seconds: number }> {
-  const url = `https://${careVip}:${httpsPort}/`;
-  const text = await onMachine(
-    lab,
-    careNode,
-    `curl -sS --cacert ${careCaFile} -m 8 -o /dev/null -w '%{exitcode} %{time_total}' ${url} 2> /dev/null || true`,
-  );
-  const [status = Number.NaN, seconds = Number.NaN] = text.split(' ').map(Number);
-  return { status, seconds };
-}
-
 /** How held connections to a backend have ended since that moment. */
 export function endsOf({ events }: HeldConnections, backend: string, sinceMs: number): readonly string[] {
   return events.flatMap((event) => (event.kind === 'ended' && event.backend === backend && event.atMs >= sinceMs ? [event.reason] : []));

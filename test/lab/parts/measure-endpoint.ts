@@ -8,9 +8,8 @@ import { enterLab } from '../../../src/lab/run-in-lab.ts';
 import { trivetOk, until } from '../on-lab.ts';
 
 export interface Noticed {
-  /** New connections to the endpoint that failed. */
-  readonly failed: number;
-  readonly attempts: number;
+  /** Why new connections to the endpoint failed. */
+  readonly failures: readonly string[];
   /** The longest time without a new connection, in milliseconds. */
   readonly gapMs: number;
 }
@@ -30,8 +29,7 @@ export async function whileProbed(lab: string, file: string, work: () => Promise
   for (const { startedMs, endedMs, detail } of attempts.filter(({ ok }) => !ok).slice(0, 40))
     console.log(`failed after ${Math.round(startedMs - startMs)} ms, for ${Math.round(endedMs - startedMs)} ms: ${detail}`);
   return {
-    failed: attempts.filter(({ ok }) => !ok).length,
-    attempts: attempts.length,
+    failures: attempts.flatMap(({ ok, detail = '' }) => (ok ? [] : [detail])),
     gapMs: Math.round(longestGap(attempts, window).lengthMs),
   };
 }

@@ -4,9 +4,11 @@ import { randomBytes } from 'node:crypto';
 import { readFile, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { expect } from 'vitest';
+import { saveVipFigure } from '../../../bench/parts/vip-faults-result.ts';
 import { withSettings } from '../../../bench/parts/with-settings.ts';
 import type { Lab } from '../../../src/lab/lab-file.ts';
 import { expectNothingToChange, outputOf, trivet, trivetOk, until } from '../on-lab.ts';
+import { longestGapMs } from './drill-troubles.ts';
 import { whileProbed } from './measure-endpoint.ts';
 
 export interface SettingsSuite {
@@ -44,9 +46,11 @@ export function settingsSuite({ step, cluster }: SettingsSuite): void {
         'w1 change kubelet: maxPods: 200',
       ]),
     );
-    const { gapMs } = await whileProbed(lab(), file, () => trivetOk('up', '-f', file, '-y'));
-    // The budget of planned work. If the VIP stayed, clients would wait for the whole restart of an apiserver.
-    expect(gapMs).toBeLessThan(10_000);
+    const { failures, gapMs } = await whileProbed(lab(), file, () => trivetOk('up', '-f', file, '-y'));
+    // If the VIP stayed with an apiserver that restarts, it would refuse them.
+    expect(failures.filter((why) => why.includes('ECONNREFUSED'))).toEqual([]);
+    expect(gapMs).toBeLessThan(longestGapMs);
+    await saveVipFigure('settings', gapMs / 1000);
     for (const host of masters) {
       expect(await apiserver(host)).toContain('--contention-profiling=false');
       await outputOf(

@@ -106,6 +106,14 @@ export async function holdConnections(
   return { answers, ends: () => ends, ended: (wanted) => waitFor(() => ends.length >= wanted), close: () => endOf(child) };
 }
 
+/** A script that prints curl's exit status, and how often the kernel had to ask again: never, if the connection is refused at once. */
+export function refusalOf(url: string): string {
+  const column = 'for (i = 1; i <= NF; i++) if ($i == "TCPSynRetrans") column = i';
+  return `repeats() { awk '/^TcpExt/ { if (column) print $column; else ${column} }' /proc/net/netstat; }
+before=$(repeats); status=0; curl -sk -m 8 -o /dev/null ${url} || status=$?; after=$(repeats)
+echo "curl $status, $((\${after:?} - before)) repeats"`;
+}
+
 async function endOf(child: ChildProcess): Promise<void> {
   if (child.exitCode !== null) return;
   const closed = new Promise((resolve) => child.once('close', resolve));

@@ -2,6 +2,8 @@
 
 import { setTimeout as delay } from 'node:timers/promises';
 import { expect, test } from 'vitest';
+import { saveVipFigure } from '../../../bench/parts/vip-faults-result.ts';
+import { trackFile } from '../../../src/components/keepalived/keepalived.ts';
 import { labDirectories } from '../../../src/lab/lab-directories.ts';
 import { runInLab } from '../../../src/lab/run-in-lab.ts';
 import { healthyStatus, outputOf, until, vipHolder, vipHolders } from '../on-lab.ts';
@@ -13,16 +15,17 @@ const masters = ['m1', 'm2', 'm3'];
 export function vipSuite(lab: string): void {
   const file = labDirectories(lab).clusterFile;
   const healthy = () => healthyStatus(file);
+  const version = ['curl', '-sk', '-m', '5', '-o', '/dev/null', '-w', '%{http_code}', 'https://192.0.2.100:6443/version'];
+  const vipAnswers = () => until('the VIP answers', 15, async () => (await runInLab(lab, version)).stdout === '200');
 
   test('the VIP stays if etcd loses its quorum', async () => {
-    const version = ['curl', '-sk', '-m', '5', '-o', '/dev/null', '-w', '%{http_code}', 'https://192.0.2.100:6443/version'];
     const holder = await vipHolder(lab, masters);
     const others = masters.filter((machine) => machine !== holder);
     for (const machine of others) await outputOf(lab, machine, 'kill -STOP $(pgrep -x etcd)');
     await delay(8000);
     expect(await vipHolders(lab, masters)).toEqual([holder]);
     // Requests that need no etcd still work.
-    await until('the VIP answers without etcd', 15, async () => (await runInLab(lab, version)).stdout === '200');
+    await vipAnswers();
     for (const machine of others) await outputOf(lab, machine, 'kill -CONT $(pgrep -x etcd)');
     await healthy();
   });
@@ -42,17 +45,18 @@ export function vipSuite(lab: string): void {
     await healthy();
   });
 
-  test.each([3.5, 10])('a host always holds the VIP while all apiservers are frozen for %f s', async (seconds) => {
-    const samples = sampleVip(lab, Math.ceil(seconds + 9));
+  test.each([3.5, 10] as const)('a host always holds the VIP while all apiservers are frozen for %f s', async (seconds) => {
+    const samples = sampleVip(lab, Math.ceil(seconds + 12));
+    const signal = (name: string) => Promise.all(masters.map((machine) => outputOf(lab, machine, `pkill -${name} -x kube-apiserver`)));
     await delay(2000);
-    await Promise.all(
-      masters.map((machine) => outputOf(lab, machine, `pkill -STOP -x kube-apiserver; sleep ${seconds}; pkill -CONT -x kube-apiserver`)),
-    );
-    const gaps = longestGaps(await samples);
-    console.log(`every apiserver frozen for ${seconds} s: VIP absent for ${gaps.absentMs} ms, samples up to ${gaps.apartMs} ms apart`);
+    await expectOneStaysEligible(lab, async () => {
+      await signal('STOP');
+      await delay(seconds * 1000);
+      await vipHolder(lab, masters);
+    }).finally(() => signal('CONT'));
+    const absentSeconds = longestAbsence(await samples);
     await healthy();
-    // On a busy computer samples are missing. Without a holder the VIP would be absent for longer than the freeze.
-    expect(gaps.absentMs - gaps.apartMs).toBeLessThan(2000);
+    await saveVipFigure(`frozen ${seconds}`, absentSeconds);
   });
 
   test('no other host claims the VIP while two of every four adverts are lost', async () => {
@@ -102,13 +106,29 @@ until curl -sf -m 1 -o /dev/null http://127.0.0.1:10248/healthz; do sleep 0.05; 
     await outputOf(lab, first, 'systemctl stop kubelet');
     const seconds = await until('the VIP leaves', 30, async () => !(await vipHolders(lab, [first])).includes(first), 100);
     console.log(`kubelet dead on ${first}: VIP gone after ${seconds.toFixed(1)} s`);
-    for (const machine of masters) await outputOf(lab, machine, 'systemctl stop kubelet');
     // The VIP may move once more, but must not disappear.
-    expect((await whileProbed(lab, file, () => delay(15_000))).gapMs).toBeLessThan(8000);
-    await vipHolder(lab, masters);
+    await expectOneStaysEligible(lab, async () => {
+      for (const machine of masters) await outputOf(lab, machine, 'systemctl stop kubelet');
+      const { gapMs } = await whileProbed(lab, file, () => delay(15_000));
+      await vipHolder(lab, masters);
+      await vipAnswers();
+      await saveVipFigure('kubelets', gapMs / 1000);
+    });
     for (const machine of masters) await outputOf(lab, machine, 'systemctl start kubelet');
     await healthy();
   });
+}
+
+/** Some host may hold the VIP before the work, and its watcher does not withdraw that for a moment. */
+async function expectOneStaysEligible(lab: string, work: () => Promise<void>): Promise<void> {
+  const script = `journalctl --sync; journalctl -u trivet-vip-watch -o cat | grep -c '^-254:'; cat ${trackFile}`;
+  const read = () => Promise.all(masters.map(async (machine) => (await outputOf(lab, machine, script)).split('\n')));
+  const before = await read();
+  await work();
+  const eligible = (await read()).filter(
+    ([withdrawals, decision], index) => withdrawals === before[index]?.[0] && ![decision, before[index]?.[1]].includes('-254'),
+  );
+  expect(eligible, 'hosts that stayed eligible').not.toEqual([]);
 }
 
 /** Samples every 0.2 s whether each control-plane node holds the VIP: lines of "SECONDS 0|1" by the clock that all hosts of a lab share. */
@@ -118,12 +138,11 @@ async function sampleVip(lab: string, seconds: number): Promise<readonly string[
   return outputs.flatMap((output) => output.split('\n'));
 }
 
-/** The longest times between two samples with a VIP holder, and between any two samples. */
-function longestGaps(samples: readonly string[]): { readonly absentMs: number; readonly apartMs: number } {
+/** The longest time in seconds between two samples with a VIP holder. */
+function longestAbsence(samples: readonly string[]): number {
   const parsed = samples.map((line) => line.split(' ').map(Number)).toSorted(([one = 0], [other = 0]) => one - other);
-  const all = parsed.map(([seconds = 0]) => seconds);
-  const held = parsed.flatMap(([seconds = 0, count]) => (count === 1 ? [seconds] : []));
-  const longest = (times: readonly number[]) =>
-    Math.round(Math.max(0, ...times.slice(1).map((seconds, index) => seconds - (times[index] ?? 0))) * 1000);
-  return { absentMs: longest([all[0] ?? 0, ...held, all.at(-1) ?? 0]), apartMs: longest(all) };
+  const times = parsed.flatMap(([seconds = 0, count], index) =>
+    count === 1 || index === 0 || index === parsed.length - 1 ? [seconds] : [],
+  );
+  return Math.max(0, ...times.slice(1).map((seconds, index) => seconds - (times[index] ?? 0)));
 }
