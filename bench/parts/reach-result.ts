@@ -9,9 +9,11 @@ export const reachSchema = z.object({
   kubectlMs: z.object({ forwarded: z.number(), direct: z.number(), cold: z.number() }),
   /** Seconds after the power-off. */
   powerOff: z.object({ kubectl: z.number(), ingress: z.number(), plain: z.number() }),
+  /** When each request that failed had started. */
+  failures: z.object({ ingress: z.array(z.number()), plain: z.array(z.number()) }),
 });
 
-export function reachTable({ on, kubectlMs, powerOff }: z.infer<typeof reachSchema>): string {
+export function reachTable({ on, kubectlMs, powerOff, failures }: z.infer<typeof reachSchema>): string {
   const rows = [
     ['a call of kubectl', figure(kubectlMs.forwarded, 0, ' ms'), `${figure(kubectlMs.direct, 0, ' ms')} with the context of one node`],
     ['the call that starts the forwarder', figure(kubectlMs.cold, 0, ' ms'), ''],
@@ -21,6 +23,7 @@ export function reachTable({ on, kubectlMs, powerOff }: z.infer<typeof reachSche
       figure(powerOff.ingress, 1, ' s'),
       `${figure(powerOff.plain, 1, ' s')} with a plain LoadBalancer Service`,
     ],
+    ['failed requests', String(failures.ingress.length), String(failures.plain.length)],
   ];
   return `${markdownTable(['', 'trivet', 'baseline'], rows)}\n\n${describeEnvironment(on)}`;
 }

@@ -164,7 +164,7 @@ test('m1 loses power, and kubectl and the application go on', async () => {
   const start = await acted.promise;
   const since = () => (performance.now() - start) / 1000;
   const answered = kubectl('get nodes').then(since);
-  const failed = { ingress: 0, plain: 0 };
+  const failures: Record<'ingress' | 'plain', number[]> = { ingress: [], plain: [] };
   const asked: Promise<void>[] = [];
   for (let at = 0; at < 60; at = await delay(250).then(since))
     for (const [key, address] of [
@@ -173,10 +173,11 @@ test('m1 loses power, and kubectl and the application go on', async () => {
     ] as const)
       asked.push(
         page(address).then((text) => {
-          if (text === '') failed[key] = Math.max(failed[key], at);
+          if (text === '') failures[key].push(at);
         }),
       );
   await Promise.all([off, ...asked]);
+  const failed = { ingress: Math.max(0, ...failures.ingress), plain: Math.max(0, ...failures.plain) };
   expect(await page(edge)).toContain('hello v1');
   expect(failed.plain, 'm1 has announced the addresses').toBeGreaterThan(0);
   await expect(kubectl(`--context ${name}@m1 --request-timeout 3s get --raw /version`)).rejects.toThrow('192.0.2.11');
@@ -185,7 +186,7 @@ test('m1 loses power, and kubectl and the application go on', async () => {
   const figures = { kubectlMs: { forwarded, direct, cold: await timed(name) }, powerOff: { ...failed, kubectl: await answered } };
   console.log(JSON.stringify(figures));
   await kubectl('annotate --overwrite service shop written=yes');
-  await saveResult(name, reachSchema.parse({ ...figures, on: await surroundings() }));
+  await saveResult(name, reachSchema.parse({ ...figures, failures, on: await surroundings() }));
   await powerOn({ lab: name, machine: 'm1', emit });
   await healthy();
 });

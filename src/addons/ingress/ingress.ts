@@ -62,7 +62,7 @@ export const ingress: NamedAddon = {
         ...(gatewayApi === 'none' ? [] : gateway),
       ],
       args: argumentsOf(addon),
-      retry: 'http: { middlewares: { retry: { retry: { attempts: 30, initialInterval: 25ms } } } }',
+      retry: 'http: { middlewares: { retry: { retry: { attempts: 50, initialInterval: 25ms } } } }',
     };
   },
   problems: ingressProblems,
@@ -95,7 +95,7 @@ function argumentsOf({ gatewayApi, arguments: own }: Addon): readonly unknown[] 
       ].map((setting) => `entrypoints.${name}.${setting}`),
     ),
     'entrypoints.websecure.http.tls=true',
-    'serverstransport.forwardingtimeouts.dialtimeout=250ms',
+    'serverstransport.forwardingtimeouts.dialtimeout=150ms',
     'providers.file.filename=/config/retry.yaml',
     'providers.file.watch=false',
     `providers.kubernetesingress.ingressendpoint.publishedservice=${namespace}/traefik`,
