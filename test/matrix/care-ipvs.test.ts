@@ -10,7 +10,6 @@ import { labDown } from '../../src/lab/lab-down.ts';
 import { requireLab } from '../../src/lab/lab-file.ts';
 import { labUp } from '../../src/lab/lab-up.ts';
 import { emit, onHost, outputOf, until } from '../lab/on-lab.ts';
-import { longestGapMs } from '../lab/parts/drill-troubles.ts';
 import { installDriverOnDisk, openRemoteDataplane, type RemoteDataplane } from '../lab/parts/remote-dataplane.ts';
 import { holdConnections, refusalOf, sendRequests, startServer } from '../lab/parts/tcp-on-host.ts';
 
@@ -103,7 +102,7 @@ describe('the daemon as a systemd unit', () => {
     const seconds = await silenced(8082, () => held.ended(1));
     process.stderr.write(`IPVS: the connection to a silent backend ended after ${seconds.toFixed(2)} s\n`);
     // Without a cut, TCP would retransmit for a quarter of an hour.
-    expect(seconds * 1000).toBeLessThan(longestGapMs);
+    expect(seconds).toBeLessThan(15);
     await untilListed(8081, 8082, 8083);
     expect(held.ends()).toEqual(['ECONNABORTED']);
     expect(await logOfDaemon()).toContainEqual(expect.objectContaining({ backend: '127.0.0.1:8082', connections: 1 }));
