@@ -139,7 +139,7 @@ test('run: an abort ends the command on the host', async () => {
 });
 
 test('run: does not wait for background processes', async () => {
-  // It outlasts both the command's timeout and the test.
+  // Waiting for it would exceed the timeout.
   expect(await connection.run(['sh', '-c', 'sleep 900 & echo started'], { timeoutSeconds: 60 })).toMatchObject({
     code: 0,
     stdout: 'started\n',
