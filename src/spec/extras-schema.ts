@@ -116,15 +116,17 @@ export function extrasFindings(data: unknown, draft: Draft): Meaning {
     ({ at, words }) =>
       words
         .filter((word) => !known.has(word))
-        .map((word) => `${formatPath(at)}: ${JSON.stringify(word)} is no host, nor master, worker, etcd or lb`),
+        .map((word) => `${formatPath(at)}: ${JSON.stringify(word)} selects no host; write the name of one, or master, worker, etcd or lb`),
   );
   const gets = (host: DraftHost, words: readonly unknown[]) => words.length === 0 || wordsOf(host).some((one) => words.includes(one));
   const findings = copied.flatMap(({ at, target, words }, index): readonly Finding[] => {
     if (listOf(spec.registries).some((one) => String(target).startsWith(`/etc/containerd/certs.d/${record(one).host}/`)))
       return [{ path: [...at, 'path'], at: 'value', message: 'spec.registries writes this directory', expected: 'only one of the two' }];
-    const same = copied.slice(0, index).filter((other) => typeof target === 'string' && other.target === target);
+    const overlaps = (other: unknown) => `${other}/`.startsWith(`${target}/`) || `${target}/`.startsWith(`${other}/`);
+    const same = copied.slice(0, index).filter((other) => typeof target === 'string' && overlaps(other.target));
     const host = draft.hosts.find((one) => same.some((other) => gets(one, other.words) && gets(one, words)));
-    return host ? [{ path: [...at, 'path'], at: 'value', message: `${host.label} gets this file twice`, expected: 'other hosts' }] : [];
+    const what = same.some((other) => other.target === target) ? 'this file twice' : 'a file and a directory of one name';
+    return host ? [{ path: [...at, 'path'], at: 'value', message: `${host.label} gets ${what}`, expected: 'other hosts' }] : [];
   });
   return { findings, warnings };
 }

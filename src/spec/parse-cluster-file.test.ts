@@ -333,3 +333,33 @@ test('parseClusterFile: recognises an inventory of Ansible, and prints none of i
 test('parseClusterFile: empty documents do not count', () => {
   expect(problems(`---\n# ours\n---\n${good}---\n`)).toEqual([]);
 });
+
+const problemsOf = (text: string) => {
+  const result = parseClusterFile(text, options);
+  return result.kind === 'problems' ? result.problems : [];
+};
+
+test.each([
+  '\n    url: http://p\n    login:\n      username: ana\n      password：S3cret',
+  '{url: http://p, login: {username: ana, password:S3cret}}',
+  '{url: http://p, login: {username: ana, password: {value: S3cret}}}',
+  '{url:http://ana:S3cret@p:3128}',
+  '{url: http://ana:S3cret,S3cret@p:3128}',
+  '{url: "http://ana:my S3cret@p:3128"}',
+  '{url: "http：//ana：S3cret＠p:3128"}',
+])('no error shows a mistyped password: %j', (proxy) => {
+  const problems = problemsOf(`${good}  proxy: ${proxy}\n`);
+  expect(problems).not.toEqual([]);
+  expect(JSON.stringify(problems)).not.toContain('S3cret');
+});
+
+test('a manifest is named as one', () => {
+  expect(problemsOf('apiVersion: v1\nkind: ConfigMap\n').map(formatProblem)).toEqual([
+    expect.stringContaining('addon add NAME --manifest'),
+  ]);
+});
+
+test('a file below another file is refused', () => {
+  const problems = problemsOf(`${good}  files: [{path: /etc/x, source: a}, {path: /etc/xy, source: a}, {path: /etc/x/y, source: a}]\n`);
+  expect(problems).toMatchObject([{ path: 'spec.files[2].path', message: expect.stringContaining('a file and a directory') }]);
+});

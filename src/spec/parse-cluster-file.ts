@@ -8,7 +8,7 @@ import type { SshDefaults } from './cluster-spec.ts';
 import { formatPath, type Path } from './finding.ts';
 import { type Problem, type SpecResult, withoutPasswords } from './problem.ts';
 import { readYaml, type Span } from './read-yaml.ts';
-import { isAnsibleInventory, otherTool } from './unsupported.ts';
+import { isAnsibleInventory, isManifest, otherTool } from './unsupported.ts';
 import { validate } from './validate.ts';
 
 export interface ParseOptions {
@@ -42,6 +42,10 @@ export function parseClusterFile(text: string, options: ParseOptions): SpecResul
   }
   const tool = otherTool(document.value);
   if (tool !== undefined) return ofOtherTool(document.locate(['apiVersion'], 'value'), `a file of ${tool}`);
+  if (isManifest(document.value)) {
+    const expected = 'a cluster file; apply a manifest with kubectl, or: trivet addon add NAME --manifest FILE';
+    return { kind: 'problems', problems: [toProblem(document.locate(['kind'], 'value'), '', 'an object of Kubernetes', expected)] };
+  }
   if (/^trivet\.dev\/v(?!1alpha1$)[1-9]\d*((alpha|beta)[1-9]\d*)?$/.test(String(Object(document.value).apiVersion))) {
     const expected = 'trivet.dev/v1alpha1; or use the trivet that wrote the file';
     return {
@@ -61,12 +65,17 @@ export function parseClusterFile(text: string, options: ParseOptions): SpecResul
     const { source, ...problem } = toProblem(span, formatPath(path), message, expected);
     // Below a key such as password, withoutPasswords() does not know that a value is secret.
     const isSecret = path.includes('receivers') || path.slice(0, -1).some((part) => /^pass/i.test(String(part)));
-    // YAML reads 1.10 as 1.1, and 010 as 10.
     const written = text.slice(span.start, span.end);
+    // After a typo, YAML may take a part of a password for a key or a value. Only the whole line shows that it is one.
+    const masked = source?.text.slice(problem.column - 1, problem.column - 1 + written.length) ?? '';
+    const hide = (part: string) => (masked.includes('*') ? part.replaceAll(JSON.stringify(written), () => JSON.stringify(masked)) : part);
+    // YAML reads 1.10 as 1.1, and 010 as 10.
     const meant = suggestion === `"${Number(written)}"` ? `"${written}"` : suggestion;
     const isShown = source !== undefined && !isSecret && !source.text.includes('receivers:');
     problems.push({
       ...problem,
+      path: hide(problem.path),
+      message: hide(message),
       ...(isShown && { source }),
       ...(meant === undefined ? {} : { suggestion: meant }),
       ...(code === undefined ? {} : { code }),

@@ -55,10 +55,14 @@ function columns(text: string): number {
 export function withoutPasswords(line: string): string {
   // An unquoted value ends at a comma inside braces, else at the end of the line.
   const plain = line.includes('{') ? String.raw`[^\s{},"'][^,}]*` : String.raw`[^\s{"'].*`;
-  const pattern = new RegExp(String.raw`((?:pass\w*|secret|token)["']?\s*[:=]\s*)("[^"]*"?|'[^']*'?|${plain})`, 'gi');
+  const pattern = new RegExp(
+    String.raw`((?:pass\w*|secret|token)["']?\s*[:=：]\s*(?:\{\s*(?!["']?(?:env|file|prompt)\b)\w+:\s*)?)("[^"]*"?|'[^']*'?|${plain})`,
+    'gi',
+  );
   const stars = (value: string): string => '*'.repeat(value.length);
   const hidden = line
-    .replaceAll(/(?<=:\/\/[^\s/:@]{0,64}:|\w:(?!\/\/|["']))\S{1,4096}(?=@(?!sha256:))/g, stars)
+    .replaceAll(/(?<=[:：]\/\/[^\s/:：@]{0,64}[:：]).{1,4096}(?=[@＠](?!sha256:))/g, stars)
+    .replaceAll(/(?<=\w[:：](?!\/\/|["']))(?!\w+[:：]\/\/)\S{1,4096}(?=[@＠](?!sha256:))/g, stars)
     .replaceAll(/(?<=login["']?: {0,8}[^\s:{]{1,64}:)\S+/g, stars);
   return hidden.replaceAll(pattern, (_, key: string, value: string) => key + '*'.repeat(value.length));
 }

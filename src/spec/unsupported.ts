@@ -86,6 +86,12 @@ export function otherTool(data: unknown): string | undefined {
   return typeof apiVersion === 'string' ? toolsByGroup.get(apiVersion.split('/')[0] ?? '') : undefined;
 }
 
+/** An object for kubectl, and no cluster file with a typo. */
+export function isManifest(data: unknown): boolean {
+  const { apiVersion, kind, spec } = record(data);
+  return /^(?!trivet)([\w.-]+\/)?v\d/.test(String(apiVersion)) && /^(?!Cluster$)[A-Z]/.test(String(kind)) && !('hosts' in record(spec));
+}
+
 /** In INI or YAML format. */
 export function isAnsibleInventory(text: string): boolean {
   return !/\bapiVersion\b/.test(text) && /^\[(all|etcd|kube[_-]\w+)(:\w+)?\]|\bansible_(host|user)\b/m.test(text);
