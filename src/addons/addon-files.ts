@@ -6,7 +6,7 @@ import type { Addon } from '../model/addon.ts';
 import { Failure } from '../model/failure.ts';
 import { fileProblem } from '../model/file-problem.ts';
 import { isRecord, merged } from '../model/json.ts';
-import { decodeText } from '../model/text.ts';
+import { decodeText, garbledLine, saveAsUtf8 } from '../model/text.ts';
 import { readDocuments } from './objects.ts';
 
 export interface AddonFile {
@@ -44,13 +44,10 @@ export async function readFiles(paths: readonly string[], matching = /./): Promi
 /** Throws ADDON for an encoding that would put other characters into the cluster. Comments may have any. */
 export function textOf({ path, content }: AddonFile): string {
   if (/\.tgz$/.test(path)) throw new Failure('ADDON', `${path} is an archive`, { remedy: 'name it as chart' });
+  if (garbledLine(content) > 0) throw new Failure('ADDON', `${path} is neither UTF-8 nor UTF-16`, { remedy: saveAsUtf8 });
   // Files that were joined have several byte order marks; and kubectl reads objects of JSON one after another.
   const decoded = decodeText(content).replaceAll(/\r|^\ufeff/gm, '');
-  const text = decoded.startsWith('{') ? decoded.replaceAll('}\n{', '}\n--- {') : decoded;
-  const isComment = (line: string) =>
-    /^[^\ufffd]*?(^|\s)#/.test(line.replaceAll(/"[^"]*"|'[^']*'/g, (quoted) => quoted.replaceAll('#', '')));
-  if (content.includes('\ufffd') || text.split('\n').every((line) => !line.includes('\ufffd') || isComment(line))) return text;
-  throw new Failure('ADDON', `${path} is neither UTF-8 nor UTF-16`, { remedy: 'save it as UTF-8, for example with iconv -f GBK -t UTF-8' });
+  return decoded.startsWith('{') ? decoded.replaceAll('}\n{', '}\n--- {') : decoded;
 }
 
 type Values = Readonly<Record<string, unknown>>;

@@ -164,15 +164,13 @@ async function read(given: ClusterOptions, warn: (message: string) => void): Pro
 }
 
 async function readFile(file: string, allowEven: boolean, text: string | undefined): Promise<SpecResult> {
-  if (file !== '-') {
-    const { readSpec } = await import('../spec/read-spec.ts');
-    return readSpec(file, { allowEven, text, sshDefaults: sshDefaults() });
-  }
+  const { decodeClusterFile, readSpec } = await import('../spec/read-spec.ts');
+  if (file !== '-') return readSpec(file, { allowEven, text, sshDefaults: sshDefaults() });
   const [{ readStandardInput }, { parseClusterFile }] = await Promise.all([
     import('./standard-input.ts'),
     import('../spec/parse-cluster-file.ts'),
   ]);
-  return parseClusterFile(await readStandardInput(), {
+  return parseClusterFile(await readStandardInput((bytes) => decodeClusterFile(bytes, nameOf(file))), {
     path: nameOf(file),
     directory: process.cwd(),
     allowEven,

@@ -8,8 +8,8 @@ import { decodeText } from '../model/text.ts';
 
 let content: string | undefined;
 
-export async function readStandardInput(): Promise<string> {
-  content ??= decodeText(await buffer(process.stdin));
+export async function readStandardInput(decode: (bytes: Buffer) => string = decodeText): Promise<string> {
+  content ??= decode(await buffer(process.stdin));
   return content;
 }
 

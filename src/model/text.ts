@@ -22,6 +22,17 @@ export function decodeText(bytes: Uint8Array): string {
   return new TextDecoder(encodingOf(bytes)).decode(bytes).replaceAll(/\r(?!\n)/g, '\n');
 }
 
+/** The first line, from 1, with bytes that are neither UTF-8 nor UTF-16 outside a comment of YAML. 0: none. */
+export function garbledLine(bytes: Buffer): number {
+  if (bytes.includes('\ufffd')) return 0;
+  const isComment = (line: string): boolean =>
+    /^[^\ufffd]*?(^|\s)#/.test(line.replaceAll(/"[^"]*"|'[^']*'/g, (quoted) => quoted.replaceAll('#', '')));
+  const lines = decodeText(bytes).split('\n');
+  return lines.findIndex((line) => line.includes('\ufffd') && !isComment(line)) + 1;
+}
+
+export const saveAsUtf8 = 'save it as UTF-8, for example with iconv -f GBK -t UTF-8';
+
 export function encodingOf(bytes: Uint8Array): 'utf-8' | 'utf-16le' | 'utf-16be' {
   // A byte order mark, or a first character of ASCII.
   const starts = (low = 0, high?: number): boolean => (low === 0xff && high === 0xfe) || (low > 0 && high === 0 && bytes.length % 2 === 0);

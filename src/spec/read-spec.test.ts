@@ -77,3 +77,9 @@ test.each(['a"b#', 'a!b', '$x', '{', '-x'])("readSpec: refuses the interface %s,
   const result = await readSpec('cluster.yaml', { text });
   expect(result.kind === 'problems' && result.problems.filter(({ path }) => path.endsWith('.interface'))).toHaveLength(2);
 });
+
+test('readSpec: refuses GBK in a value, but not in a comment', async () => {
+  const directory = await temporaryDirectory();
+  await writeFile(join(directory, 'cluster.yaml'), Buffer.from('# \xc9\xfa\nrun: echo \xc9\xfa\n', 'latin1'));
+  await expect(readSpec('cluster.yaml', { directory })).rejects.toThrow('line 2 of cluster.yaml is neither UTF-8 nor UTF-16');
+});

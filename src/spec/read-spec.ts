@@ -4,7 +4,7 @@ import { readFile } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { Failure } from '../model/failure.ts';
 import { fileProblem } from '../model/file-problem.ts';
-import { decodeText } from '../model/text.ts';
+import { decodeText, garbledLine, saveAsUtf8 } from '../model/text.ts';
 import type { SshDefaults } from './cluster-spec.ts';
 import type { SpecResult } from './problem.ts';
 
@@ -28,12 +28,18 @@ export async function readSpec(path: string, options: ReadSpecOptions = {}): Pro
 }
 
 async function readText(absolute: string, path: string): Promise<string> {
-  try {
-    return decodeText(await readFile(absolute));
-  } catch (error) {
+  const bytes = await readFile(absolute).catch((error: unknown) => {
     throw new Failure('CLUSTER_FILE_MISSING', `${path} ${fileProblem(error)}`, {
       remedy: 'name the file with -f FILE, or create one: trivet init IP IP IP --worker IP; for a running cluster: trivet adopt root@HOST',
       cause: error,
     });
-  }
+  });
+  return decodeClusterFile(bytes, path);
+}
+
+/** Refuses an encoding that would put other characters into hooks and settings. Comments may have any. */
+export function decodeClusterFile(bytes: Buffer, path: string): string {
+  const line = garbledLine(bytes);
+  if (line > 0) throw new Failure('CLUSTER_FILE', `line ${line} of ${path} is neither UTF-8 nor UTF-16`, { remedy: saveAsUtf8 });
+  return decodeText(bytes);
 }

@@ -36,7 +36,7 @@ export async function kubeconfig(options: KubeconfigOptions): Promise<void> {
     }
     const access = await clusterAccess(cluster, adminConf, signal);
     const make = (context: string) => adminKubeconfig({ adminConf, context, ...access });
-    const wanted = options.context ?? cluster.name;
+    const wanted = options.context || cluster.name;
     const redirected = options.output === undefined ? ownRedirection() : undefined;
     if (options.output === '-' || redirected !== undefined) process.stdout.write(stringify(make(wanted), yamlStyle));
     if (options.output === '-') return;

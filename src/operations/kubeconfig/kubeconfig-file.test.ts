@@ -88,3 +88,10 @@ test('changeKubeconfig: a path that cannot be created is a failure with a remedy
     ).rejects.toMatchObject({ remedy: expect.stringMatching(/^name /) });
   }
 });
+
+test('changeKubeconfig: leaves a file in GBK as it is', async () => {
+  const [path, bytes] = [join(directory, 'config'), Buffer.from('current-context: \xc9\xfa\xb2\xfa\n', 'latin1')];
+  writeFileSync(path, bytes);
+  await expect(changeKubeconfig(path, (text) => text)).rejects.toThrow('neither UTF-8 nor UTF-16');
+  expect(readFileSync(path)).toEqual(bytes);
+});

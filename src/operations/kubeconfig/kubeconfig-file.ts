@@ -1,5 +1,6 @@
 /** The kubeconfig file that kubectl uses on this computer. */
 
+import { isUtf8 } from 'node:buffer';
 import { existsSync } from 'node:fs';
 import { open, readFile, realpath, rm, stat } from 'node:fs/promises';
 import { homedir } from 'node:os';
@@ -7,7 +8,7 @@ import { delimiter, dirname, join } from 'node:path';
 import { makeDirectory } from '../../local/directories.ts';
 import { replaceFile } from '../../local/replace-file.ts';
 import { Failure, messageOf } from '../../model/failure.ts';
-import { decodeText } from '../../model/text.ts';
+import { decodeText, encodingOf, saveAsUtf8 } from '../../model/text.ts';
 
 /** As kubectl chooses it: the first file of $KUBECONFIG that exists, else its last, else ~/.kube/config. */
 export function kubeconfigPath(environment: Readonly<Record<string, string | undefined>>): string {
@@ -51,7 +52,11 @@ async function replace(path: string, change: (text: string) => string | Promise<
   }
   const unlock = await lock(file);
   try {
-    await replaceFile(file, await change(existsSync(file) ? decodeText(await readFile(file)) : ''), 0o600);
+    const bytes = existsSync(file) ? await readFile(file) : Buffer.of();
+    // Writing it back would destroy those characters, also in a comment.
+    if (encodingOf(bytes) === 'utf-8' && !isUtf8(bytes))
+      throw new Failure('KUBECONFIG', `${path} is neither UTF-8 nor UTF-16`, { remedy: `${saveAsUtf8}; or ${anotherFile}` });
+    await replaceFile(file, await change(decodeText(bytes)), 0o600);
   } finally {
     await unlock();
   }

@@ -141,3 +141,9 @@ test.each([
   expect([seen['current-context'], seen.contexts.at(-1).name, seen.users.at(-1).name]).toEqual(['prod', 'prod', 'prod-admin']);
   expect(mergeKubeconfig(merged, make('prod'))).toBe(merged);
 });
+
+test.each([
+  ['replicas: 3\n', /another kind/],
+  ['apiVersion: v2\nname: chart\n', /another kind/],
+  ['users: [{name: a, user: {token: *S3cret}}]\n', /^(?!.*S3cret).*an alias/],
+])('mergeKubeconfig: refuses %j', (text, why) => expect(() => mergeKubeconfig(text, make('prod'))).toThrow(why));

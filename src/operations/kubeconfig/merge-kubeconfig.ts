@@ -160,9 +160,21 @@ function read(text: string): Document {
   if (!isMap(document.contents)) throw notAKubeconfig('it is not a YAML map');
   // With `-o cluster.yaml` instead of `-f`, the admin's key would end up in a file that people commit.
   if (!['Config', '', undefined].some((kind) => kind === document.get('kind'))) throw notAKubeconfig('its kind is not Config');
+  const keys = keysOf(document);
+  const isOwn = (key: string): boolean => /^(clusters|contexts|users|current-context|preferences|kind)$/.test(key);
+  if (keys.some((key) => key !== 'apiVersion') && !keys.some(isOwn)) throw notAKubeconfig('it is another kind of YAML file');
   // Block style, also for a file that was JSON.
   document.contents.flow = false;
   return document;
+}
+
+function keysOf(document: Document): readonly string[] {
+  try {
+    return Object.keys(document.toJS());
+  } catch {
+    // The library's message has the name of the alias, which may be a token.
+    throw notAKubeconfig('an alias (*) or a merge key (<<) refers to nothing; put a value that starts with * in quotes');
+  }
 }
 
 /** Adds the key if it is missing. Of a repeated key, as `cat a b > config` leaves them, kubectl reads the last. */
