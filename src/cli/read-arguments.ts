@@ -52,7 +52,8 @@ export function readArguments(program: Command, given: readonly string[]): Argum
     const own = optionOf(command, flag) === undefined ? translated(command, flag) : [flag];
     // In `trivet lab ssh m1 grep -q …` the flag is another program's: commander says that it belongs after --.
     if (own === undefined && explanations.has(flag) && command !== program && command.parent?.name() !== 'lab') {
-      refused ??= new Failure('USAGE', `unknown option ${flag}`, { remedy: explanations.get(flag) ?? '' });
+      const remedy = explanations.get(`${args[0]} ${flag}`) ?? explanations.get(flag) ?? '';
+      refused ??= new Failure('USAGE', `unknown option ${flag}`, { remedy });
     }
     const [name = flag, ...more] = own ?? [flag];
     args.push(value === undefined ? name : `${name}=${value}`, ...more);

@@ -11,7 +11,7 @@ export function unknownCommand(given: string, commands: readonly string[]): Fail
 
 function remedyFor(given: string, commands: readonly string[]): string {
   if (deletingWords.includes(given)) {
-    return 'trivet remove HOST takes one host out of the cluster; trivet reset deletes the whole cluster and its data. Both ask first';
+    return 'trivet addon remove NAME removes an add-on; trivet remove HOST takes one host out; trivet reset deletes the whole cluster and its data. All ask first';
   }
   const safe = commands.filter((name) => !['reset', 'clean', 'remove', 'restore', 'stop', 'reboot'].includes(name));
   const near = nearestWord(given, safe);

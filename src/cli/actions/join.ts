@@ -25,7 +25,13 @@ export async function join({ master, node, print, ...options }: JoinOptions): Pr
   const { hosts } = await readClusterSpec(options, () => undefined);
   const added = joiningHosts(hosts, { master, node });
   if (added.length === 0) return up(options);
-  const change = await planFileChange(file, `with ${added.map(({ name }) => name).join(', ')}`, (text) => withNewHosts(text, added));
+  const remedy = `trivet join --node IP adds a worker, --master IP,IP control-plane nodes; or change ${file}, then: trivet up`;
+  const change = await planFileChange(
+    file,
+    `with ${added.map(({ name }) => name).join(', ')}`,
+    (text) => withNewHosts(text, added),
+    remedy,
+  );
   if (change === undefined)
     throw new Failure('USAGE', `${file} cannot be edited`, { remedy: `add the hosts to ${file}, then run trivet up` });
   await withFileChange(change, options.dryRun, (changed) => up({ ...options, ...changed, joining: added.map(({ name }) => name) }));
