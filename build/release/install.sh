@@ -54,6 +54,10 @@ install_files() {
     *) sha256= ;;
   esac
   [ -n "$sha256" ] || fail "there is no executable for $(uname -sm)" "install the npm package with Node 22.19 or newer: npm install --global trivet-$version.tgz"
+  # A missing program in a pipe would go unnoticed.
+  for tool in tar gzip find cut "$(command -v shasum || echo sha256sum)"; do
+    command -v "$tool" > /dev/null || fail "$tool is not installed; nothing was changed" "install $tool, and run this again"
+  done
   archive=trivet-$version-$platform.tar.gz
   if [ -z "$from" ]; then
     case $0 in */*) from=${0%/*} ;; *) from=. ;; esac

@@ -24,7 +24,7 @@ export class Failure extends Error {
   constructor(code: FailureCode, message: string, details: FailureDetails = {}) {
     super(message, details.cause === undefined ? undefined : { cause: details.cause });
     this.code = code;
-    this.remedy = details.remedy;
+    this.remedy = details.remedy ?? (code === 'TOOL_MISSING' ? 'install it, or add its directory to PATH' : undefined);
     this.host = details.host;
     this.findings = details.findings ?? [];
     this.log = details.log;

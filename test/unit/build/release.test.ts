@@ -1,7 +1,7 @@
 /** The logic of `npm run build:release`, without its large builds. install.sh installs an archive with a stand-in for trivet. */
 
 import { execFileSync, spawnSync } from 'node:child_process';
-import { appendFileSync, existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
@@ -71,7 +71,7 @@ async function smallRelease(architecture: 'amd64' | 'arm64' = 'amd64') {
     const env = { PATH: `${fakes}:/usr/bin:/bin` };
     return spawnSync('sh', [script, '--prefix', prefix, ...args], { env, cwd: '/', encoding: 'utf8' });
   };
-  return { release, archive, prefix, install };
+  return { release, archive, prefix, install, script, fakes };
 }
 
 test('install.sh: installs from its own directory, and removes what it has installed', async () => {
@@ -94,5 +94,14 @@ test('install.sh: a changed archive is refused, and nothing is installed', async
 test('install.sh: an architecture without an executable gets the npm package', async () => {
   const { prefix, install } = await smallRelease('arm64');
   expect(install()).toMatchObject({ status: 1, stderr: expect.stringMatching(/no executable for Linux x86_64\nnext: .*npm install/) });
+  expect(existsSync(prefix)).toBe(false);
+});
+
+test('install.sh: names a missing program, and does not report success', async () => {
+  const { prefix, script, fakes } = await smallRelease();
+  for (const tool of ['tar', 'gzip', 'cut', 'sha256sum'])
+    symlinkSync(execFileSync('which', [tool], { encoding: 'utf8' }).trim(), join(fakes, tool));
+  const result = spawnSync('/bin/sh', [script, '--prefix', prefix], { env: { PATH: fakes }, encoding: 'utf8' });
+  expect(result).toMatchObject({ status: 1, stdout: '', stderr: expect.stringContaining('find is not installed') });
   expect(existsSync(prefix)).toBe(false);
 });
