@@ -47,11 +47,12 @@ beforeAll(async () => {
 });
 
 afterEach(() => {
+  // On busy cores, a request that is still unread would get the answer of the next test.
+  for (const socket of sockets) socket.destroy();
   connections = 0;
 });
 
 afterAll(() => {
-  for (const socket of sockets) socket.destroy();
   server.close();
   rmSync(directory, { recursive: true });
 });
