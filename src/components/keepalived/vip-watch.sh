@@ -6,7 +6,7 @@
 # The reasons and measurements are in docs/decisions/0005-watcher-and-track-file.md.
 # uses: ask-while.sh
 set -u
-: "${what:?apiserver or balancer}" "${address:?}" "${port:?}" "${track_file:?}" "${vip:?}" "${pod_subnet:?}"
+: "${what:?apiserver or balancer}" "${address:?}" "${port:?}" "${track_file:?}" "${vip:?}" "${pod_subnet:?}" "${gate_table:?}"
 : "${peers?hosts that may hold the VIP too}" "${socket?unix socket of the balancer here, or empty}" "${control_plane?yes or empty}"
 clock=${clock:-/proc/uptime}
 # systemd may set a proxy for all services.
@@ -124,6 +124,8 @@ receives() {
 lately() { ss -HtinO state established "( $3 )" 2> /dev/null | grep -qE " data_segs_$1:.* last$2:[0-9]{1,3}( |\$)"; }
 sends() { lately out snd "sport = :$port"; }
 etcd_talks() { lately out snd 'sport = :2380 or dport = :2380' && lately in rcv 'sport = :2380 or dport = :2380'; }
+# The gate refuses clients, but not the checks of this program.
+gate_shut() { nft list set inet "$gate_table" shut 2> /dev/null | grep -q elements; }
 
 decision=none
 # decide VALUE REASON: writes and logs a new decision.
@@ -203,8 +205,8 @@ while :; do
     if [ $with -ge 2 ]; then
       behind=''
     elif [ $with -eq 0 ] && [ $((now - etcd_seen)) -ge 400 ]; then
-      # A member that talks with its peers is only slow, as long as that lasts no longer than 15 s.
-      if [ $((now - etcd_seen)) -ge 1500 ] || ! etcd_talks; then behind=yes; fi
+      # A member that talks with its peers is only slow, as long as that lasts no longer than 15 s and clients may still connect.
+      if [ $((now - etcd_seen)) -ge 1500 ] || ! etcd_talks || gate_shut; then behind=yes; fi
     fi
   fi
 

@@ -55,6 +55,13 @@ describe('vipWatch', () => {
     expect(values({ 0: healthy, 2: { ...slow, received: '2000' } }, 9)).toEqual(['-254', '0', '-254']);
   });
 
+  test('gives the VIP up as soon as the gate refuses its clients, as beside an etcd that defragments', () => {
+    const slow = { ...answers('etcd', 'silent', [own]), sent: '100' };
+    const last = decisions({ 0: healthy, 2: slow, 8: { gate: 'shut' } }, 11).at(-1);
+    expect(last?.text).toBe('-254');
+    expect(last?.seconds).toBeGreaterThan(8);
+  });
+
   test('keeps the VIP for 10 s on an apiserver that is too slow for its checks, but answers others', () => {
     const slow = { ...answers('api', 'silent', [own]), sent: '300' };
     expect(values({ 0: healthy, 2: slow, 9: healthy }, 14)).toEqual(['-254', '0']);

@@ -1,5 +1,6 @@
 /** The watcher that decides whether a host may hold the VIP. */
 
+import { apiGateTable } from '../etcd/api-gate.ts';
 import { shellProgram } from '../shell-program.ts';
 
 export interface VipWatchInput {
@@ -32,6 +33,7 @@ export function vipWatch({ what, address, port, peers, vip, podSubnet, socket, o
     socket: socket ?? '',
     control_plane: onMaster ? 'yes' : '',
     track_file: trackFile,
+    gate_table: apiGateTable,
   };
   return shellProgram('components/keepalived/vip-watch.sh', parameters);
 }
