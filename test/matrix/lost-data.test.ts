@@ -21,6 +21,9 @@ storyLab(name, file, { masters: 3, workers: 1 });
 const loseData = (machine: string) =>
   outputOf(name, machine, 'pkill -x etcd; rm -rf /var/lib/etcd/member; ! [ -e /var/lib/etcd/member/wal ]');
 
+const stopControlPlane = (machine: string) =>
+  outputOf(name, machine, "systemctl stop kubelet; pkill -KILL -x 'etcd|kube-apiserver'; while pgrep -x etcd; do sleep 0.2; done");
+
 /** All hosts are ready nodes, a new pod on each gets an address and runs, and nothing is left to do. */
 async function expectComplete(object: string): Promise<void> {
   expect((await healthyStatus(file)).etcd).toMatchObject({ voters: 3, healthy: 3 });
@@ -49,9 +52,22 @@ test('a control-plane node whose etcd has lost its data joins again', async () =
   await expectComplete('one');
 });
 
+test('up that has to start the cluster first names the member without data, and the next one lets it join', async () => {
+  await Promise.all(['m1', 'm2', 'm3'].map(stopControlPlane));
+  await outputOf(name, 'm2', 'rm -r /var/lib/etcd/member');
+  const started = await trivet(['up', '-f', file, '-y']);
+  expect([started.code, started.stderr]).toEqual([1, expect.stringMatching(/m2 has lost the data of its etcd member.*trivet up again/s)]);
+  await trivetOk('up', '-f', file, '-y');
+  await expectComplete('started');
+});
+
 test('two have lost their data: up refuses, and the third has everything that restore needs', async () => {
   await outputOf(name, 'm1', `${admin} create configmap two`);
-  await Promise.all(['m1', 'm2'].map(loseData));
+  // As at a boot with empty disks. While m3 still leads, it may fill the member on m1 again, and then only m2 is lost.
+  await Promise.all(['m1', 'm2'].map(stopControlPlane));
+  await Promise.all(['m1', 'm2'].map((host) => outputOf(name, host, 'rm -r /var/lib/etcd/member; sleep 10; systemctl start kubelet')));
+  // The founder serves an empty cluster.
+  await outputOf(name, 'm1', "timeout 120 sh -c 'until curl -skf https://192.0.2.11:6443/readyz; do sleep 1; done'");
   const refused = await trivet(['up', '-f', file, '-y']);
   expect([refused.code, refused.stderr]).toEqual([1, expect.stringContaining('trivet restore')]);
   await trivetOk('backup', 'now', '-f', file);

@@ -5,7 +5,7 @@ import { type Cluster, isNodeLocal, reachableHosts } from '../../model/cluster.t
 import { Failure } from '../../model/failure.ts';
 import { replace, withBackup } from '../../operations/remove.ts';
 import type { AddonRequest } from '../../operations/up/addons.ts';
-import { decideUp, type UpOutcome } from '../../operations/up/decide.ts';
+import { confirmMembers, decideUp, type UpOutcome } from '../../operations/up/decide.ts';
 import { up as operation } from '../../operations/up.ts';
 import { changeCluster, type Presentation, type Report, type RunOptions } from '../change-cluster.ts';
 import { clusterFileOf } from '../cluster-options.ts';
@@ -88,6 +88,7 @@ export async function upOnce(options: UpOptions): Promise<number> {
     report: async ({ outcome, ...decision }, result, session) => {
       if (outcome.kind === 'move') return reportMove({ ...decision, outcome }, result, session);
       const { cluster, ahead } = decision;
+      await confirmMembers({ ...session, cluster }, outcome);
       const kept = await keepOnThisComputer(cluster);
       if (kept !== cluster.name && ahead === false)
         process.stderr.write(`this computer knows another cluster named ${cluster.name}; select this one with --cluster ${kept}\n`);

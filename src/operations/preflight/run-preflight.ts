@@ -59,7 +59,8 @@ export async function runPreflight(
   return { cluster, traces: await tracesOf(cluster, site, read), complete: states.every(({ completed }) => completed) };
 }
 
-async function exists(cluster: Cluster, read: ReadFact): Promise<boolean> {
+/** Whether kubeadm has completed on a control-plane node. */
+export async function exists(cluster: Cluster, read: ReadFact): Promise<boolean> {
   const states = await Promise.all(masters(cluster).map((host) => stateOf(host, read)));
   return states.some((state) => typeof state === 'object' && state.completed);
 }

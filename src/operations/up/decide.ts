@@ -1,5 +1,6 @@
 /** Decides what `trivet up` does: apply the cluster file, let hosts join again, or move the endpoint. */
 
+import { batchingFactReader } from '../../engine/fact-reader.ts';
 import { combineFailures } from '../../engine/failures.ts';
 import { requestSurvey } from '../../health/preflight/gather-survey.ts';
 import { dormantPolicies } from '../../health/security/network-policies.ts';
@@ -12,7 +13,7 @@ import type { Site } from '../decision.ts';
 import { type MoveOutcome, proposeMove } from '../endpoint-move/decide.ts';
 import { needsMove } from '../endpoint-move/needs-move.ts';
 import { type Guarded, guarded } from '../guard.ts';
-import { refuse, runPreflight } from '../preflight/run-preflight.ts';
+import { exists, refuse, runPreflight } from '../preflight/run-preflight.ts';
 import { refuseEmptyCluster } from '../refuse-empty-cluster.ts';
 import { replace, withBackup } from '../remove.ts';
 import { renumberedHosts } from '../renumbered-hosts.ts';
@@ -41,6 +42,8 @@ export interface UpOutcome {
   /** As in Renumbering. */
   readonly later: readonly string[];
   readonly twofold: readonly string[];
+  /** The cluster exists, but has not named its members: only after the run can it tell whether a host must join again. */
+  readonly unasked: boolean;
 }
 
 export const decideUp = guarded(
@@ -66,7 +69,8 @@ export async function proposeUp(given: Site, request: UpRequest, read: ReadFact)
   const returning = await returningHosts(cluster, read);
   const others = returning.hosts.filter(({ host }) => !renumbered.hosts.some((one) => one.host.name === host.name));
   const rejoining = [...renumbered.hosts, ...others];
-  const outcome = { kind: 'up', rejoining, later, twofold } as const;
+  const unasked = rejoining.length === 0 && returning.members.length === 0 && (await exists(cluster, read));
+  const outcome = { kind: 'up', rejoining, later, twofold, unasked } as const;
   if (rejoining.length > 0) {
     const checked = await runPreflight({ ...given, cluster: { ...cluster, leaving: rejoining } }, up, read);
     const leaving = rejoining.map(({ host }) => host);
@@ -88,6 +92,16 @@ export async function proposeUp(given: Site, request: UpRequest, read: ReadFact)
     // A move does all that `up` does, in another order.
     return proposeMove(given, {}, read);
   }
+}
+
+/** After a run on a cluster that was stopped, or electing a leader, when the run was decided. Throws STEP_FAILED if a host is left out. */
+export async function confirmMembers(site: Site, { unasked }: UpOutcome): Promise<void> {
+  const { hosts } = unasked ? await returningHosts(site.cluster, batchingFactReader(site)) : { hosts: [] };
+  if (hosts.length === 0) return;
+  const reasons = hosts.map(({ host, reason }) => `${host.name} ${reason}`).join('; ');
+  throw new Failure('STEP_FAILED', `the cluster answers again, but ${reasons}`, {
+    remedy: `run trivet up again: ${hosts.map(({ host }) => host.name).join(' and ')} will leave the cluster, and join again`,
+  });
 }
 
 /** Throws the reason, such as a refused connection, for a host among `names`. Preflight reports logins that fail. */

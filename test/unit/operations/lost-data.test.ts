@@ -9,9 +9,12 @@ import { replace } from '../../../src/operations/remove.ts';
 import { returningHosts } from '../../../src/operations/returning-hosts.ts';
 import { membershipAfterUp } from '../../../src/operations/safe-membership.ts';
 import { skippedHosts } from '../../../src/operations/skipped-hosts.ts';
+import { confirmMembers, decideUp } from '../../../src/operations/up/decide.ts';
 import { up } from '../../../src/operations/up.ts';
+import { defaultKubernetesVersion } from '../../../src/versions/versions.ts';
 import { fakeBundle } from '../../fake-host/fake-bundle.ts';
 import { memberData } from '../../fake-host/fake-cluster.ts';
+import { carryOut, largeBundle, largeCluster, largeClusterFile } from '../../fake-host/large-cluster.ts';
 import { livingCluster } from '../../fake-host/living-cluster.ts';
 import { clusterFile } from '../../fake-host/rehearsal.ts';
 
@@ -63,6 +66,25 @@ describe('up on a cluster whose hosts can all be reached', () => {
     for (const host of cluster.hosts) growing.machineOf(host);
     Object.assign(growing.fake.machines.get('m1')?.units.get('kubelet.service') ?? {}, { active: false });
     expect(await problemsOf({ ...growing, cluster })).toEqual([]);
+  });
+});
+
+test('up that has to start the cluster first does not succeed while a member lacks its data', async () => {
+  const { fake, siteOfFile } = largeCluster([await largeBundle(join(directory, 'large'), defaultKubernetesVersion)]);
+  const site = siteOfFile(largeClusterFile(4));
+  const setKubelets = (active) => {
+    for (const { units } of fake.machines.values()) Object.assign(units.get('kubelet.service') ?? {}, { active });
+  };
+  await carryOut(site, await decideUp(site, { drainSeconds: 60 }));
+  setKubelets(false);
+  const { outcome } = await decideUp(site, { drainSeconds: 60 });
+  setKubelets(true);
+  await confirmMembers(site, outcome);
+  fake.machines.get('m3').files.delete(memberData);
+  fake.machines.get('m3').units.get('kubelet.service').active = false;
+  await expect(confirmMembers(site, outcome)).rejects.toMatchObject({
+    message: 'the cluster answers again, but m3 has lost the data of its etcd member',
+    remedy: expect.stringContaining('run trivet up again'),
   });
 });
 
