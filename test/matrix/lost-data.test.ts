@@ -17,9 +17,11 @@ const admin = 'kubectl --kubeconfig /etc/kubernetes/admin.conf';
 
 storyLab(name, file, { masters: 3, workers: 1 });
 
-/** The kubelet would start etcd without its data, and etcd would panic or be refused again and again. */
-const loseData = (machine: string) =>
-  outputOf(name, machine, 'pkill -x etcd; rm -rf /var/lib/etcd/member; ! [ -e /var/lib/etcd/member/wal ]');
+/**
+ * The kubelet would start etcd without its data, and etcd would panic or be refused again and again. After SIGTERM, it would serve from the
+ * deleted files for 8 s more.
+ */
+const loseData = (machine: string) => outputOf(name, machine, 'pkill -STOP -x etcd; rm -r /var/lib/etcd/member && pkill -KILL -x etcd');
 
 const stopControlPlane = (machine: string) =>
   outputOf(name, machine, "systemctl stop kubelet; pkill -KILL -x 'etcd|kube-apiserver'; while pgrep -x etcd; do sleep 0.2; done");
