@@ -4,6 +4,7 @@ import { etcdMemberState } from '../components/etcd/etcd-member-state.ts';
 import { memberAt } from '../components/etcd/etcd-members.ts';
 import { etcdDataDirectory, memberAccess } from '../components/etcd/etcd-paths.ts';
 import { type KnownMember, knownMembers } from '../components/etcd/known-members.ts';
+import { lostRaftLog } from '../components/etcd/lost-raft-log.ts';
 import { membersSeenBy } from '../components/etcd/members-seen-by.ts';
 import { kubernetesState } from '../components/kubeadm/kubernetes-state.ts';
 import type { Problem } from '../model/check.ts';
@@ -25,10 +26,11 @@ interface MemberHost {
  */
 export async function lostQuorum(cluster: Cluster, complete: readonly Host[], read: ReadFact): Promise<readonly Problem[]> {
   if (cluster.etcd.name === 'foreign') return [];
+  if (quorumOf(await membersSeenBy(cluster, complete, read)).holds) return [];
   const hosts = await Promise.all(
     (cluster.etcd.name === 'hosted' ? etcdHosts : masters)(cluster).map((host) => memberHost(cluster, host, read)),
   );
-  if (hosts.every(({ hasData }) => hasData) || quorumOf(await membersSeenBy(cluster, complete, read)).holds) return [];
+  if (hosts.every(({ hasData }) => hasData)) return [];
   const intact = hosts.filter(({ hasData }) => hasData);
   const known = await membersKnownTo(cluster, intact, read);
   const isVoter = ({ host, wasMember }: MemberHost) =>
@@ -50,13 +52,14 @@ export async function lostQuorum(cluster: Cluster, complete: readonly Host[], re
 }
 
 async function memberHost(cluster: Cluster, host: Host, read: ReadFact): Promise<MemberHost> {
+  const hasLog = (await read(host, lostRaftLog(cluster.etcd.name === 'hosted' ? 'hosted' : 'stacked'))) !== 'missing';
   if (cluster.etcd.name === 'hosted') {
     const { data, initialCluster, joining } = await read(host, etcdMemberState);
-    return { host, hasData: data.includes('member'), wasMember: initialCluster !== undefined && !joining };
+    return { host, hasData: data.includes('member') && hasLog, wasMember: initialCluster !== undefined && !joining };
   }
   const { completed, hasEtcdData } = await read(host, kubernetesState);
   // The owner of an adopted host may have chosen another directory.
-  return { host, hasData: hasEtcdData || host.adopted === true, wasMember: completed };
+  return { host, hasData: (hasEtcdData && hasLog) || host.adopted === true, wasMember: completed };
 }
 
 async function membersKnownTo(cluster: Cluster, hosts: readonly MemberHost[], read: ReadFact): Promise<readonly KnownMember[]> {

@@ -2,6 +2,8 @@
 
 import { etcdRevision } from '../components/backup/etcd-revision.ts';
 import { dataDirectory } from '../components/backup/restore-program.ts';
+import { memberAt } from '../components/etcd/etcd-members.ts';
+import { membersSeenBy } from '../components/etcd/members-seen-by.ts';
 import type { Cluster } from '../model/cluster.ts';
 import type { ReadFact } from '../model/fact.ts';
 import { Failure } from '../model/failure.ts';
@@ -26,4 +28,13 @@ export async function refuseNewerData(cluster: Cluster, master: Host, removed: r
       remedy: `trivet restore rebuilds etcd from the data on ${newer.join(', ')} (docs/backup.md)`,
     },
   );
+}
+
+/** The same while no apiserver lists the nodes: that of an empty cluster refuses admin.conf. `control`: the nodes that have joined. */
+export async function refuseEmptyFounder(cluster: Cluster, control: readonly Host[], read: ReadFact): Promise<void> {
+  if (cluster.etcd.name !== 'stacked' || control.length < 2) return;
+  const members = await membersSeenBy(cluster, control, read);
+  const founder = members.length === 1 ? control.find((host) => memberAt(members, host.internalAddress)) : undefined;
+  const others = control.filter((host) => host !== founder);
+  if (founder !== undefined) await refuseNewerData(cluster, founder, others, read);
 }

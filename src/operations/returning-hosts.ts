@@ -8,10 +8,10 @@ import { machineId, recordsOf } from '../components/host/removal-record.ts';
 import type { KubernetesState } from '../components/kubeadm/kubernetes-state.ts';
 import { removalRecords } from '../components/kubeadm/readmission.ts';
 import { type LivingCluster, livingCluster } from '../components/nodes/living-cluster.ts';
-import { type Cluster, type LeavingHost, nodes } from '../model/cluster.ts';
+import { type Cluster, type LeavingHost, masters, nodes } from '../model/cluster.ts';
 import type { ReadFact } from '../model/fact.ts';
 import type { Host } from '../model/host.ts';
-import { refuseNewerData } from './refuse-newer-data.ts';
+import { refuseEmptyFounder, refuseNewerData } from './refuse-newer-data.ts';
 import { stateOf } from './skipped-hosts.ts';
 
 export interface ReturningHost extends LeavingHost {
@@ -34,7 +34,11 @@ export async function returningHosts(cluster: Cluster, read: ReadFact): Promise<
   const complete = [...states.values()].some(({ completed }) => completed);
   const skipped = cluster.hosts.filter((host) => !states.has(host));
   const living = complete ? await livingMember({ ...cluster, skipped }, read) : undefined;
-  if (living === undefined) return { hosts: [], members: [] };
+  if (living === undefined) {
+    const control = masters(cluster).filter((host) => states.get(host)?.completed);
+    await refuseEmptyFounder(cluster, control, read);
+    return { hosts: [], members: [] };
+  }
   const found = [...states].map(async ([host, state]): Promise<readonly ReturningHost[]> => {
     // Preflight reports an adopted host that is no node any more.
     if (host === living.master || host.adopted) return [];
@@ -88,8 +92,8 @@ async function returningNode(
   if (!host.roles.includes('master')) return known || member !== undefined ? undefined : isUnknown;
   // A running worker that the cluster file lists as a control-plane node: preflight refuses the new role.
   if (known && state.hasKubeletKubeconfig && !state.hasApiserverManifest) return undefined;
-  const hasPanicked = () => read(host, lostRaftLog('stacked'));
-  if (cluster.etcd.name === 'stacked' && (await hasForgotten(member, state.hasEtcdData, hasPanicked))) return hasLostData;
+  const lostLog = () => read(host, lostRaftLog('stacked'));
+  if (cluster.etcd.name === 'stacked' && (await hasForgotten(member, state.hasEtcdData, lostLog))) return hasLostData;
   const removed = cluster.etcd.name === 'stacked' ? member === undefined : !known || (await hasRecord(living.master, host, read));
   return removed ? wasRemoved : undefined;
 }
@@ -113,8 +117,12 @@ function isReinstalled(cluster: Cluster, state: KubernetesState, known: boolean,
 }
 
 /** If it has started since, it has new data, but cannot continue with them. */
-async function hasForgotten(member: EtcdMember | undefined, hasData: boolean, hasPanicked: () => Promise<boolean>): Promise<boolean> {
-  return hasVoted(member) && !member.healthy && (!hasData || (await hasPanicked()));
+async function hasForgotten(
+  member: EtcdMember | undefined,
+  hasData: boolean,
+  lostLog: () => Promise<string | undefined>,
+): Promise<boolean> {
+  return hasVoted(member) && !member.healthy && (!hasData || (await lostLog()) !== undefined);
 }
 
 /** A learner, or a member that never started, belongs to an interrupted join, which resumes. */
@@ -135,8 +143,8 @@ async function returningMember(cluster: Cluster, { members }: LivingCluster, hos
   const member = memberAt(members, host.internalAddress);
   // As for nodes: with another address, the member may be healthy, and preflight reports the mistake in the cluster file.
   if (member === undefined && members.some(({ name }) => name === host.name)) return undefined;
-  const hasPanicked = () => read(host, lostRaftLog('hosted'));
-  if (await hasForgotten(member, data.includes('member'), hasPanicked)) return hasReceipt ? hasLostData : wasReinstalled;
+  const lostLog = () => read(host, lostRaftLog('hosted'));
+  if (await hasForgotten(member, data.includes('member'), lostLog)) return hasReceipt ? hasLostData : wasReinstalled;
   if (!data.includes('member')) return undefined;
   // Without a receipt, the data are of another cluster, which preflight reports.
   return member === undefined && !joining && hasReceipt ? wasRemoved : undefined;

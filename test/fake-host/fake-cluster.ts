@@ -116,7 +116,7 @@ export function memberRuns(machine: FakeMachine | undefined): boolean {
 
 /** Represents the data of a stacked member. */
 export const memberData = '/var/lib/etcd/member/snap/db';
-/** Exists if the member has panicked. */
+/** Exists if the member has panicked; with the content `missing`, it was refused before it had a raft log. */
 export const memberLog = '/var/log/pods/kube-system_etcd/etcd/0.log';
 
 /** Whether the endpoint is reachable: a control-plane node with a serving apiserver holds the VIP, or the address is its own. */

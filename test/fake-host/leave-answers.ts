@@ -16,7 +16,8 @@ export function leaveAnswers(cluster: FakeCluster): Answer {
     }
     if (shell !== 'sh' || flags !== '-c') return undefined;
     if (verb === 'stop_serving' || verb === 'has_stopped') return stopServing(verb, machine);
-    if (script.includes('Was the raft log corrupted')) return { code: machine.files.has(memberLog) ? 0 : 1 };
+    if (script.includes('Was the raft log corrupted'))
+      return { code: machine.files.has(memberLog) ? 0 : 1, stdout: machine.files.get(memberLog)?.content ?? '' };
     if (script.includes('# register-node.sh')) {
       if (verb !== 'check') register(cluster, machine);
       return { code: cluster.nodes.has(machine.host.name) ? 0 : 1 };

@@ -1,8 +1,9 @@
 /**
  * What people delete by mistake: nodes with kubectl, and the data of etcd, first on one control-plane node and then on two. Each time `up` or
- * `restore` brings the cluster back without losing an object. About ten minutes.
+ * `restore` brings the cluster back without losing an object. About 15 minutes.
  */
 
+import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { labDirectories } from '../../src/lab/lab-directories.ts';
@@ -21,7 +22,12 @@ storyLab(name, file, { masters: 3, workers: 1 });
  * The kubelet would start etcd without its data, and etcd would panic or be refused again and again. After SIGTERM, it would serve from the
  * deleted files for 8 s more.
  */
-const loseData = (machine: string) => outputOf(name, machine, 'pkill -STOP -x etcd; rm -r /var/lib/etcd/member && pkill -KILL -x etcd');
+const loseData = (machine: string, directory = '/var/lib/etcd') =>
+  outputOf(name, machine, `pkill -STOP -x etcd; rm -r ${directory}/member && pkill -KILL -x etcd`);
+
+/** Nobody is there before the member has tried to start again. */
+const untilRestarted = (machine: string, directory = '/var/lib/etcd') =>
+  outputOf(name, machine, `timeout 120 sh -c 'until [ -e ${directory}/member ]; do sleep 1; done' && sleep 5`);
 
 const stopControlPlane = (machine: string) =>
   outputOf(name, machine, "systemctl stop kubelet; pkill -KILL -x 'etcd|kube-apiserver'; while pgrep -x etcd; do sleep 0.2; done");
@@ -49,6 +55,7 @@ test('nodes that were deleted with kubectl register again', async () => {
 test('a control-plane node whose etcd has lost its data joins again', async () => {
   await outputOf(name, 'm1', `${admin} create configmap one`);
   await loseData('m3');
+  await untilRestarted('m3');
   await trivetOk('up', '-f', file, '-y');
   await outputOf(name, 'm3', `${admin} get configmap one`);
   await expectComplete('one');
@@ -76,4 +83,14 @@ test('two have lost their data: up refuses, and the third has everything that re
   await trivetOk('restore', '-f', file, '-y');
   await outputOf(name, 'm1', `${admin} get configmap one two`);
   await expectComplete('two');
+});
+
+test('a member that is a systemd unit has lost its data, and joins again', async () => {
+  await trivetOk('reset', '-f', file, '-y');
+  await writeFile(file, (await readFile(file, 'utf8')).replaceAll(/\[ ?master ?\]/g, '[master, etcd]'));
+  await trivetOk('up', '-f', file, '-y');
+  await loseData('m2', '/var/lib/trivet-etcd');
+  await untilRestarted('m2', '/var/lib/trivet-etcd');
+  await trivetOk('up', '-f', file, '-y');
+  await expectComplete('unit');
 });

@@ -1,3 +1,6 @@
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { runProgram } from '../../../test/fake-host/run-program.ts';
 import { memberAt } from './etcd-members.ts';
@@ -22,4 +25,21 @@ test('lostRaftLog: finds the panic of a member that has lost its data among the 
     true,
   );
   expect(panics('starting an etcd server\nready to serve client requests')).toBe(false);
+});
+
+test('lostRaftLog: a database without a log beside it, unless the manifest names another place for the log', () => {
+  const root = mkdtempSync(join(tmpdir(), 'trivet-raft-log-'));
+  const { argv, parse } = lostRaftLog('stacked');
+  const state = () => {
+    const { status, stdout } = runProgram(argv[2].replaceAll(/ (\/var|\/etc)/g, ` ${root}$1`), [], {});
+    return parse({ code: status, stdout, stderr: '' });
+  };
+  mkdirSync(join(root, 'etc/kubernetes/manifests'), { recursive: true });
+  mkdirSync(join(root, 'var/lib/etcd/member/wal'), { recursive: true });
+  expect(state()).toBeUndefined();
+  rmSync(join(root, 'var/lib/etcd/member/wal'), { recursive: true });
+  expect(state()).toBe('missing');
+  writeFileSync(join(root, 'etc/kubernetes/manifests/etcd.yaml'), '    - --wal-dir=/fast\n');
+  expect(state()).toBeUndefined();
+  rmSync(root, { recursive: true });
 });

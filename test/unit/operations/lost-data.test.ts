@@ -13,7 +13,7 @@ import { confirmMembers, decideUp } from '../../../src/operations/up/decide.ts';
 import { up } from '../../../src/operations/up.ts';
 import { defaultKubernetesVersion } from '../../../src/versions/versions.ts';
 import { fakeBundle } from '../../fake-host/fake-bundle.ts';
-import { memberData } from '../../fake-host/fake-cluster.ts';
+import { memberData, memberLog } from '../../fake-host/fake-cluster.ts';
 import { carryOut, largeBundle, largeCluster, largeClusterFile } from '../../fake-host/large-cluster.ts';
 import { livingCluster } from '../../fake-host/living-cluster.ts';
 import { clusterFile } from '../../fake-host/rehearsal.ts';
@@ -45,6 +45,12 @@ describe('up on a cluster whose hosts can all be reached', () => {
     const single = await living(1);
     single.loseData('m1');
     expect(await problemsOf(single)).toEqual([expect.stringMatching(/^etcd-data: 1 of 1 .*trivet restore/)]);
+  });
+
+  test('refuses as well once these members have tried to start, and have left empty databases', async () => {
+    const two = await living();
+    for (const name of ['m2', 'm3']) two.fake.machines.get(name).put(memberLog, { content: 'missing\n' });
+    expect(await problemsOf(two)).toEqual([expect.stringMatching(/^etcd-data: 2 of 3 .*m2, m3.*the data on m1/)]);
   });
 
   test('refuses if a majority was reinstalled: the member that is left knows the others', async () => {
@@ -116,8 +122,11 @@ describe('returningHosts', () => {
     expect((await returningHosts(cluster, read())).hosts).toEqual([]);
   });
 
-  test('refuses to clean the last host with the data, while a founder without them serves an empty cluster', async () => {
-    const { fake, cluster, read } = await living();
+  test.each([
+    ['lists its nodes', []],
+    ['refuses admin.conf', [(argv) => (argv[3] === 'nodes-at' ? { stdout: '==list refused HTTP 403\n' } : undefined)]],
+  ])('names the last host with the data, while a founder without them serves an empty cluster that %s', async (_, answers) => {
+    const { fake, cluster, read } = await livingCluster(clusterFile({ masters: 3, workers: 1 }), bundle, answers);
     for (const [name, machine] of fake.machines) machine.put(memberData, { content: name === 'm3' ? 'revision 5000\n' : 'revision 7\n' });
     for (const name of ['m2', 'm3']) fake.members.delete(name);
     await expect(returningHosts(cluster, read())).rejects.toMatchObject({
