@@ -6,6 +6,7 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { variantFile } from '../../bench/parts/variant.ts';
 import { labDirectories } from '../../src/lab/lab-directories.ts';
 import { expectNothingToChange, healthyStatus, outputOf, trivet, trivetOk } from '../lab/on-lab.ts';
 import { untilDoctorFindsNothing } from '../lab/parts/doctor-suite.ts';
@@ -72,22 +73,23 @@ test('up that has to start the cluster first names the member without data, and 
 
 test('two have lost their data: up refuses, and the third has everything that restore needs', async () => {
   await outputOf(name, 'm1', `${admin} create configmap two`);
-  // As at a boot with empty disks. While m3 still leads, it may fill the member on m1 again, and then only m2 is lost.
-  await Promise.all(['m1', 'm2'].map(stopControlPlane));
-  await Promise.all(['m1', 'm2'].map((host) => outputOf(name, host, 'rm -r /var/lib/etcd/member; sleep 10; systemctl start kubelet')));
+  // As at a boot with empty disks, where m3 comes last. If it is there first, it may fill the member on m1 again: then only m2 is lost.
+  await Promise.all(['m1', 'm2', 'm3'].map(stopControlPlane));
+  await Promise.all(['m1', 'm2'].map((host) => outputOf(name, host, 'rm -r /var/lib/etcd/member && systemctl start kubelet')));
   // The founder serves an empty cluster.
   await outputOf(name, 'm1', "timeout 120 sh -c 'until curl -skf https://192.0.2.11:6443/readyz; do sleep 1; done'");
+  await outputOf(name, 'm3', "systemctl start kubelet; timeout 120 sh -c 'until pgrep -x etcd; do sleep 1; done' && sleep 10");
   const refused = await trivet(['up', '-f', file, '-y']);
   expect([refused.code, refused.stderr]).toEqual([1, expect.stringContaining('trivet restore')]);
   await trivetOk('backup', 'now', '-f', file);
   await trivetOk('restore', '-f', file, '-y');
-  await outputOf(name, 'm1', `${admin} get configmap one two`);
+  await outputOf(name, 'm1', `${admin} get configmap two`);
   await expectComplete('two');
 });
 
 test('a member that is a systemd unit has lost its data, and joins again', async () => {
   await trivetOk('reset', '-f', file, '-y');
-  await writeFile(file, (await readFile(file, 'utf8')).replaceAll(/\[ ?master ?\]/g, '[master, etcd]'));
+  await writeFile(file, variantFile(await readFile(file, 'utf8'), { scheme: 'vip-on-masters', proxy: 'none', etcd: 'on masters' }));
   await trivetOk('up', '-f', file, '-y');
   await loseData('m2', '/var/lib/trivet-etcd');
   await untilRestarted('m2', '/var/lib/trivet-etcd');
