@@ -1,5 +1,6 @@
 /** Refuses to clean a control-plane node that holds the real data, while another one has created an empty cluster. */
 
+import { readDisk } from '../components/backup/disk-state.ts';
 import { etcdRevision } from '../components/backup/etcd-revision.ts';
 import { dataDirectory } from '../components/backup/restore-program.ts';
 import { memberAt } from '../components/etcd/etcd-members.ts';
@@ -15,8 +16,12 @@ import type { Host } from '../model/host.ts';
  */
 export async function refuseNewerData(cluster: Cluster, master: Host, removed: readonly Host[], read: ReadFact): Promise<void> {
   if (cluster.etcd.name !== 'stacked' || removed.length === 0) return;
-  const revisionOf = async (host: Host) =>
-    (await read(host, etcdRevision(cluster.etcd.access(cluster, host), dataDirectory(cluster, host)))).revision ?? 0;
+  const revisionOf = async (host: Host) => {
+    const data = dataDirectory(cluster, host);
+    const { revision } = await read(host, etcdRevision(cluster.etcd.access(cluster, host), data));
+    // A member that has started without a quorum answers nobody, and locks its database.
+    return revision ?? (data === undefined ? undefined : await readDisk(cluster, host, data, read))?.state?.revision ?? 0;
+  };
   const [answering, ...others] = await Promise.all([master, ...removed].map(revisionOf));
   const newer = removed.filter((_, index) => (others[index] ?? 0) > (answering ?? 0)).map(({ name }) => name);
   if (newer.length === 0) return;
