@@ -223,7 +223,7 @@ function bootstrap(cluster: FakeCluster, machine: FakeMachine): void {
 function startEtcd(cluster: FakeCluster, machine: FakeMachine, learner: boolean, settings = storedDocuments(cluster)): void {
   if (!cluster.externalEtcd) {
     machine.put(`${kubernetes}/manifests/etcd.yaml`, { content: renderPhase('etcd local', settings)['etcd.yaml'] ?? '', mode: 0o600 });
-    machine.put(memberData, { content: 'etcd\n', mode: 0o600 });
+    machine.put(memberData, { content: 'revision 2\n', mode: 0o600 });
   }
   const known = cluster.members.get(machine.host.name);
   if (known === undefined) cluster.members.set(machine.host.name, { address: machine.host.internalAddress, learner });
