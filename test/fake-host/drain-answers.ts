@@ -57,13 +57,16 @@ function objectsOf(cluster: FakeCluster, path: string): readonly object[] {
   const resource = resourceOf(path);
   const [, only] = /ame%3D(.*)/.exec(path) ?? [];
   const names = only === undefined ? [...cluster.nodes.keys()] : cluster.nodes.has(only) ? [only] : [];
-  if (resource === 'nodes') return names.map((name) => nodeOf(cluster, name));
+  if (resource === 'nodes') {
+    const ready = new Set(readyNodes(cluster));
+    return names.map((name) => nodeOf(cluster, name, ready));
+  }
   const added = cluster.objects.get(resource) ?? [];
   if (resource !== 'pods') return added;
   return [...names.filter((name) => !cluster.drained.has(name)).map((name) => fakePod(`app-${name}`, name)), ...added];
 }
 
-function nodeOf(cluster: FakeCluster, name: string): KubeNode {
+function nodeOf(cluster: FakeCluster, name: string, ready: ReadonlySet<string> = new Set(readyNodes(cluster))): KubeNode {
   const { labels = {}, annotations, taints = [] } = cluster.nodes.get(name) ?? {};
   const capacity = { cpu: '2', memory: '4Gi', pods: '110' };
   return {
@@ -75,7 +78,7 @@ function nodeOf(cluster: FakeCluster, name: string): KubeNode {
     spec: { unschedulable: cluster.cordoned.has(name) || taints.includes(unschedulable) },
     status: {
       ...{ capacity, allocatable: capacity, nodeInfo: { kubeletVersion: cluster.kubelets.get(name) ?? 'v1.34.4' } },
-      conditions: [{ type: 'Ready', status: readyNodes(cluster).includes(name) ? 'True' : 'Unknown' }],
+      conditions: [{ type: 'Ready', status: ready.has(name) ? 'True' : 'Unknown' }],
     },
   };
 }
