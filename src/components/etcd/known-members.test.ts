@@ -31,8 +31,8 @@ test('lostRaftLog: a database without a log beside it, unless the manifest names
   const root = mkdtempSync(join(tmpdir(), 'trivet-raft-log-'));
   const { argv, parse } = lostRaftLog('stacked');
   const state = () => {
-    const { status, stdout } = runProgram(argv[2].replaceAll(/ (\/var|\/etc)/g, ` ${root}$1`), [], {});
-    return parse({ code: status, stdout, stderr: '' });
+    const { status, stdout } = runProgram(String(argv[2]).replaceAll(/ (\/var|\/etc)/g, ` ${root}$1`), [], {});
+    return parse({ code: status ?? 1, stdout, stderr: '' });
   };
   mkdirSync(join(root, 'etc/kubernetes/manifests'), { recursive: true });
   mkdirSync(join(root, 'var/lib/etcd/member/wal'), { recursive: true });

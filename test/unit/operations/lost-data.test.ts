@@ -3,7 +3,7 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, assert, beforeAll, describe, expect, test } from 'vitest';
 import type { Bundle } from '../../../src/model/bundle.ts';
 import { replace } from '../../../src/operations/remove.ts';
 import { returningHosts } from '../../../src/operations/returning-hosts.ts';
@@ -49,7 +49,7 @@ describe('up on a cluster whose hosts can all be reached', () => {
 
   test('refuses as well once these members have tried to start, and have left empty databases', async () => {
     const two = await living();
-    for (const name of ['m2', 'm3']) two.fake.machines.get(name).put(memberLog, { content: 'missing\n' });
+    for (const name of ['m2', 'm3']) two.fake.machines.get(name)?.put(memberLog, { content: 'missing\n' });
     expect(await problemsOf(two)).toEqual([expect.stringMatching(/^etcd-data: 2 of 3 .*m2, m3.*the data on m1/)]);
   });
 
@@ -78,16 +78,17 @@ describe('up on a cluster whose hosts can all be reached', () => {
 test('up that has to start the cluster first does not succeed while a member lacks its data', async () => {
   const { fake, siteOfFile } = largeCluster([await largeBundle(join(directory, 'large'), defaultKubernetesVersion)]);
   const site = siteOfFile(largeClusterFile(4));
-  const setKubelets = (active) => {
+  const setKubelets = (active: boolean) => {
     for (const { units } of fake.machines.values()) Object.assign(units.get('kubelet.service') ?? {}, { active });
   };
   await carryOut(site, await decideUp(site, { drainSeconds: 60 }));
   setKubelets(false);
   const { outcome } = await decideUp(site, { drainSeconds: 60 });
+  assert(outcome.kind === 'up');
   setKubelets(true);
   await confirmMembers(site, outcome);
-  fake.machines.get('m3').files.delete(memberData);
-  fake.machines.get('m3').units.get('kubelet.service').active = false;
+  fake.machines.get('m3')?.files.delete(memberData);
+  Object.assign(fake.machines.get('m3')?.units.get('kubelet.service') ?? {}, { active: false });
   await expect(confirmMembers(site, outcome)).rejects.toMatchObject({
     message: 'the cluster answers again, but m3 has lost the data of its etcd member',
     remedy: expect.stringContaining('run trivet up again'),
@@ -124,7 +125,7 @@ describe('returningHosts', () => {
 
   test.each([
     ['lists its nodes', []],
-    ['refuses admin.conf', [(argv) => (argv[3] === 'nodes-at' ? { stdout: '==list refused HTTP 403\n' } : undefined)]],
+    ['refuses admin.conf', [(argv: readonly string[]) => (argv[3] === 'nodes-at' ? { stdout: '==list refused HTTP 403\n' } : undefined)]],
   ])('names the last host with the data, while a founder without them serves an empty cluster that %s', async (_, answers) => {
     const { fake, cluster, read } = await livingCluster(clusterFile({ masters: 3, workers: 1 }), bundle, answers);
     for (const [name, machine] of fake.machines) machine.put(memberData, { content: name === 'm3' ? 'revision 5000\n' : 'revision 7\n' });
