@@ -83,7 +83,7 @@ test('two have lost their data: up refuses, and the third has everything that re
   expect([refused.code, refused.stderr]).toEqual([1, expect.stringContaining('trivet restore')]);
   await trivetOk('backup', 'now', '-f', file);
   await trivetOk('restore', '-f', file, '-y');
-  await outputOf(name, 'm1', `${admin} get configmap two`);
+  await outputOf(name, 'm1', `${admin} get configmap one two`);
   await expectComplete('two');
 });
 
