@@ -37,14 +37,18 @@ margin=$((4 * step))
 confine() {
   memory=$cgroups/memory${1#"$cpu"}
   read -r all 2> /dev/null < "$memory/memory.limit_in_bytes" || return 0
-  stat_of "$memory" total_rss total_shmem
-  free=$((all - bytes - margin))
+  # Each pod is read once. Beside a total from another moment, one that grows fast would get what it took in between on top of its limit.
+  free=$((all - margin)) sizes=''
+  for group in "$memory"/*pod[0-9a-f]* "$memory"/*/*pod[0-9a-f]*; do
+    stat_of "$group" total_rss total_shmem
+    free=$((free - bytes)) sizes="$sizes $bytes:$group"
+  done
   [ "$2" = no ] || [ "$free" -ge "$margin" ] || return 0
-  for group in "$memory"/*/*pod*; do
+  for size in $sizes; do
+    bytes=${size%%:*} group=${size#*:}
     case $3 in *"${group##*/}"*) continue ;; esac
     read -r limit 2> /dev/null < "$group/memory.limit_in_bytes" || continue
     [ "${#limit}" -ge 19 ] || [ $((limit % step)) -eq $mark ] || continue
-    stat_of "$group" total_rss total_shmem
     if [ "$2" = yes ] && [ "${#all}" -lt 19 ]; then limit=$(((bytes + free) / step * step + mark)); else limit=-1; fi
     put "$group/memory.limit_in_bytes" "$limit"
   done

@@ -74,9 +74,21 @@ describe('cgroup v1', () => {
   test('lowers no limit while memory is short, so that a pod which has not grown is not the one to die', () => {
     run('watch');
     const before = limit(hungry);
-    uses(pods, 1700);
+    uses(limited, 1000);
     run('watch');
     expect(limit(hungry)).toBe(before);
+  });
+
+  test('gives a pod no more because it has grown since the total of all pods was taken', () => {
+    uses(hungry, 512);
+    run('watch');
+    expect(Math.floor(Number(limit(hungry)) / mib)).toBe(128 + 1024);
+  });
+
+  test('counts Guaranteed pods, which lie beside the classes', () => {
+    uses(`${pods}/pod3-3`, 256);
+    run('watch');
+    expect(Math.floor(Number(limit(hungry)) / mib)).toBe(128 + 768);
   });
 });
 
