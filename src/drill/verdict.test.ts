@@ -240,6 +240,19 @@ describe('judgeRecording', () => {
     expect(judgeRecording({ ...outside, header }).result).toBe('pass');
   });
 
+  it('counts a cut as a failure of the watch, though its connection is older than the fault', () => {
+    expect(judgeRecording(pass, new Map([['watch-failures', 0]])).budgets.at(-1)).toMatchObject({ measuredMs: 1, kept: 'missed' });
+  });
+
+  it('is inconclusive if a cut was late only as long as its probing process', () => {
+    const each: Each = (event) =>
+      event.kind === 'probe' && event.detail?.includes(' cut ')
+        ? [event, { ...event, probe: 'own delay', startedMs: event.endedMs - 200, detail: '200 ms' }]
+        : [event];
+    expect(rules(judgeRecording(pass, new Map([['watch-cut', 600]])))).toEqual(['fail budget']);
+    expect(rules(judgeRecording(otherwise({ each }), new Map([['watch-cut', 600]])))).toEqual(['inconclusive budget']);
+  });
+
   it('is inconclusive if the fault was never injected or undone, or the cluster was unhealthy before', () => {
     const without = (state: string) => otherwise({ each: (event) => (event.kind === 'fault' && event.state === state ? [] : [event]) });
     expect(rules(judgeRecording(otherwise({ each: (event) => (event.kind === 'fault' ? [] : [event]) })))).toEqual([

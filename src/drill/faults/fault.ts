@@ -33,6 +33,8 @@ export interface Fault {
 export type Effect =
   /** The host's etcd member is unavailable for a while. */
   | 'member-lost'
+  /** The host's apiserver stops answering at once, not after a graceful shutdown. */
+  | 'apiserver-lost'
   /** The victim is an etcd member, so clients wait for an election. */
   | 'election'
   /** VRRP cannot send or receive: the host keeps the VIP while another host takes it over. */

@@ -20,7 +20,7 @@ export const isolated = packetFault({
   name: 'machine-isolated',
   summary: 'cut a control-plane node off from the network',
   refutes: 'machine-isolated',
-  effects: ['member-lost', 'vrrp-cut', 'spins'],
+  effects: ['member-lost', 'apiserver-lost', 'vrrp-cut', 'spins'],
   // As with an unplugged cable, the host must not answer ARP requests for the VIP.
   rules: (victim, cluster) => ({ in: drop, out: drop, arp: { in: vipRequests(victim, cluster), out: vipAnnouncements(victim, cluster) } }),
 });
@@ -29,7 +29,7 @@ export const deaf = packetFault({
   ...onControlPlane,
   name: 'machine-deaf',
   summary: 'drop all packets that a control-plane node receives',
-  effects: ['member-lost', 'vrrp-cut', 'deaf', 'spins'],
+  effects: ['member-lost', 'apiserver-lost', 'vrrp-cut', 'deaf', 'spins'],
   rules: (victim, cluster) => ({ in: drop, arp: { in: vipRequests(victim, cluster) } }),
 });
 
@@ -37,7 +37,7 @@ export const mute = packetFault({
   ...onControlPlane,
   name: 'machine-mute',
   summary: 'drop all packets that a control-plane node sends',
-  effects: ['member-lost', 'vrrp-cut', 'spins'],
+  effects: ['member-lost', 'apiserver-lost', 'vrrp-cut', 'spins'],
   rules: (victim, cluster) => ({ out: drop, arp: { out: vipAnnouncements(victim, cluster) } }),
 });
 

@@ -13,7 +13,7 @@ export const powerOff = packetFault({
   refutes: 'machine-power-off',
   holdSeconds: 45,
   choose: mainMaster,
-  effects: ['member-lost', 'vrrp-cut'],
+  effects: ['member-lost', 'apiserver-lost', 'vrrp-cut'],
   inLab: 'off',
   cutsOffOperator: true,
   rules: () => ({ in: ['drop'], out: ['drop'], allowSsh: false, arp: { in: 'drop', out: 'drop' } }),
@@ -25,7 +25,7 @@ export const frozen: Fault = {
   summary: 'freeze a control-plane node; its connections stay open',
   holdSeconds: 45,
   choose: mainMaster,
-  effects: ['member-lost', 'vrrp-cut', 'frozen'],
+  effects: ['member-lost', 'apiserver-lost', 'vrrp-cut', 'frozen'],
   inLab: 'frozen',
   scripts: () => unavailable('a host can be frozen only in a lab'),
 };

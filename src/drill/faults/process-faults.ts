@@ -104,7 +104,11 @@ function processFault({ name, of, choose, scripts, refutes, effects = [], frozen
     holdSeconds: mode === 'frozen' ? frozenSeconds : 0,
     choose,
     unfit: (host, cluster) => missingProcess(name, host, cluster),
-    effects: mode === 'frozen' ? [...effects, 'frozen'] : effects,
+    effects: [
+      ...effects,
+      ...(mode === 'frozen' ? (['frozen'] as const) : []),
+      ...(name === 'apiserver' && mode !== 'restarted' ? (['apiserver-lost'] as const) : []),
+    ],
     scripts: (_host, cluster) => scripts(mode, cluster),
   };
 }

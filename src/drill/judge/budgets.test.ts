@@ -7,7 +7,7 @@ function budgetsOf(
   victims: readonly string[],
   more: Partial<RecordingHeader> = {},
   vipOwner?: string,
-  faults: readonly string[] = ['power-off'],
+  faults: readonly string[] = ['machine-power-off'],
 ): ReadonlyMap<string, number> {
   const header: RecordingHeader = {
     kind: 'recording',
@@ -50,11 +50,11 @@ describe('schemeBudgets', () => {
   });
 
   it('limits the cut of watches only if a surviving haproxy or trivet care can cut them', () => {
-    expect(budgetsOf('vip-on-masters/haproxy', ['m1'], {}, 'm2').get('watch-cut')).toBe(1200);
+    expect(budgetsOf('vip-on-masters/haproxy', ['m1'], {}, 'm2').get('watch-cut')).toBe(1450);
     expect(budgetsOf('vip-on-masters/haproxy', ['m1'], {}, 'm1').get('watch-cut')).toBeUndefined();
     expect(budgetsOf('vip-on-masters/none', ['m1'], {}, 'm2').get('watch-cut')).toBeUndefined();
-    expect(budgetsOf('local-proxy/haproxy', ['m1']).get('watch-cut')).toBe(1200);
-    expect(budgetsOf('local-care/nft', ['m1']).get('watch-cut')).toBe(1000);
+    expect(budgetsOf('local-proxy/haproxy', ['m1']).get('watch-cut')).toBe(1450);
+    expect(budgetsOf('local-care/nft', ['m1']).get('watch-cut')).toBe(1250);
   });
 });
 
@@ -72,7 +72,7 @@ describe('schemeBudgets by fault', () => {
     expect(of('apiserver-frozen', 'vip-on-masters/haproxy').get('new-connections')).toBe(1500);
     expect(of('balancer-frozen', 'vip-on-masters/haproxy').get('new-connections')).toBe(4000);
     expect(of('balancer-frozen', 'local-proxy/haproxy').get('new-connections')).toBe(1500);
-    expect(of('apiserver-frozen', 'local-care/nft').get('watch-cut')).toBe(1500);
+    expect(of('apiserver-frozen', 'local-care/nft').get('watch-cut')).toBe(1750);
     expect(of('apiserver-killed', 'local-care/nft').get('new-connections')).toBe(1000);
   });
 
@@ -83,7 +83,18 @@ describe('schemeBudgets by fault', () => {
   it('etcd: does not limit the cut of watches, as the apiserver stays up', () => {
     expect(of('etcd-frozen', 'local-care/nft').get('watch-cut')).toBeUndefined();
     expect(of('etcd-frozen', 'local-care/nft').get('watch')).toBe(10_000);
-    expect(of('machine-isolated', 'local-care/nft').get('watch-cut')).toBe(1000);
+    expect(of('machine-isolated', 'local-care/nft').get('watch-cut')).toBe(1250);
+  });
+
+  it.each(['machine-reboot', 'apiserver-restarted', 'balancer-frozen', 'kubelet-killed'])(
+    '%s: does not limit the cut of watches, as no balancer loses an apiserver at once',
+    (fault) => expect(of(fault, 'local-proxy/haproxy').get('watch-cut')).toBeUndefined(),
+  );
+
+  it('does not limit the cut of watches if a deaf host takes the VIP, or if many balancers check less often', () => {
+    expect(budgetsOf('vip-on-masters/haproxy', ['m1'], {}, 'm2', ['machine-deaf']).get('watch-cut')).toBeUndefined();
+    const machines = Array.from({ length: 26 }, (_, index) => ({ name: `h${index}`, roles: ['worker'] as const }));
+    expect(budgetsOf('local-proxy/haproxy', ['m1'], { machines }).get('watch-cut')).toBeUndefined();
   });
 
   it.each(['packet-loss', 'packet-delay', 'master-cut-off'])('%s: tolerates slow answers', (fault) => {

@@ -50,8 +50,8 @@ export function schemeBudgets(header: Judged, done: Done): ReadonlyMap<string, n
   const slow = effects.has('slow') || effects.has('load');
   const connectMs = slow || scheme === undefined ? patientMs : connectOf(scheme.budgets, header, done, effects);
   const electMs = Math.max(connectMs, electionMs[profile]);
-  // If only etcd is lost, its API server stays up and no load balancer cuts its watches. The health gate does, within the general watch budget.
-  const cutMs = slow || effects.has('election') || scheme === undefined ? undefined : cutOf(scheme, done, effects);
+  // An API server that stays up, or shuts down gracefully, ends its watches itself, within the general watch budget.
+  const cutMs = slow || !effects.has('apiserver-lost') || scheme === undefined ? undefined : cutOf(scheme, header, done, effects);
   return new Map([
     // /livez includes etcd.
     ['new-connections', effects.has('election') ? electMs : connectMs],
@@ -86,11 +86,22 @@ function connectOf(
   );
 }
 
-/** A lost VIP holder cannot cut the watches that it forwarded. A node-local load balancer always can. */
-function cutOf({ budgets, address }: Scheme, { victims, vipOwner }: Done, effects: ReturnType<typeof effectsOf>): number | undefined {
-  const cuts = address.kind === 'every-node' || (vipOwner !== undefined && !victims.includes(vipOwner));
+/** With more hosts, a node-local haproxy checks less often. */
+const fullPaceHosts = 25;
+/** A scheme states how long its checks take at worst. The fault must also take effect, and the client must read the reset. */
+const cutMarginMs = 250;
+
+/** A lost VIP holder cannot cut the watches that it forwarded, and a deaf host takes the VIP. A node-local load balancer always can. */
+function cutOf(
+  { budgets, address, balancer }: Scheme,
+  { machines }: Judged,
+  { victims, vipOwner }: Done,
+  effects: ReturnType<typeof effectsOf>,
+): number | undefined {
+  const holderStays = vipOwner !== undefined && !victims.includes(vipOwner) && !effects.has('deaf');
+  const cuts = address.kind === 'every-node' ? balancer === 'trivet-care' || machines.length <= fullPaceHosts : holderStays;
   if (budgets.watchCut === undefined || !cuts) return undefined;
-  return effects.has('frozen') ? (budgets.frozenWatchCut ?? budgets.frozen) : budgets.watchCut;
+  return (effects.has('frozen') ? (budgets.frozenWatchCut ?? budgets.frozen) : budgets.watchCut) + cutMarginMs;
 }
 
 /** The command line overrides the recording, and the recording overrides the scheme. */

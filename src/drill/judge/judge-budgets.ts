@@ -67,12 +67,22 @@ function judgeGaps(budget: Budget, name: string, place: string | undefined, inpu
   if (worst.gapMs <= budget.limitMs) return { ...figures, kept: 'kept', reason: undefined };
   const fromMs = worst.beginMs ?? 0;
   const toMs = worst.endMs ?? (worst.beginMs === undefined ? input.window.untilMs : fromMs + worst.gapMs);
-  const delays = input.lanes.filter(({ probe, from }) => probe === ownDelay && from === worst.from).flatMap(({ attempts }) => attempts);
-  const lateMs = lateWithin(delays, fromMs, toMs);
   const client = worst.client === undefined ? '' : ` (client ${worst.client})`;
   const text = `${worst.probe} from ${worst.from}${client}: ${seconds(worst.gapMs)} without success, the budget is ${seconds(budget.limitMs)}${worst.endMs === undefined ? '; not served again' : ''}`;
-  const where = { lines: worst.lines, atMs: fromMs };
-  if (worst.gapMs - lateMs <= budget.limitMs) {
+  return overBudget(figures, { text, lateMs: lateAt(input.lanes, worst.from, fromMs, toMs), where: { lines: worst.lines, atMs: fromMs } });
+}
+
+/** Returns how long the probing process of a place was delayed between two times. */
+function lateAt(lanes: readonly Lane[], place: string, fromMs: number, toMs: number): number {
+  const delays = lanes.filter(({ probe, from }) => probe === ownDelay && from === place).flatMap(({ attempts }) => attempts);
+  return lateWithin(delays, fromMs, toMs);
+}
+
+function overBudget(
+  figures: Budget & { readonly measuredMs: number; readonly from: string },
+  { text, lateMs, where }: { readonly text: string; readonly lateMs: number; readonly where: Parameters<typeof reason>[3] },
+): BudgetFigures {
+  if (figures.measuredMs - lateMs <= figures.limitMs) {
     const excuse = `${text}, but the probing process itself was delayed by ${seconds(lateMs)} in that time`;
     return { ...figures, kept: 'unsure', reason: reason('inconclusive', 'budget', excuse, where) };
   }
@@ -132,16 +142,17 @@ function judgeTime(
   return { ...figures, kept: 'missed', reason: reason('fail', 'budget', text, where) };
 }
 
-function judgeCut(budget: Budget, { watches, fault, past }: BudgetInput, place: string | undefined): BudgetFigures {
-  const own = watches.filter(
-    ({ from, slowestCutOnVictimMs }) => slowestCutOnVictimMs !== undefined && (place === undefined ? !past.includes(from) : place === from),
-  );
+function judgeCut(budget: Budget, { watches, fault, past, lanes }: BudgetInput, place: string | undefined): BudgetFigures {
+  // A victim's own watches need not pass a load balancer.
+  const counts = (from: string) => (place === undefined ? !past.includes(from) && !fault.victims.includes(from) : place === from);
+  const own = watches.filter(({ from, slowestCutOnVictimMs }) => slowestCutOnVictimMs !== undefined && counts(from));
   const worst = own.toSorted((a, b) => (b.slowestCutOnVictimMs ?? 0) - (a.slowestCutOnVictimMs ?? 0))[0];
   if (worst?.slowestCutOnVictimMs === undefined) return notMeasured(budget, false);
   const figures = { ...budget, measuredMs: worst.slowestCutOnVictimMs, from: worst.from };
   if (figures.measuredMs <= budget.limitMs) return { ...figures, kept: 'kept', reason: undefined };
   const text = `a watch from ${worst.from} on the lost apiserver was cut after ${seconds(figures.measuredMs)}, the budget is ${seconds(budget.limitMs)}`;
-  return { ...figures, kept: 'missed', reason: reason('fail', 'budget', text, { atMs: fault.injectedMs }) };
+  const { injectedMs: atMs = 0 } = fault;
+  return overBudget(figures, { text, lateMs: lateAt(lanes, worst.from, atMs, atMs + figures.measuredMs), where: { atMs } });
 }
 
 /** Delays make gaps longer but hide none, so this is only a note, unless the user set the budget. */

@@ -23,7 +23,7 @@ export function isExercise(fault: string): boolean {
   return exercises.some((name) => name === fault);
 }
 
-/** Counts attempts of all clients of a probe, in one place or in all, by their start. Returns undefined if there were none. */
+/** Counts attempts of all clients of a probe, in one place or in all, by their start, a watch's by its end. Returns undefined if there were none. */
 export function failuresOf(
   lanes: readonly Lane[],
   {
@@ -36,6 +36,9 @@ export function failuresOf(
   const own = lanes.filter(({ probe, from }) => budgetName(probe) === name && (place === undefined || from === place));
   const within = own
     .flatMap(({ attempts }) => attempts)
-    .filter(({ event }) => event.startedMs >= window.fromMs && event.startedMs <= window.toMs);
+    .filter(({ event }) => {
+      const atMs = event.probe === 'watch' ? event.endedMs : event.startedMs;
+      return atMs >= window.fromMs && atMs <= window.toMs;
+    });
   return within.length === 0 ? undefined : { failed: within.filter(({ event }) => !event.ok), attempts: within.length };
 }

@@ -43,3 +43,13 @@ it('recordingFile: keeps the last states from before the start, but no attempts,
     { ...late('outside'), startedMs: 100, endedMs: 5100 },
   ]);
 });
+
+it('recordingFile: keeps the cut of a watch that was opened before the start', async () => {
+  const file = recordingFile(join(directory, 'two.ndjson'), header, 1000);
+  const cut = (endedMs: number) =>
+    ({ kind: 'probe', probe: 'watch', from: 'outside', startedMs: 200, endedMs, ok: false, detail: 'w1 cut m1 ECONNRESET' }) as const;
+  file.add([cut(900), cut(5000)]);
+  const recording = await readRecording(file.end({ events: undefined, clocks: [], endMs: 7000, complete: true }));
+  expect(recording.defects).toEqual([]);
+  expect(recording.lines.map(({ event }) => event)).toEqual([{ ...cut(4000), startedMs: 0 }]);
+});

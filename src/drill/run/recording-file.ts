@@ -6,6 +6,7 @@ import type { Cluster } from '../../model/cluster.ts';
 import type { RecordedEvent } from '../../model/event.ts';
 import { stateOf } from '../judge/judge-times.ts';
 import { ownDelay } from '../judge/lanes.ts';
+import { readWatchDetail } from '../probes/watch-probe.ts';
 import { drillRecorder, type HeaderInput, packRecording, sinceStart } from '../recording/recorder.ts';
 import { timeOf } from '../recording/recording.ts';
 
@@ -77,6 +78,8 @@ function fromStart(events: readonly RecordedEvent[], startMs: number): readonly 
     const own = sinceStart(event, startMs);
     if (own.kind === 'probe') {
       if (own.startedMs >= 0) rest.push(own);
+      // A cut counts from the opening of its connection, which is usually before the start.
+      else if (own.endedMs >= 0 && readWatchDetail(own)?.kind === 'cut') rest.push({ ...own, startedMs: 0 });
     } else if (own.atMs >= 0) rest.push(own);
     else {
       const state = stateOf(own);
