@@ -45,14 +45,13 @@ ${markdownTable(
   ]),
 )}
 
-Watches observe an object that changes ten times a second, each on its own connection. [The benchmark](../bench/README.md#failover-under-every-scheme) has separate figures for watches that were connected to the lost API server.
+Watches observe an object that changes ten times a second, each on its own connection. [The benchmark](../bench/README.md#failover-under-every-scheme) shows when their connections are cut.
 
 ${markdownTable(
-  ['case', 'lost', 'all closed within', 'longest time without changes', 'kubelet’s watch'],
+  ['case', 'lost', 'longest time without changes', 'kubelet’s watch'],
   losses.map(({ result, loss }) => [
     result.case,
     lostText(result, loss),
-    both(loss, ({ watch }) => milliseconds(watch?.slowestCutMs)),
     both(loss, ({ watch }) => milliseconds(watch?.gapMs)),
     seconds(gapSeconds(loss.outside, 'kubelet')),
   ]),

@@ -106,5 +106,5 @@ it('matrixPage: has a row for each case and each loss, and marks failures', () =
   expect(page).toContain('| local-proxy/haproxy | stacked | upload | Debian 13 | 40 s + 50 s | 0 | 12 s | passed |');
   expect(page).toContain('| external | stacked | upload | Debian 13 | – | – | – | **failed** at «up»: x |');
   expect(page).toContain('| local-proxy/haproxy | m2, a control-plane node | 0.60 s / 0.60 s |');
-  expect(page).toContain('| m2, a control-plane node | 0.90 s / 0.90 s | 1.10 s / 1.10 s |');
+  expect(page).toContain('| m2, a control-plane node | 1.10 s / 1.10 s |');
 });
