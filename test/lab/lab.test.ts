@@ -226,14 +226,19 @@ function startLab(command: 'up' | 'down'): ChildProcess {
   return spawn(process.execPath, argv, { stdio: 'ignore', env: process.env });
 }
 
-/** Fails if the process ends before that moment. */
+/** A host can boot in under 500 ms. Later kills find the command stopped, not finished, while its host goes on booting. */
+const runsOnMs = 50;
+
+/** Fails if the process ends before it is killed. */
 async function killAt(child: ChildProcess, isReached: () => Promise<boolean>, milliseconds: number): Promise<void> {
+  const ended = once(child, 'exit');
   while (!(await isReached())) {
     if (child.exitCode !== null) throw new Error(`it ended with status ${child.exitCode} before it could be killed`);
     await delay(1);
   }
-  await delay(milliseconds);
-  const ended = once(child, 'exit');
+  await delay(Math.min(milliseconds, runsOnMs));
+  child.kill('SIGSTOP');
+  await delay(Math.max(0, milliseconds - runsOnMs));
   child.kill('SIGKILL');
   expect(await ended).toEqual([null, 'SIGKILL']);
 }
