@@ -22,7 +22,7 @@ const written = (name: string) => readFileSync(join(trivet.directory, name), 'ut
 
 test('every command, flag, key, code, metric, exit code and JSON key of each release is still there', async () => {
   const present = [...commandLines(commandTree()), ...nameLines(packageRoot()), ...(await resultLines(withoutHosts, trivet.run))];
-  expect(brokenPromises('interface', present)).toEqual({ '0.1.0/interface.txt': [], '0.2.0/interface.txt': [] });
+  expect(brokenPromises('interface', present)).toEqual({ '0.1.0/interface.txt': [], '0.2.0/interface.txt': [], '0.3.0/interface.txt': [] });
 });
 
 test('init > FILE writes that file, any number of times, and cluster.yaml if there is none', async () => {
