@@ -7,7 +7,7 @@ proc=${proc:-/proc} cgroups=${cgroups:-/sys/fs/cgroup}
 if [ -e "$cgroups/cgroup.controllers" ]; then
   cpu=.:cpu.stat disk=.:io.stat memory=.:memory.current limit=memory.max inactive=inactive_file
 else
-  cpu=cpuacct:cpuacct.usage disk=blkio:blkio.throttle.io_service_bytes_recursive memory=memory:memory.usage_in_bytes
+  cpu=cpuacct:cpuacct.usage disk=processes memory=memory:memory.usage_in_bytes
   limit=memory.limit_in_bytes inactive=total_inactive_file
 fi
 
@@ -37,13 +37,25 @@ lacks_memory() {
 show() (
   cd "$cgroups/${1%:*}" || exit
   file=${1#*:}
-  grep -sHE '^([0-9]|usage_usec|Total)' "./$file" kubepods*/*pod*[0-9a-f]*/"$file" kubepods*/*/*pod*[0-9a-f]*/"$file" system.slice/*/"$file" "user.slice/$file"
+  grep -sHE '^([0-9]|usage_usec)' "./$file" kubepods*/*pod*[0-9a-f]*/"$file" kubepods*/*/*pod*[0-9a-f]*/"$file" system.slice/*/"$file" "user.slice/$file"
 )
+
+# The bytes of the processes of each pod and service, with the children that they have waited for. On newer kernels, the blkio controller of
+# cgroup v1 counts nothing until the disk has had a limit.
+disk_by_processes() {
+  printf '%s\n' "$proc"/[0-9]*/cgroup "$proc"/[0-9]*/io | xargs grep -sHE ':name=systemd:|^(read|write)_bytes' | awk -F : '
+    { sub(/[a-z]*$/, "", $1) }
+    match($4, /kubepods.*pod[0-9a-f][0-9a-f_-]*(\.slice)?|system\.slice\/[^\/]*|user\.slice/) { group[$1] = substr($4, RSTART, RLENGTH) }
+    NF == 3 && $1 in group { bytes[group[$1]] += $3 }
+    END { for (name in bytes) printf "%s/io:%.0f\n", name, bytes[name] }'
+}
 
 sample() {
   read -r now _ < "$proc/uptime"
   echo "time ${now%.*}${now#*.}"
-  for counter in $counters; do show "$counter"; done
+  for counter in $counters; do
+    if [ "$counter" = processes ]; then disk_by_processes; else show "$counter"; fi
+  done
   printf '%s\n' "$proc"/[0-9]*/task/*/stat | xargs grep -ls ') R ' | sed 's/stat$/cgroup/' | xargs -r grep -sHoE -m 1 'pod[0-9a-f_-]{32,36}'
 }
 

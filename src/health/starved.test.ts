@@ -66,12 +66,21 @@ describe.for([1, 2])('starved with cgroup v%i', (version) => {
     expect([run(thread('R')).messages, run(thread('S')).messages]).toEqual([['lacks CPU time: the pod shop/web-1 takes 5 % of it'], []]);
   });
 
-  test('names the pod that writes', () => {
-    const file = version === 2 ? `${groupOf(user)}/io.stat` : `blkio/${groupOf(user)}/blkio.throttle.io_service_bytes_recursive`;
-    const text = (bytes: number) =>
-      version === 2 ? `254:0 rbytes=0 wbytes=${bytes} rios=9` : `254:0 Write ${bytes}\n254:0 Total ${bytes}\nTotal ${bytes}`;
-    expect(run({ ...v2, 'proc/pressure/io': pressure(80), [file]: [text(0), text(50 * 2 ** 20)] }).messages).toEqual([
-      'lacks disk bandwidth: the pod shop/web-1 takes 100 MiB/s',
+  test.for([
+    [groupOf(user), 'the pod shop/web-1'],
+    ['system.slice/rsync.service', 'rsync.service'],
+  ] as const)('names what writes: %s', ([group, name]) => {
+    const [before, after] = [2 ** 40, 2 ** 40 + 25 * 2 ** 20];
+    const ofProcess = (pid: number) => ({
+      [`proc/${pid}/cgroup`]: `7:blkio:/\n1:name=systemd:/${group}/${pid}.scope`,
+      [`proc/${pid}/io`]: [`wchar: 1\nwrite_bytes: ${before}`, `wchar: ${after}\nwrite_bytes: ${after}`] satisfies [string, string],
+    });
+    const counters: Parameters<typeof run>[0] =
+      version === 2
+        ? { [`${group}/io.stat`]: [`254:0 rbytes=0 wbytes=${2 * before} rios=9`, `254:0 rbytes=0 wbytes=${2 * after} rios=9`] }
+        : { ...ofProcess(7), ...ofProcess(8), [`blkio/${group}/blkio.throttle.io_service_bytes_recursive`]: 'Total 0' };
+    expect(run({ ...v2, 'proc/pressure/io': pressure(80), ...counters }).messages).toEqual([
+      `lacks disk bandwidth: ${name} takes 100 MiB/s`,
     ]);
   });
 

@@ -82,7 +82,7 @@ function amounts(text: string, file: RegExp): ReadonlyMap<string, number> {
   for (const [, group = '', name = '', content = ''] of text.matchAll(/^(\S+)\/([a-z_.]+):(.*)$/gm)) {
     if (!file.test(name)) continue;
     const unit = { 'cpu.stat': 1e-6, 'cpuacct.usage': 1e-9 }[name] ?? 1;
-    const numbers = content.matchAll(name === 'io.stat' ? /\b[rw]bytes=(\d+)/g : /^(?:usage_usec |Total )?(\d+)$/g);
+    const numbers = content.matchAll(name === 'io.stat' ? /\b[rw]bytes=(\d+)/g : /^(?:usage_usec )?(\d+)$/g);
     for (const [, digits] of numbers) found.set(group, (found.get(group) ?? 0) + Number(digits) * unit);
   }
   return found;
