@@ -5,7 +5,7 @@ import { isNode, LineCounter, parseAllDocuments } from 'yaml';
 import type { ClusterSpec } from '../model/cluster.ts';
 import { asKubectlReads } from '../model/yaml-style.ts';
 import type { SshDefaults } from './cluster-spec.ts';
-import { formatPath, type Path } from './finding.ts';
+import { type Finding, formatPath, type Path } from './finding.ts';
 import { type Problem, type SpecResult, withoutPasswords } from './problem.ts';
 import { readYaml, type Span } from './read-yaml.ts';
 import { isAnsibleInventory, isManifest, otherTool } from './unsupported.ts';
@@ -60,9 +60,14 @@ export function parseClusterFile(text: string, options: ParseOptions): SpecResul
   const { directory, home = homedir(), allowEven = false, sshDefaults } = options;
   const context = { directory, home, allowEven, sshDefaults };
   const { spec, findings, warnings } = validate(document.value, context);
-  for (const { path, at, message, expected, suggestion, code } of findings) {
+  const strays = findings.filter(mayHoldPassword);
+  const hiddenLines = new Set(strays.map(({ path }) => toProblem(document.locate(path, 'key'), '', '', '').line));
+  for (const finding of findings) {
+    const { path, at, message, expected, suggestion, code } = finding;
     const span = document.locate(path, at);
-    const { source, ...problem } = toProblem(span, formatPath(path), message, expected);
+    // In braces, a comma ends an unquoted password, and its rest becomes a key without a colon.
+    const isRest = strays.includes(finding) && !/^\s*:/.test(text.slice(span.end, span.end + 80));
+    const { source, ...problem } = toProblem(span, formatPath(isRest ? path.slice(0, -1) : path), message, expected);
     // Below a key such as password, withoutPasswords() does not know that a value is secret.
     const isSecret = path.includes('receivers') || path.slice(0, -1).some((part) => /^pass/i.test(String(part)));
     const written = text.slice(span.start, span.end);
@@ -71,7 +76,7 @@ export function parseClusterFile(text: string, options: ParseOptions): SpecResul
     const hide = (part: string) => (masked.includes('*') ? part.replaceAll(JSON.stringify(written), () => JSON.stringify(masked)) : part);
     // YAML reads 1.10 as 1.1, and 010 as 10.
     const meant = suggestion === `"${Number(written)}"` ? `"${written}"` : suggestion;
-    const isShown = source !== undefined && !isSecret && !source.text.includes('receivers:');
+    const isShown = source !== undefined && !isSecret && !source.text.includes('receivers:') && !hiddenLines.has(problem.line);
     problems.push({
       ...problem,
       path: hide(problem.path),
@@ -91,6 +96,11 @@ export function parseClusterFile(text: string, options: ParseOptions): SpecResul
     if (problems.length === 0) return { kind: 'ok', spec: whole, warnings };
   }
   return { kind: 'problems', problems: problems.toSorted((a, b) => a.line - b.line || a.column - b.column) };
+}
+
+/** An unknown key where a password belongs: withoutPasswords() cannot know every spelling. */
+function mayHoldPassword({ path, at, suggestion }: Finding): boolean {
+  return at === 'key' && (suggestion === undefined ? ['login', 'ssh', 'proxy'].includes(String(path.at(-2))) : /^pass/.test(suggestion));
 }
 
 /** Values are pasted from files for Helm, to which `no` is false and 0644 is octal. */
