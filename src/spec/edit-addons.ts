@@ -1,10 +1,11 @@
 /** Edits the add-ons in the text of a cluster file. Everything else stays as it is, with its comments and line ends. */
 
-import { isMap, isNode, isScalar, isSeq, type Node, parseDocument, stringify } from 'yaml';
+import { isMap, isNode, isScalar, isSeq, type Node, stringify } from 'yaml';
 import type { Addon } from '../model/addon.ts';
 import { yamlStyle } from '../model/yaml-style.ts';
 import { withKey } from './edit-endpoint.ts';
 import { endOf } from './edit-hosts.ts';
+import { clusterDocument } from './read-yaml.ts';
 
 /** Adds it at the end of the list. undefined: the file is written in a way that a program cannot edit safely. */
 export function withAddon(text: string, addon: Addon): string | undefined {
@@ -39,7 +40,7 @@ export function withoutAddon(text: string, name: string): string {
 }
 
 function addonsOf(text: string): { readonly key: Node | undefined; readonly list: Node | undefined; readonly items: readonly Node[] } {
-  const spec = parseDocument(text).get('spec', true);
+  const spec = clusterDocument(text).get('spec', true);
   const { key, value } = (isMap(spec) ? spec.items : []).find((pair) => isScalar(pair.key) && pair.key.value === 'addons') ?? {};
   return {
     key: isNode(key) ? key : undefined,

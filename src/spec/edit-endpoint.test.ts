@@ -1,5 +1,7 @@
 import { expect, test } from 'vitest';
+import { withAddon } from './edit-addons.ts';
 import { withEndpoint } from './edit-endpoint.ts';
+import { withVersion } from './edit-version.ts';
 
 const file = `# Mine.
 metadata: { name: one }
@@ -66,4 +68,14 @@ test('withEndpoint adds the load balancers again that a move has removed', () =>
 test('withEndpoint gives up on a file that it cannot edit', () => {
   expect(withEndpoint('{ spec: { hosts: [] } }', settings)).toBeUndefined();
   expect(withEndpoint('spec: [', settings)).toBeUndefined();
+});
+
+test('a file with empty documents is edited like one without', () => {
+  const framed = (text: string | undefined) => `---\n# ours\n---\n${text}---\n`;
+  const edits = [
+    (text: string) => withEndpoint(text, settings),
+    (text: string) => withAddon(text, { name: 'ingress' }),
+    (text: string) => withVersion(text, '1.37.3', undefined),
+  ];
+  for (const edit of edits) expect(edit(framed(file))).toBe(framed(edit(file)));
 });

@@ -1,9 +1,10 @@
 /** Edits the scheme and the endpoint in the text of a cluster file. Everything else stays as it is, with its comments. */
 
-import { isMap, isNode, isScalar, parseDocument, stringify, type YAMLMap } from 'yaml';
+import { isMap, isNode, isScalar, stringify, type YAMLMap } from 'yaml';
 import type { SchemeOptions } from '../model/scheme.ts';
 import { yamlStyle } from '../model/yaml-style.ts';
 import { endOf, type NewHost, withNewHosts, withoutHosts } from './edit-hosts.ts';
+import { clusterDocument } from './read-yaml.ts';
 import { record } from './record.ts';
 
 export interface EndpointSettings {
@@ -25,7 +26,7 @@ export interface EndpointSettings {
 /** undefined: the file is written in a way that a program cannot edit safely. */
 export function withEndpoint(text: string, settings: EndpointSettings): string | undefined {
   const { scheme, address, port, serviceSubnet, without, balancers = [] } = settings;
-  const { controlPlaneEndpoint, network } = record(record(parseDocument(text).toJS()).spec);
+  const { controlPlaneEndpoint, network } = record(record(clusterDocument(text).toJS()).spec);
   const { domain, ...others } = record(controlPlaneEndpoint);
   // kubeadm accepts an address as the endpoint, and an adopted cluster may have one. Only a name can lead elsewhere.
   const kept = typeof domain === 'string' && /^[\d.]+$/.test(domain) ? undefined : domain;
@@ -74,7 +75,7 @@ export function withKey(text: string, key: string, value: unknown): string | und
 }
 
 function specOf(text: string): YAMLMap | undefined {
-  const document = parseDocument(text);
+  const document = clusterDocument(text);
   const spec = document.errors.length > 0 ? undefined : document.get('spec', true);
   return isMap(spec) && spec.flow !== true ? spec : undefined;
 }

@@ -1,7 +1,8 @@
 /** Edits the hosts in the text of a cluster file. Comments, order and layout of everything else stay as they are. */
 
-import { isCollection, isMap, isNode, isScalar, isSeq, type Node, parseDocument, stringify, type YAMLSeq } from 'yaml';
+import { isCollection, isMap, isNode, isScalar, isSeq, type Node, stringify, type YAMLSeq } from 'yaml';
 import { yamlStyle } from '../model/yaml-style.ts';
+import { clusterDocument } from './read-yaml.ts';
 
 export interface HostAddress {
   readonly name: string;
@@ -109,7 +110,7 @@ function scalar(text: string): string {
 }
 
 function hostsOf(text: string): YAMLSeq | undefined {
-  const document = parseDocument(text);
+  const document = clusterDocument(text);
   const hosts = document.errors.length > 0 ? undefined : document.getIn(['spec', 'hosts'], true);
   return isSeq(hosts) && hosts.flow !== true ? hosts : undefined;
 }

@@ -1,6 +1,17 @@
 /** YAML text → plain data and the place of every key and value. Aliases, depth and size are limited, because the text is not trusted. */
 
-import { isAlias, isMap, isScalar, isSeq, LineCounter, type Node, type ParsedNode, parseAllDocuments, type YAMLError } from 'yaml';
+import {
+  Document,
+  isAlias,
+  isMap,
+  isScalar,
+  isSeq,
+  LineCounter,
+  type Node,
+  type ParsedNode,
+  parseAllDocuments,
+  type YAMLError,
+} from 'yaml';
 import { mostHosts } from '../model/host.ts';
 import type { Path } from './finding.ts';
 import { lookalikes } from './lookalikes.ts';
@@ -56,6 +67,11 @@ export function readYaml(text: string): YamlText {
     const message = error instanceof RangeError ? 'nested too deeply' : `not readable as YAML: ${String(error)}`;
     return { documents: [], problems: [{ message, breaks: true, start: 0, end: 0 }] };
   }
+}
+
+/** For editing: the document with `spec`, also between empty ones. Its ranges are offsets into the whole text. */
+export function clusterDocument(text: string): Document {
+  return parseAllDocuments(text).find((each) => each.has('spec')) ?? new Document();
 }
 
 /** One mistake can cause many parser errors: each message is kept once, and of tabs only the first. */
