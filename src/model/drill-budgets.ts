@@ -20,11 +20,7 @@ export const specialBudgets = ['detect', 'fail-over', 'recover', 'watch-cut', 'o
 export const failuresSuffix = '-failures';
 
 /** All names, except those for a single place (`watch@w1`). */
-export const budgetNames: readonly string[] = [
-  ...gapBudgets,
-  ...specialBudgets,
-  ...gapBudgets.filter((name) => name !== 'watch').map((name) => `${name}${failuresSuffix}`),
-];
+export const budgetNames: readonly string[] = [...gapBudgets, ...specialBudgets, ...gapBudgets.map((name) => `${name}${failuresSuffix}`)];
 
 /** Whether the budget is a number of failed attempts. The name may have a place, as in watch@w1. */
 export function countsFailures(name: string): boolean {
