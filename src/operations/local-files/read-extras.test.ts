@@ -1,4 +1,4 @@
-import { mkdtempSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
@@ -24,4 +24,14 @@ test.each(['#!/bin/sh\r\n', '\ufeff#!/bin/sh\n'])('a script that Linux cannot st
 
 test.each(['url: "ana:S3cr@proxy:3128"', 'url: http://ana:S3cr@proxy', 'login: ana:S3cr'])('errors hide the password of %s', (line) => {
   expect(withoutPasswords(line)).toBe(line.replace('S3cr', '****'));
+});
+
+test('a hook that bash cannot parse is refused, and no hook runs on this computer', async () => {
+  const path = saved('kept');
+  const good = [{ run: `rm ${path}` }, { run: 'shopt -s extglob\nls !(a) |& cat' }];
+  await expect(readExtras({ hooks: { beforeJoin: good, afterUncordon: [{ run: 'echo "a' }] } })).rejects.toMatchObject({
+    message: 'bash cannot parse spec.hooks.afterUncordon[0]',
+    findings: expect.arrayContaining([expect.stringContaining('line 1')]),
+  });
+  expect(existsSync(path)).toBe(true);
 });

@@ -3,13 +3,16 @@
 import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
 import { stat } from 'node:fs/promises';
+import { runLocal } from '../../local/run-local.ts';
 import { Failure } from '../../model/failure.ts';
 import { fileProblem } from '../../model/file-problem.ts';
 import type { ExtrasContent, HostExtras, HostFile } from '../../model/host-extras.ts';
 import { readLogin, readText } from './read-registries.ts';
 
-/** Throws CLUSTER_FILE if a file cannot be read, and PASSWORD_MISSING without a password. */
-export async function readExtras({ proxy, files = [] }: HostExtras): Promise<ExtrasContent> {
+/** Throws CLUSTER_FILE if a file cannot be read or a hook cannot be parsed, and PASSWORD_MISSING without a password. */
+export async function readExtras({ proxy, files = [], hooks = {} }: HostExtras): Promise<ExtrasContent> {
+  for (const [event, list = []] of Object.entries(hooks))
+    for (const [index, { run }] of list.entries()) await checkSyntax(`spec.hooks.${event}[${index}]`, run);
   const use = { what: 'the proxy', key: 'proxy' };
   // Such a file often has the private key too, which stays here.
   const certificates = (text: string) =>
@@ -21,6 +24,19 @@ export async function readExtras({ proxy, files = [] }: HostExtras): Promise<Ext
     });
   }
   return { proxyLogin: proxy?.login && (await readLogin(use, proxy.login)), proxyCa, files: await Promise.all(files.map(withDigest)) };
+}
+
+/** Runs nothing of it. Skipped without bash, and with the bash 3 of macOS, which lacks syntax that hosts have. */
+async function checkSyntax(key: string, run: string): Promise<void> {
+  const script = '((BASH_VERSINFO < 4)) || exec "$BASH" -O extglob -n -c "$1" hook';
+  const result = await runLocal(['bash', '-c', script, 'check', run], { env: { BASH_ENV: undefined }, timeoutSeconds: 10 }).catch(
+    () => undefined,
+  );
+  if (result?.code !== 2) return;
+  throw new Failure('CLUSTER_FILE', `bash cannot parse ${key}`, {
+    findings: result.stderr.trim().replaceAll('hook: -c: ', '').split('\n'),
+    remedy: `correct ${key}.run in the cluster file`,
+  });
 }
 
 async function withDigest(file: HostFile): Promise<ExtrasContent['files'][number]> {
