@@ -1,5 +1,6 @@
 /** Renders the files that trivet up would write on one host, with assumptions for facts that cannot be read. */
 
+import { ownFiles } from '../components/hooks/hooks.ts';
 import type { Cluster } from '../model/cluster.ts';
 import type { Fact, ReadFact } from '../model/fact.ts';
 import { isHostFailure } from '../model/failure.ts';
@@ -91,6 +92,10 @@ function fileOf(phase: Phase, { action }: Step, removed: ReadonlySet<string>): r
   if (action.kind === 'block') {
     const { path, name, content } = action;
     return [{ phase: phase.name, path, mode: undefined, owner: undefined, block: name, temporary: false, content }];
+  }
+  if (action.kind === 'upload' && phase === ownFiles) {
+    const [mode, content] = [action.mode.toString(8).padStart(4, '0'), `(a copy of ${action.source})\n`];
+    return [{ phase: phase.name, path: action.path, mode, owner: 'root:root', block: undefined, temporary: false, content }];
   }
   if (action.kind !== 'file') return [];
   const { path, owner } = action;

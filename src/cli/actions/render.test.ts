@@ -1,4 +1,4 @@
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { appendFile, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
@@ -34,4 +34,11 @@ test('render --offline: shows the files of the control plane, without their cont
 
 test('render --offline: a missing source file is an error, as in up', async () => {
   await expect(offline()).rejects.toMatchObject({ code: 'CLUSTER_FILE', message: `${join(directory, 'audit.yaml')} does not exist` });
+});
+
+test('render --offline: names the files of spec.files, without their content', async () => {
+  await writeFile(join(directory, 'audit.yaml'), 'of the user\n');
+  await appendFile(join(directory, 'cluster.yaml'), '  files: [{ path: /etc/mine.conf, source: audit.yaml, mode: "0640" }]\n');
+  await offline();
+  expect(printed).toContain(`==> /etc/mine.conf <==  0640 root:root  (own-files)\n(a copy of ${directory}/audit.yaml)`);
 });
