@@ -67,6 +67,8 @@ export async function init(addresses: readonly string[], { output: named, full =
     ),
     output ?? usual,
   );
+  if (named === undefined && output === '-' && options.file === undefined)
+    process.stderr.write(`${usual} already exists, and was not changed: trivet up uses that one\n`);
   printIfRedirected(output);
 }
 

@@ -35,9 +35,19 @@ test('beside a cluster.yaml, init -f and init | PROGRAM only print; init alone s
   await script('trivet init HOSTS --name a > cluster.yaml');
   const before = written('cluster.yaml');
   expect(await trivet.run(['init', '-f', 'cluster.yaml'])).toMatchObject({ code: 0, stdout: expect.stringContaining('podSubnet') });
-  expect(await script('trivet init HOSTS --name b | grep "name: b"')).toMatchObject({ code: 0 });
+  expect(await script('trivet init HOSTS --name b | grep "name: b"')).toMatchObject({
+    code: 0,
+    stderr: expect.stringContaining('was not changed'),
+  });
   expect(await script('trivet init HOSTS --name b; true')).toMatchObject({ code: 2, stdout: '' });
   expect(written('cluster.yaml')).toBe(before);
+});
+
+test('output that cannot be written is an error without a stack trace', async () => {
+  expect(await script('trivet versions > /dev/full')).toMatchObject({
+    code: 1,
+    stderr: expect.stringMatching(/^error: .*no space left.*\nnext: .*\n$/),
+  });
 });
 
 test('flags that agree with the cluster file are accepted', async () => {
