@@ -38,6 +38,11 @@ main() {
 }
 
 remove_files() {
+  # Without this directory, bin/trivet is npm's or the user's.
+  if [ ! -d "$prefix/share/doc/trivet" ]; then
+    echo "this script has not installed trivet in $prefix, so nothing was removed; --prefix names another place"
+    return
+  fi
   rm -f "$prefix/bin/trivet" "$prefix"/share/man/man1/trivet.1 "$prefix"/share/man/man1/trivet-*.1 \
     "$prefix/share/bash-completion/completions/trivet" "$prefix/share/zsh/site-functions/_trivet" \
     "$prefix/share/fish/vendor_completions.d/trivet.fish"
@@ -68,9 +73,11 @@ install_files() {
   scratch=$(mkdir -p "$prefix" && mktemp -d "$prefix/.trivet.XXXXXX") || fail "cannot write to $prefix" "run this as root, or name a directory with --prefix"
   trap 'rm -rf "$scratch"' EXIT
   trap 'exit 130' INT TERM HUP
-  fetch "$from/$archive" "$scratch/$archive"
+  # For messages, without a user and a password.
+  case $from in http*://*@*) shown=${from%%://*}://${from##*@}/$archive ;; *) shown=$from/$archive ;; esac
+  fetch "$from/$archive" "$scratch/$archive" "$shown"
   [ "$({ sha256sum || shasum -a 256; } < "$scratch/$archive" 2> /dev/null | cut -c 1-64)" = "$sha256" ] ||
-    fail "$from/$archive is damaged, or not the one that this script belongs to; nothing was installed" "download install.sh and the archive again, both from the same place"
+    fail "$shown is damaged, or not the one that this script belongs to; nothing was installed" "download install.sh and the archive again, both from the same place"
   mkdir "$scratch/new"
   tar -xzf "$scratch/$archive" -C "$scratch/new" --strip-components=1 --no-same-owner
   found=$("$scratch/new/bin/trivet" --version 2>&1) || fail "trivet does not run here: $found" "it needs macOS 13.5 or newer, or glibc 2.28 or newer and libstdc++ (Debian: apt-get install libstdc++6)"
@@ -87,16 +94,16 @@ install_files() {
   esac
 }
 
-# fetch URL|FILE TARGET
+# fetch URL|FILE TARGET NAME
 fetch() {
   case $1 in
     http://* | https://*)
       if command -v curl > /dev/null; then
-        curl -fsSL --retry 3 -o "$2" "$1" || fail "cannot download $1" "check the address: --from names the directory of install.sh"
+        curl -fsSL --retry 3 -o "$2" "$1" || fail "cannot download $3" "check the address: --from names the directory of install.sh"
       elif command -v wget > /dev/null; then
-        wget -q -O "$2" "$1" || fail "cannot download $1" "check the address: --from names the directory of install.sh"
+        wget -q -O "$2" "$1" || fail "cannot download $3" "check the address: --from names the directory of install.sh"
       else
-        fail "curl or wget is needed to download $1" "install one of them, or copy the directory here and run sh install.sh in it"
+        fail "curl or wget is needed to download $3" "install one of them, or copy the directory here and run sh install.sh in it"
       fi
       ;;
     *) cp "$1" "$2" || fail "cannot read $1" ;;

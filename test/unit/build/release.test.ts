@@ -84,6 +84,20 @@ test('install.sh: installs from its own directory, and removes what it has insta
   expect(execFileSync('find', [prefix, '-type', 'f'], { encoding: 'utf8' })).toBe('');
 });
 
+test('install.sh: removes nothing where it has installed nothing, and says so', async () => {
+  const { prefix, install } = await smallRelease();
+  mkdirSync(join(prefix, 'bin'), { recursive: true });
+  writeFileSync(join(prefix, 'bin/trivet'), 'a wrapper of the user');
+  expect(install('--uninstall')).toMatchObject({ status: 0, stdout: expect.stringContaining('nothing was removed') });
+  expect(readdirSync(join(prefix, 'bin'))).toEqual(['trivet']);
+});
+
+test('install.sh: a failed download is named without its password', async () => {
+  const { install, fakes } = await smallRelease();
+  writeFileSync(join(fakes, 'curl'), '#!/bin/sh\nexit 22\n', { mode: 0o755 });
+  expect(install('--from', 'https://ana:S3c@ret@server.invalid').stderr).toContain('cannot download https://server.invalid/trivet-1.2.3');
+});
+
 test('install.sh: a changed archive is refused, and nothing is installed', async () => {
   const { archive, prefix, install } = await smallRelease();
   appendFileSync(archive, 'x');
