@@ -7,7 +7,7 @@ import { type AddonRecord, addonRecords } from '../addons/records.ts';
 import { apiFunction, jsonLines } from '../components/kubeadm/api-curl.ts';
 import { type AddonKind, hasAddon, kindOf } from '../model/addon.ts';
 import type { Check, CheckInput, Problem } from '../model/check.ts';
-import { masters } from '../model/cluster.ts';
+import { masters, nodes } from '../model/cluster.ts';
 import type { Fact } from '../model/fact.ts';
 import { fieldsOf, recordsOf } from '../model/json.ts';
 import { serves } from '../model/serves.ts';
@@ -38,7 +38,9 @@ export async function addonStatus(all: CheckInput): Promise<AddonStatus & { read
   const { cluster } = all;
   if (cluster.addons === undefined) return { problems: [] };
   // Each further question to a dead host or apiserver would wait for its own timeout.
-  const alive = healthOf(all.hosts, (await clusterFacts(all)).hosts);
+  const { hosts } = await clusterFacts(all);
+  const alive = healthOf(all.hosts, hosts);
+  const unreachable = nodes(cluster).flatMap(({ name }) => (typeof hosts.get(name) === 'string' ? [name] : []));
   const input = { ...all, hosts: alive.filter(({ health }) => serves(health.endpoint)).map(({ host }) => host) };
   const [addons, alerts, serviceAddresses] = await Promise.all([
     addonStates(input),
@@ -52,7 +54,7 @@ export async function addonStatus(all: CheckInput): Promise<AddonStatus & { read
     addons,
     ...(alerts && { alerts }),
     ...(serviceAddresses && { serviceAddresses }),
-    problems: [...addons.flatMap(problemsOf), ...firing],
+    problems: [...addons.flatMap((addon) => problemsOf(addon, unreachable)), ...firing],
   };
 }
 
@@ -99,14 +101,18 @@ export function lackOf({ spec, status }: Item): string | undefined {
   return ready < wanted ? `has ${ready} of ${wanted} ready` : undefined;
 }
 
-function problemsOf({ name, namespace, state, inFile, details }: AddonState): readonly Problem[] {
+function problemsOf({ name, namespace, state, inFile, details }: AddonState, unreachable: readonly string[]): readonly Problem[] {
   const warning = (message: string, remedy: string) => [addonProblem('warning', name, message, remedy)];
   if (!inFile) return warning('installed, but not in the cluster file', `list it in spec.addons again, or: trivet addon remove ${name}`);
   if (state === 'not installed') return warning('not installed yet', 'trivet up');
   if (state === 'incomplete') return warning('its last change has not completed', 'trivet up');
-  return state === 'not ready'
-    ? warning(details.join('; '), `kubectl -n ${namespace} get pods,events; to restore its objects: trivet addon add ${name} --again`)
-    : [];
+  if (state !== 'not ready') return [];
+  return warning(
+    details.join('; '),
+    unreachable.length > 0 && !details.some((detail) => detail.endsWith('is missing'))
+      ? `make ${unreachable.join(', ')} reachable first, where its pods may be: kubectl -n ${namespace} get pods -o wide`
+      : `kubectl -n ${namespace} get pods,events; to restore its objects: trivet addon add ${name} --again`,
+  );
 }
 
 async function announced(input: CheckInput): Promise<AddonStatus['serviceAddresses']> {

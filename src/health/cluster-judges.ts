@@ -55,7 +55,8 @@ export const clusterJudges: Readonly<Record<string, Judge<Observed>>> = {
     return checked.flatMap((host) => {
       const node = known.find(({ name }) => name === host.name);
       if (node === undefined) return [error('nodes', host, 'not a node of the cluster', 'trivet up joins it')];
-      return node.ready ? [] : [error('nodes', host, 'the node is NotReady', `kubectl describe node ${host.name}`)];
+      const remedy = typeof hosts.get(host.name) === 'string' ? `make ${host.name} reachable first` : `kubectl describe node ${host.name}`;
+      return node.ready ? [] : [error('nodes', host, 'the node is NotReady', remedy)];
     });
   },
 

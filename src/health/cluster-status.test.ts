@@ -112,6 +112,16 @@ describe('clusterStatus', () => {
     ]);
   });
 
+  test('the remedy for a NotReady node depends on whether its host is reachable', () => {
+    const facts = gathered({ m2: 'no route to host' });
+    const nodes = facts.nodes.map((node) => ({ ...node, ready: !['m2', 'w1'].includes(node.name) }));
+    const { findings } = clusterStatus(vip, { ...facts, nodes });
+    expect(findings?.filter(({ check }) => check === 'nodes').map(({ remedy }) => remedy)).toEqual([
+      'make m2 reachable first',
+      'kubectl describe node w1',
+    ]);
+  });
+
   test('if no apiserver answers, the nodes are not reported missing one by one', () => {
     const silent = { apiserver: 0, endpoint: 0 };
     const { problems, machines } = clusterStatus(

@@ -186,6 +186,9 @@ test('m1 loses power, and kubectl and the application go on', async () => {
   const figures = { kubectlMs: { forwarded, direct, cold: await timed(name) }, powerOff: { ...failed, kubectl: await answered } };
   console.log(JSON.stringify(figures));
   await kubectl('annotate --overwrite service shop written=yes');
+  const { stdout: status } = await mac.ask('trivet', 'status');
+  expect(status.replaceAll(/\s+/g, ' ')).toContain('make m1 reachable first, where its pods may be');
+  expect(status).not.toContain('--again');
   await saveResult(name, reachSchema.parse({ ...figures, failures, on: await surroundings() }));
   await powerOn({ lab: name, machine: 'm1', emit });
   await healthy();
