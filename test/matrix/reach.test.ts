@@ -11,6 +11,7 @@ import { surroundings } from '../../bench/parts/surroundings.ts';
 import { powerOff, powerOn } from '../../src/lab/power.ts';
 import { runTool } from '../../src/lab/run-tool.ts';
 import { emit, outputOf } from '../lab/on-lab.ts';
+import { fill } from '../lab/parts/in-use.ts';
 import { drillAnnouncer, onMasters } from '../lab/parts/load-balancer.ts';
 import { password, proxy, reachLab } from '../lab/parts/reach-lab.ts';
 
@@ -81,6 +82,7 @@ test('a cluster is created from a bundle for both architectures, and only contai
 });
 
 test('the tunnel of the running cluster gets another port', async () => {
+  await fill(name);
   set('network.tunnelPort', 8475);
   await trivet('up -y');
   expect(await on('w1', 'ip -d link show vxlan.trivet')).toContain('dstport 8475');
