@@ -79,6 +79,12 @@ export const stories: readonly Story[] = [
     source: [...hosts, 'bundle', 'cli/commands'],
   },
   {
+    name: 'defaults',
+    proves: 'with the file that init writes, nothing is lost, leaked or wrongly called healthy',
+    files: ['failures', 'records', 'backups', 'volumes', 'network', 'keys', 'operator'].map((name) => `defaults/${name}`),
+    source: [...restore, 'addons', 'health', '**/security', 'care', 'components/{access,node-failover,settings}'],
+  },
+  {
     name: 'schemes',
     proves: 'on stripped hosts, every scheme survives the loss of an apiserver and leaves nothing after a reset',
     files: ['stripped-schemes'],
