@@ -4,6 +4,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSy
 import { basename, dirname, join } from 'node:path';
 import { stringify } from 'yaml';
 import * as z from 'zod';
+import { keepOutOfGit } from '../local/keep-out-of-git.ts';
 import { withPaths } from '../model/addon.ts';
 import type { ClusterSpec } from '../model/cluster.ts';
 import { Failure } from '../model/failure.ts';
@@ -70,6 +71,8 @@ export function unpackClusterFile(text: string, directory: string): void {
   for (const [name, content] of Object.entries(schema.parse(storedValue('the cluster file in the storage', text)).files)) {
     const path = join(directory, name);
     mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
-    if (!existsSync(path)) writeFileSync(path, Buffer.from(content, 'base64'), { mode: 0o600 });
+    if (existsSync(path)) continue;
+    if (name !== 'cluster.yaml') keepOutOfGit(path);
+    writeFileSync(path, Buffer.from(content, 'base64'), { mode: 0o600 });
   }
 }

@@ -3,6 +3,7 @@
 import { existsSync, statSync } from 'node:fs';
 import { chmod, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
+import { keepOutOfGit } from '../local/keep-out-of-git.ts';
 import { Failure } from '../model/failure.ts';
 
 /** `flag`: the one that names the file, for the remedy. Throws USAGE if it exists, or its directory does not. */
@@ -13,9 +14,10 @@ export function refuseExisting(path: string, flag: '-f' | '-o' | '--to'): void {
   if (flag === '-o' && /^(json|yaml|wide|name)$/.test(path)) throw refusal(`here -o names a file, not a format such as ${path}`, flag);
 }
 
-/** `mode`: default by the umask. Throws USAGE if it exists or cannot be written. */
+/** `mode`: for a file with secrets, which git then ignores. Throws USAGE if it exists or cannot be written. */
 export async function writeNewFile(content: string | Uint8Array, path: string, flag: '-f' | '-o' | '--to', mode?: number): Promise<void> {
   refuseExisting(path, flag);
+  if (mode !== undefined) keepOutOfGit(path);
   try {
     const exists = existsSync(path);
     if (exists && mode !== undefined) await chmod(path, mode);

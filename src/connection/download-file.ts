@@ -6,6 +6,7 @@ import { basename, dirname, join } from 'node:path';
 import { Writable } from 'node:stream';
 import { finished } from 'node:stream/promises';
 import { makeDirectory } from '../local/directories.ts';
+import { keepOutOfGit } from '../local/keep-out-of-git.ts';
 import type { DownloadOptions, RunResult } from '../model/connection.ts';
 import { Failure, messageOf } from '../model/failure.ts';
 import type { Host } from '../model/host.ts';
@@ -25,6 +26,7 @@ export async function downloadFile(input: DownloadInput): Promise<string> {
   const partial = join(dirname(target), `.${basename(target)}.${randomUUID()}`);
   try {
     makeDirectory(dirname(target));
+    keepOutOfGit(target);
     const file = await open(partial, 'wx', 0o600);
     try {
       const digest = await receive(input, file);

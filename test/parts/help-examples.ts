@@ -19,7 +19,7 @@ export const onReadmeCluster = [
   'trivet status --master 192.0.2.11 -o json',
   'trivet adopt root@192.0.2.11',
   'trivet kubeconfig',
-  'trivet kubeconfig -o - > production.conf',
+  'trivet kubeconfig -o production.conf',
   'trivet plan',
   // Stores what the test has added to the cluster file.
   'trivet up -f production.yaml -y',

@@ -7,7 +7,6 @@ import type { Host } from '../../model/host.ts';
 import { quote } from '../../model/quote.ts';
 import { withoutBundleWarning } from '../../versions/versions.ts';
 import { type ClusterOptions, readClusterSpec } from '../cluster-options.ts';
-import { ownRedirection } from '../own-redirection.ts';
 import { writeNewFile } from '../write-new-file.ts';
 
 export interface InitOptions extends ClusterOptions {
@@ -22,7 +21,7 @@ const usual = 'cluster.yaml';
 
 /** `addresses`: more control-plane nodes, beside those of --master. */
 export async function init(addresses: readonly string[], { output: named, full = false, from, ...given }: InitOptions): Promise<void> {
-  const output = named ?? (onlyPrints(given.file) ? '-' : undefined);
+  const output = named ?? (given.file === undefined ? undefined : '-');
   const options = addresses.length === 0 ? given : { ...given, master: [...addresses, ...(given.master ?? [])] };
   if (from !== undefined) {
     const { initFrom } = await import('./init-from.ts');
@@ -59,7 +58,7 @@ export async function init(addresses: readonly string[], { output: named, full =
   const hosts = spec.hosts.map(
     (host): Host => (hasWorkers || !host.roles.includes('master') ? host : { ...host, roles: [...host.roles, 'worker'] }),
   );
-  const withDefaults = full || (options.file !== undefined && named === undefined && output === '-');
+  const withDefaults = full || (options.file !== undefined && named === undefined);
   await write(
     renderClusterFile(
       { ...spec, hosts, ...(options.file === undefined && { nodeFailover: 'fast' }) },
@@ -67,18 +66,7 @@ export async function init(addresses: readonly string[], { output: named, full =
     ),
     output ?? usual,
   );
-  if (named === undefined && output === '-' && options.file === undefined)
-    process.stderr.write(`${usual} already exists, and was not changed: trivet up uses that one\n`);
   printIfRedirected(output);
-}
-
-/** `-f FILE > other.yaml` makes a copy. Beside a cluster.yaml, `-f FILE`, `> FILE` and a pipe only want the text. */
-function onlyPrints(file: string | undefined): boolean {
-  const redirected = ownRedirection();
-  if (file !== undefined && redirected?.to === 'file' && /\.ya?ml$/.test(redirected.path ?? '.yaml') && !isStandardOutput(usual))
-    return true;
-  const wantsText = file !== undefined || redirected?.to === 'file' || redirected?.byShell === true;
-  return wantsText && (statSync(usual, { throwIfNoEntry: false })?.size ?? 0) > 0;
 }
 
 function isStandardOutput(path: string): boolean {
@@ -88,9 +76,10 @@ function isStandardOutput(path: string): boolean {
 
 /** The next program in a pipe may expect the file; in CI, where the output is a pipe too, the next command expects cluster.yaml. */
 function printIfRedirected(output: string | undefined): void {
-  if (output !== undefined || process.stdout.isTTY) return;
   // With `>> cluster.yaml`, the file would have its text twice.
-  if (!isStandardOutput(usual)) process.stdout.write(readFileSync(usual, 'utf8'));
+  if (output !== undefined || process.stdout.isTTY || isStandardOutput(usual)) return;
+  process.stdout.write(readFileSync(usual, 'utf8'));
+  process.stderr.write(`for another file than ${usual}: trivet init … -o FILE; to only print it: -o -\n`);
 }
 
 async function write(text: string, target: string): Promise<void> {

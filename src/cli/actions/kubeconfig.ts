@@ -1,7 +1,7 @@
 /** Implements trivet kubeconfig: gives kubectl on this computer access to the cluster. */
 
 import { stringify } from 'yaml';
-import { Failure, messageOf } from '../../model/failure.ts';
+import { Failure } from '../../model/failure.ts';
 import { quote } from '../../model/quote.ts';
 import { yamlStyle } from '../../model/yaml-style.ts';
 import { adminKubeconfig } from '../../operations/kubeconfig/admin-kubeconfig.ts';
@@ -12,7 +12,7 @@ import type { ClusterOptions } from '../cluster-options.ts';
 import { fitTerminal } from '../fit-terminal.ts';
 import { type Access, adminConfPath, clusterAccess } from '../kubeconfig/cluster-access.ts';
 import { type Forwarded, withForwarder } from '../kubeconfig/forwarder-files.ts';
-import { ownRedirection } from '../own-redirection.ts';
+import { startForwarderOf } from '../kubeconfig/start-forwarder.ts';
 import { isForPrograms } from '../print-result.ts';
 import { withCluster } from '../with-cluster.ts';
 
@@ -22,6 +22,8 @@ export interface KubeconfigOptions extends ClusterOptions {
   /** Default: the cluster's name. */
   readonly context?: string;
 }
+
+const onlyOnRequest = 'the kubeconfig is not printed: trivet kubeconfig -o FILE writes it to a file, and -o - prints it\n';
 
 export async function kubeconfig(options: KubeconfigOptions): Promise<void> {
   // Elsewhere, -o chooses a format. Here it would leave the admin's key in a file of that name.
@@ -37,19 +39,13 @@ export async function kubeconfig(options: KubeconfigOptions): Promise<void> {
     const access = await clusterAccess(cluster, adminConf, signal);
     const make = (context: string) => adminKubeconfig({ adminConf, context, ...access });
     const wanted = options.context || cluster.name;
-    const redirected = options.output === undefined ? ownRedirection() : undefined;
-    if (options.output === '-' || redirected !== undefined) process.stdout.write(stringify(make(wanted), yamlStyle));
-    if (options.output === '-') return;
-    if (redirected !== undefined) process.stderr.write("warning: the output has the administrator's key\n");
-    // A script that keeps the output may still expect kubectl to work, but need not be able to change its file.
-    await merge(options, wanted, make, {
-      cluster,
-      adminConf,
-      next: nextSteps(access, cluster.lab, options.output === undefined, options.output),
-    }).catch((error: unknown) => {
-      if (redirected?.to !== 'file' && !redirected?.byShell) throw error;
-      process.stderr.write(`warning: ${messageOf(error)}\n`);
-    });
+    if (options.output === '-') {
+      process.stdout.write(stringify(make(wanted), yamlStyle));
+      return;
+    }
+    const printing = options.output === undefined && !process.stdout.isTTY ? onlyOnRequest : '';
+    const next = `${printing}${nextSteps(access, cluster.lab, options.output === undefined, options.output)}`;
+    await merge(options, wanted, make, { cluster, adminConf, next });
   });
 }
 
@@ -62,7 +58,7 @@ async function merge(
   const path = options.output ?? kubeconfigPath(process.env);
   const read = options.output === undefined ? kubeconfigPaths(process.env) : [];
   const others = await Promise.all(read.filter((other) => other !== path).map(readKubeconfigFile));
-  let done = '';
+  let [done, current] = ['', ''];
   await changeKubeconfig(path, async (text) => {
     const name = freeContextName(text, wanted, make, others);
     if (options.context !== undefined && name !== wanted) {
@@ -72,12 +68,13 @@ async function merge(
     }
     // A file that is named may be for another computer.
     const own = options.output === undefined ? await withForwarder(make(name), { ...forwarded, path, name }) : make(name);
-    const current = own['current-context'];
+    current = own['current-context'];
     const verb = kubeconfigContents([text]).contexts.some((context) => context.name === current) ? 'updated' : 'added';
     const why = name === wanted ? '' : `; the name ${wanted} belongs to another cluster`;
     done = `${verb} the context ${current} and made it the current one${why}`;
     return mergeKubeconfig(text, own);
   });
+  await startForwarderOf(path, current, forwarded.cluster.lab);
   process.stderr.write(fitTerminal(`${path}: ${done}\n${next}`, process.stderr));
 }
 

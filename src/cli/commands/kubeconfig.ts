@@ -5,7 +5,7 @@ import type { Subcommand } from './subcommand.ts';
 export const kubeconfig: Subcommand = {
   name: 'kubeconfig',
   summary: 'give kubectl on this computer access to the cluster',
-  examples: ['trivet kubeconfig', 'trivet kubeconfig -o - > production.conf'],
+  examples: ['trivet kubeconfig', 'trivet kubeconfig -o production.conf'],
   define: (command, flags) =>
     flags
       .cluster(command, 'finds')
@@ -26,7 +26,7 @@ export const kubectlForwarder: Subcommand = {
       .argument('<directory>', 'its files')
       .option('--serve', 'stay in the foreground')
       .action(async (directory: string, { serve }: { readonly serve?: true }) => {
-        const { serveForwarder, startForwarder } = await import('../kubeconfig/forwarder.ts');
-        await (serve ? serveForwarder : startForwarder)(directory);
+        if (serve) await (await import('../kubeconfig/forwarder.ts')).serveForwarder(directory);
+        else await (await import('../kubeconfig/start-forwarder.ts')).startForwarder(directory);
       }),
 };

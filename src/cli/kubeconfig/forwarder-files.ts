@@ -12,6 +12,7 @@ import { readKubeconfig } from '../../kubernetes/kubeconfig.ts';
 import { labDirectories } from '../../lab/lab-directories.ts';
 import { makeDirectory, stateDirectory } from '../../local/directories.ts';
 import { isRunning } from '../../local/is-running.ts';
+import { keepOutOfGit } from '../../local/keep-out-of-git.ts';
 import { replaceFile } from '../../local/replace-file.ts';
 import { trivetCommand } from '../../local/trivet-command.ts';
 import { type ClusterSpec, masters } from '../../model/cluster.ts';
@@ -20,7 +21,13 @@ import { quote } from '../../model/quote.ts';
 import { recordText } from '../../model/stored-format.ts';
 import type { Kubeconfig } from '../../operations/kubeconfig/admin-kubeconfig.ts';
 
-const schema = z.object({ cluster: z.string(), port: z.int(), serverName: z.string(), servers: z.array(z.string()) });
+const schema = z.object({
+  cluster: z.string(),
+  port: z.int(),
+  serverName: z.string(),
+  servers: z.array(z.string()),
+  kubeconfig: z.string().optional(),
+});
 export type ForwarderSettings = z.infer<typeof schema>;
 
 /** undefined: there is no such forwarder. */
@@ -57,9 +64,16 @@ export async function withForwarder(direct: Kubeconfig, { cluster, adminConf, pa
     'ca.crt': ca,
     credential: `${JSON.stringify({ clientCertificateData: cert, clientKeyData: key.reveal() })}\n`,
     'credential.sh': shellProgram('cli/kubeconfig/credential.sh', { directory, port, start, direct: direct['current-context'] }),
-    'settings.json': recordText({ cluster: cluster.name, port, serverName: first.cluster['tls-server-name'] ?? 'kubernetes', servers }),
+    'settings.json': recordText({
+      cluster: cluster.name,
+      port,
+      serverName: first.cluster['tls-server-name'] ?? 'kubernetes',
+      servers,
+      kubeconfig: resolve(path),
+    }),
   };
   makeDirectory(directory, 0o700);
+  keepOutOfGit(directory);
   for (const [file, text] of Object.entries(files)) await replaceFile(join(directory, file), text, 0o600);
   const copied = `this context works only where trivet kubeconfig has run; elsewhere: kubectl config use-context ${first.name}, or take a file of trivet kubeconfig -o FILE`;
   const args = ['-c', 'if [ -r "$0" ]; then . "$0"; else echo "$1" >&2; exit 1; fi', join(directory, 'credential.sh'), copied];

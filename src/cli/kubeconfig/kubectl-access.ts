@@ -11,6 +11,7 @@ import { kubeconfigContents, mergeKubeconfig } from '../../operations/kubeconfig
 import type { Session } from '../with-cluster.ts';
 import { adminConfPath, clusterAccess } from './cluster-access.ts';
 import { withForwarder } from './forwarder-files.ts';
+import { startForwarderOf } from './start-forwarder.ts';
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 type Hosts = Pick<Session, 'cluster' | 'connect' | 'signal'>;
@@ -34,6 +35,7 @@ export async function addAccess(
   if (session.cluster.lab !== undefined || isAdopted(session.cluster)) return undefined;
   try {
     const { notes, context, current } = await ensureContext(session, isNew, environment);
+    await startForwarderOf(kubeconfigPath(environment), context, undefined);
     const command = `kubectl ${current ? '' : `--context ${context} `}get nodes`;
     const next = isInstalled('kubectl', environment) ? [`next: ${command}`] : withoutKubectl(session, command);
     return { lines: [...notes, ...next], kubeconfig: { context, current } };

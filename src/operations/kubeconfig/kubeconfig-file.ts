@@ -6,6 +6,7 @@ import { open, readFile, realpath, rm, stat } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { makeDirectory } from '../../local/directories.ts';
+import { keepOutOfGit } from '../../local/keep-out-of-git.ts';
 import { replaceFile } from '../../local/replace-file.ts';
 import { Failure, messageOf } from '../../model/failure.ts';
 import { decodeText, encodingOf, saveAsUtf8 } from '../../model/text.ts';
@@ -28,8 +29,8 @@ export function readKubeconfigFile(path: string): Promise<string> {
 }
 
 /**
- * Replaces the file's text by `change(text)`, with mode 0600, under the lock that kubectl uses too. A link stays a link. If
- * `change` throws, nothing is written. Throws a Failure if the file cannot be written.
+ * Replaces the file's text by `change(text)`, with mode 0600, under the lock that kubectl uses too. A link stays a link, and git
+ * ignores a file that gets a key. If `change` throws, nothing is written. Throws a Failure if the file cannot be written.
  */
 export async function changeKubeconfig(path: string, change: (text: string) => string | Promise<string>): Promise<void> {
   try {
@@ -40,6 +41,7 @@ export async function changeKubeconfig(path: string, change: (text: string) => s
   }
 }
 
+const keys = /(?<=client-key-data"?: *"?)[\w+/=]+/g;
 const anotherFile = 'name another one: trivet kubeconfig --output FILE';
 
 async function replace(path: string, change: (text: string) => string | Promise<string>): Promise<void> {
@@ -56,7 +58,10 @@ async function replace(path: string, change: (text: string) => string | Promise<
     // Writing it back would destroy those characters, also in a comment.
     if (encodingOf(bytes) === 'utf-8' && !isUtf8(bytes))
       throw new Failure('KUBECONFIG', `${path} is neither UTF-8 nor UTF-16`, { remedy: `${saveAsUtf8}; or ${anotherFile}` });
-    await replaceFile(file, await change(decodeText(bytes)), 0o600);
+    const text = decodeText(bytes);
+    const changed = await change(text);
+    if (changed.match(keys)?.some((key) => !text.includes(key))) keepOutOfGit(file);
+    await replaceFile(file, changed, 0o600);
   } finally {
     await unlock();
   }

@@ -1,6 +1,6 @@
 /** A script that was written for a release works in this one. test/releases has what each release offered. */
 
-import { readFileSync, rmSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
 import { commandTree } from '../../../src/cli/run-cli.ts';
@@ -25,22 +25,18 @@ test('every command, flag, key, code, metric, exit code and JSON key of each rel
   expect(brokenPromises('interface', present)).toEqual({ '0.1.0/interface.txt': [], '0.2.0/interface.txt': [], '0.3.0/interface.txt': [] });
 });
 
-test('init > FILE writes that file, any number of times, and cluster.yaml if there is none', async () => {
-  expect(await script('trivet init HOSTS --name a > a.yaml; trivet init HOSTS --name b > b.yml')).toMatchObject({ code: 0 });
-  expect([written('a.yaml'), written('b.yml')]).toEqual([expect.stringContaining('name: a'), expect.stringContaining('name: b')]);
-  expect(written('cluster.yaml')).toBe(written('a.yaml'));
+test.each(['> a.yaml', '> job.log', '| cat', ''])('init %s creates cluster.yaml, and names -o; it never replaces one', async (output) => {
+  expect(await script(`trivet init HOSTS --name a ${output}`)).toMatchObject({ code: 0, stderr: expect.stringContaining('-o FILE') });
+  expect(await script(`trivet init HOSTS --name b ${output}`)).toMatchObject({ stdout: '', stderr: expect.stringContaining('-o FILE') });
+  expect(written('cluster.yaml')).toContain('name: a');
 });
 
-test('beside a cluster.yaml, init -f and init | PROGRAM only print; init alone still refuses', async () => {
-  await script('trivet init HOSTS --name a > cluster.yaml');
-  const before = written('cluster.yaml');
-  expect(await trivet.run(['init', '-f', 'cluster.yaml'])).toMatchObject({ code: 0, stdout: expect.stringContaining('podSubnet') });
-  expect(await script('trivet init HOSTS --name b | grep "name: b"')).toMatchObject({
-    code: 0,
-    stderr: expect.stringContaining('was not changed'),
-  });
-  expect(await script('trivet init HOSTS --name b; true')).toMatchObject({ code: 2, stdout: '' });
-  expect(written('cluster.yaml')).toBe(before);
+test('init > FILE also prints; with -o or -f, it creates no cluster.yaml', async () => {
+  await script('trivet init HOSTS --name a > a.yaml; mv cluster.yaml created.yaml');
+  expect(written('a.yaml')).toBe(written('created.yaml'));
+  await script('trivet init HOSTS --name b -o b.yaml; trivet init HOSTS --name b -o - > c.yaml; trivet init -f b.yaml > full.txt');
+  expect([written('c.yaml'), written('full.txt')]).toEqual([written('b.yaml'), expect.stringContaining('podSubnet')]);
+  expect(existsSync(join(trivet.directory, 'cluster.yaml'))).toBe(false);
 });
 
 test('output that cannot be written is an error without a stack trace', async () => {
