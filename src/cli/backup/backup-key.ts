@@ -3,6 +3,7 @@
 import { existsSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { newKeyText, readBackupKey, sealText } from '../../archive/storage/keys.ts';
+import { keepOutOfGit } from '../../local/keep-out-of-git.ts';
 import { Failure, messageOf } from '../../model/failure.ts';
 
 /** Replaces no file: for an existing key it only writes the seal. */
@@ -20,6 +21,7 @@ export async function backupKey(path = 'backup.key'): Promise<void> {
       remedy: 'for another key: trivet backup key other.key',
     });
   }
+  for (const target of [path, seal]) if (!existsSync(target)) keepOutOfGit(target);
   if (!existsSync(path)) await write(path, await newKeyText());
   await write(seal, sealText(await readBackupKey(path)));
   process.stdout.write(`${path} reads the copies. Keep it in two places outside the cluster: without it they are lost.
