@@ -6,6 +6,7 @@ import { clusterFacts } from '../health/cluster-facts.ts';
 import { type ClusterStatus, clusterStatus } from '../health/cluster-status.ts';
 import { notCreated } from '../health/not-created.ts';
 import { outOfSupport } from '../health/out-of-support.ts';
+import { backedUp } from '../health/recent-backup.ts';
 import { dormantPolicies } from '../health/security/network-policies.ts';
 import { starved } from '../health/starved.ts';
 import { webhooks } from '../health/webhooks.ts';
@@ -15,14 +16,15 @@ import type { Connect } from '../model/connection.ts';
 export async function readStatus(cluster: Cluster, connect: Connect, signal = new AbortController().signal): Promise<ClusterStatus> {
   const read = batchingFactReader({ connect, signal });
   const input = { cluster, hosts: cluster.hosts, read };
-  const [facts, refusing, busy, dormant, { problems, ...addons }] = await Promise.all([
+  const [facts, refusing, busy, dormant, backups, { problems, ...addons }] = await Promise.all([
     clusterFacts(input),
     webhooks.run(input),
     starved.run(input),
     dormantPolicies.run(input),
+    backedUp.run(input),
     addonStatus(input),
   ]);
-  const status = { ...clusterStatus(cluster, facts, [...refusing, ...busy, ...dormant, ...problems]), ...addons };
+  const status = { ...clusterStatus(cluster, facts, [...refusing, ...busy, ...dormant, ...backups, ...problems]), ...addons };
   const missing = await notCreated(cluster, facts, read);
   if (missing !== undefined) return { ...status, problems: [missing.message], findings: [missing] };
   return { ...status, findings: [...(status.findings ?? []), ...outOfSupport(cluster.kubernetes.version, Date.now())] };

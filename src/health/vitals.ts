@@ -2,6 +2,7 @@
 
 import { history, type Point } from '../addons/monitoring/queries.ts';
 import { backupSuffix, snapshotDirectory, timeOf } from '../components/backup/backup-paths.ts';
+import { isRecent } from '../components/backup/recent-backup.ts';
 import { apiList, itemsOf } from '../components/kubeadm/api-list.ts';
 import { hasAddon } from '../model/addon.ts';
 import type { CheckInput } from '../model/check.ts';
@@ -95,7 +96,7 @@ export async function readVitals(input: CheckInput, before: Vitals | undefined):
     now,
     hosts,
     unready,
-    backup: { seconds, isLate: (seconds ?? 0) > ((cluster.backup.everyHours ?? Number.POSITIVE_INFINITY) + 1) * 3600 },
+    backup: { seconds, isLate: !isRecent(cluster, seconds ?? 0) },
   };
 }
 

@@ -1,5 +1,6 @@
 /** trivet reboot, maintenance, stop and start: hosts go out of service for a while, and return. */
 
+import { recentBackup } from '../components/backup/recent-backup.ts';
 import type { BackupRequest } from '../components/backup/take-backup.ts';
 import { maintenancePath } from '../components/host/maintenance-record.ts';
 import {
@@ -116,6 +117,7 @@ export function start(stopped: readonly Host[], awaited: readonly Host[], second
       releasePhase('start-control-plane', 'start the control plane', master),
       ...returnPhases({ hosts: awaited, returnSeconds: seconds }),
       awaitPhase(awaited),
+      ...(awaited.length === 0 ? [] : [recentBackup]),
     ].map((phase) => parallel(phase)),
   };
 }

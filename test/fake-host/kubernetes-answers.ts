@@ -13,6 +13,7 @@ import type { RunResult } from '../../src/model/connection.ts';
 import type { Host } from '../../src/model/host.ts';
 import { addonAnswers } from './addon-answers.ts';
 import { admissionAnswers } from './admission-answers.ts';
+import { backupAnswers } from './backup-answers.ts';
 import { balancerAnswers } from './balancer-answers.ts';
 import { drainAnswers } from './drain-answers.ts';
 import { etcdAnswers } from './etcd-answers.ts';
@@ -55,6 +56,7 @@ export function kubernetesMachine({
     files: { '/etc/hosts': `127.0.0.1 localhost\n127.0.1.1 ${host.name}\n`, ...files },
     answers: [
       ...answers,
+      backupAnswers(cluster),
       securityAnswers(cluster),
       drainAnswers(cluster),
       admissionAnswers(cluster),

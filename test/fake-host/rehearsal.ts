@@ -108,9 +108,11 @@ export function hastyClock(): Clock {
   };
 }
 
-/** Returns the state of a machine without trivet's own records and files in memory. */
+/** Returns the state of a machine without trivet's own records, its backups, and files in memory. */
 export function visible(machine: FakeMachine) {
-  const files = [...machine.files].filter(([path]) => !/^\/(var\/lib\/trivet|run|proc|var\/log\/trivet)\//.test(path)).sort();
+  const files = [...machine.files]
+    .filter(([path]) => !/^\/(var\/lib\/trivet|var\/lib\/trivet-backup\/snapshots|run|proc|var\/log\/trivet)\//.test(path))
+    .sort();
   const units = [...machine.units.keys()].filter((name) => machine.units.get(name) !== undefined).sort();
   return {
     files: Object.fromEntries(

@@ -22,6 +22,7 @@ import { withDecrypted } from '../../cli/backup/decrypted-copy.ts';
 import type { BackupOptions } from '../../model/cluster.ts';
 import { backupProgram } from './backup-program.ts';
 import { describeBackup, readBackup } from './read-backup.ts';
+import { backupState } from './recent-backup.ts';
 import { storedBackups } from './stored-backups.ts';
 
 let root = '';
@@ -188,6 +189,16 @@ describe('backup take', () => {
     expect(run(['take', stamp(3), 'timer']).status).toBe(0);
   });
 
+  test('never deletes the backups of a former cluster on this host, by number, by age or for space', () => {
+    for (const day of [1, 2]) run(['take', stamp(day), 'timer']);
+    for (const name of names()) utimesSync(fileOf(name), 0, 0);
+    put('etc/kubernetes/pki/ca.crt', 'another CA\n');
+    for (const day of [3, 4]) expect(run(['take', stamp(day), 'timer'], { keep: 1 }).status).toBe(0);
+    put('free', '900000000');
+    expect(run(['take', stamp(5), 'timer'], { keep: 1 }).stderr).toContain('no space left');
+    expect(names()).toEqual([1, 2, 4].map(stamp));
+  });
+
   test('fails without the encryption configuration, as Secrets would be unreadable', () => {
     rmSync(at('srv/enc/config.yaml'));
     expect(run(['take', stamp(1), 'timer'])).toMatchObject({
@@ -286,11 +297,18 @@ describe('copies', () => {
     const elsewhere = mkdtempSync(`${otherDisk}/trivet-copies-`);
     try {
       expect(run(['take', stamp(1), 'timer'], { copies: { directory: elsewhere, certificate: keyPair() } }).stderr).toBe('');
-      expect(readdirSync(join(elsewhere, 'test'))).toEqual([`${stamp(1)}.tar.gz.cms`]);
+      expect(readdirSync(join(elsewhere, 'test'))).toEqual([`.${stamp(1)}.id`, `${stamp(1)}.tar.gz.cms`]);
       const open = (backupKey: string) =>
         withDecrypted(`${elsewhere}/test/${stamp(1)}.tar.gz.cms`, { backupKey }, (path = '') => readBackup(path));
       expect((await open(at('own.key'))).sha256).toBe((await readBackup(fileOf(stamp(1)))).sha256);
       await expect(open(at('none.key'))).rejects.toThrow('does not open it');
+      // The next cluster of that name, on a host that was reinstalled.
+      rmSync(fileOf(stamp(1)));
+      put('etc/kubernetes/pki/ca.crt', 'another CA\n');
+      const copies = { directory: elsewhere, certificate: readFileSync(at('own.pem'), 'utf8') };
+      for (const day of [2, 3]) run(['take', stamp(day), 'timer'], { keep: 1, copies });
+      const left = [1, 3].flatMap((day) => [`.${stamp(day)}.id`, `${stamp(day)}.tar.gz.cms`]);
+      expect(readdirSync(join(elsewhere, 'test'))).toEqual(left.toSorted());
     } finally {
       rmSync(elsewhere, { recursive: true });
     }
@@ -306,6 +324,22 @@ test('storedBackups: lists backups with their descriptions, and damaged ones wit
     { name: stamp(1), fileBytes: statSync(fileOf(stamp(1))).size, manifest: expect.objectContaining({ revision: 100 }) },
     { name: stamp(2), fileBytes: 11, manifest: undefined },
   ]);
+});
+
+test('backupState: the age of the newest backup that is intact, of this cluster, and not from the future', () => {
+  const script = backupState.argv[2]?.replaceAll(/\/(etc\/kubernetes|var\/lib)/g, `${root}/$1`) ?? '';
+  const state = () => backupState.parse({ code: 0, stdout: runSync('sh', ['-c', script]).stdout, stderr: '' });
+  expect(state()).toMatchObject({ isInstalled: true, ageSeconds: undefined });
+  run(['now', 'test']);
+  expect(state().ageSeconds).toBeLessThan(60);
+  for (const name of names()) utimesSync(fileOf(name), 0, Date.now() / 1000 - 7200);
+  put(`var/lib/trivet-backup/snapshots/${stamp(2)}.tar.gz`, 'half a file');
+  put('bin/date', '#!/bin/sh\necho 2099-01-01T00:00:00Z\n', 0o755);
+  run(['take', stamp(3), 'timer']);
+  utimesSync(fileOf(stamp(3)), 0, new Date('2099-01-01'));
+  expect(Math.round((state().ageSeconds ?? 0) / 3600)).toBe(2);
+  put('etc/kubernetes/pki/ca.crt', 'another CA\n');
+  expect(state().ageSeconds).toBeUndefined();
 });
 
 test('readBackup: refuses a truncated file', async () => {

@@ -41,9 +41,20 @@ threshold() {
     }'
 }
 
+# own_backups FILE…: prints those that are not of another cluster. An encrypted copy has its cluster's id beside it, or in its original.
+own_backups() {
+  for file; do
+    [ -f "$file" ] || continue
+    name=${file##*/} && name=${name%.tar.gz*}
+    of=$(grep -s . "${file%/*}/.$name.id" || field_of "$directory/snapshots/$name.tar.gz" caSha256)
+    [ "${of:-$ca_sha256}" != "${ca_sha256?}" ] || printf '%s\n' "$file"
+  done
+}
+
 # Prints this host's backups that are too old, or that the next one displaces; oldest first, and never the newest.
 expired() {
-  set -- "$directory"/snapshots/*Z-"$host".tar.gz
+  # shellcheck disable=SC2046
+  set -- $(own_backups "$directory"/snapshots/*Z-"$host".tar.gz)
   while [ $# -gt 1 ]; do
     if [ $# -ge "$keep" ] || [ -n "$(find "$1" -mtime "+$keep_days")" ]; then echo "$1"; fi
     shift
@@ -68,18 +79,18 @@ check_room() {
   need_space "$1" "$(reserve "$disk")" $(($(free_bytes "$disk") + spare))
 }
 
-# prune DIRECTORY NAME: deletes this host's oldest backups, by number and age, but never the new one. Their names sort by time. At most two go
-# for their age: a clock that is wrong for an hour must not cost all of them.
+# prune DIRECTORY NAME: deletes this host's oldest backups of this cluster, by number and age, but never the new one. Their names sort by
+# time. At most two go for their age: a clock that is wrong for an hour must not cost all of them.
 prune() {
-  count=0 aged=0
-  for file in "$1"/*Z-"$host".tar.gz*; do count=$((count + 1)); done
-  for file in "$1"/*Z-"$host".tar.gz*; do
+  own=$(own_backups "$1"/*Z-"$host".tar.gz*)
+  count=$(printf '%s\n' "$own" | wc -l) aged=0
+  printf '%s\n' "$own" | while IFS= read -r file; do
     case $file in "$1/$2".*) continue ;; esac
     if [ "$count" -le "$keep" ]; then
       if [ $aged -ge 2 ] || [ -z "$(find "$file" -mtime "+$keep_days")" ]; then break; fi
       aged=$((aged + 1))
     fi
-    rm -f -- "$file"
+    rm -f -- "$file" "$1/.$(basename "$file" .tar.gz.cms).id"
     count=$((count - 1))
   done
 }

@@ -1,8 +1,8 @@
 #!/bin/sh
 # Backs up etcd and the keys that a restore needs. Rehearses each backup: restores it into a scratch etcd and counts its keys.
-# Usage: backup take NAME REASON | timer | check | rehearse FILE
+# Usage: backup take NAME REASON | now REASON | timer | check | rehearse FILE
 #        backup inspect DATA [COMMAND…] | recover DATA | pack NAME REASON DISK, for a member without a quorum
-# uses: deadline.sh processes.sh static-pod.sh backup/scratch-etcd.sh backup/recover-disk.sh backup/backup-space.sh
+# uses: deadline.sh processes.sh static-pod.sh backup/scratch-etcd.sh backup/recover-disk.sh backup/backup-files.sh backup/backup-space.sh
 set -eu
 : "${cluster:?}" "${host:?}" "${directory:?of the backups}" "${keep:?number of backups}" "${keep_days:?}"
 : "${endpoints:?client URLs of etcd}" "${ca:?}" "${cert:?}" "${key:?}"
@@ -10,6 +10,7 @@ set -eu
 export LC_ALL=C
 umask 077
 pki=/etc/kubernetes/pki
+ca_sha256=$(cluster_id)
 
 fail() {
   echo "$*" >&2
@@ -80,7 +81,6 @@ collect() {
       while read -r path; do find -L "$path" -type f -size -1024k; done
   } | while read -r path; do [ ! -f "$path" ] || echo "${path#/}"; done > "$work/list"
   grep -q "^${pki#/}/ca.crt$" "$work/list" || fail "$host has no $pki/ca.crt: it is not a complete control-plane node"
-  ca_sha256=$(grep -sxE -m 1 '[0-9a-f]{64}' "$pki/cluster-id" || sha256sum < "$pki/ca.crt" | cut -c 1-64)
   if [ -n "$encryption" ]; then
     grep -m 1 "/${encryption##*/}$" "$work/list" | sed 's/^/\//' > "$work/content/encryption"
     [ -s "$work/content/encryption" ] || fail "the apiserver's $encryption was not found on $host: without it, the Secrets in a backup are unreadable"
@@ -111,9 +111,9 @@ count_keys() {
 
 # Revisions never decrease, not even by a restore. If they do, etcd has lost its data, and its backups would replace the good ones.
 refuse_lost_data() {
-  for last in "$directory"/snapshots/*Z-"$host".tar.gz; do :; done
+  last=$(own_backups "$directory"/snapshots/*Z-"$host".tar.gz | tail -n 1)
   [ -f "$last" ] || return 0
-  before=$(tar -xzOf "$last" --occurrence=1 manifest.json 2> /dev/null | sed -n "s/.*\"revision\":\([0-9]*\).*\"caSha256\":\"$ca_sha256\".*/\1/p")
+  before=$(field_of "$last" revision)
   [ "$revision" -ge "${before:-0}" ] ||
     fail "etcd has lost data: it is at revision $revision, and was at $before in the backup $(basename "$last" .tar.gz). Run trivet restore"
 }
@@ -137,7 +137,8 @@ copy() {
   printf '%s\n' "$recipient" > "$work/recipient"
   openssl cms -encrypt -binary -stream -outform DER -aes-256-gcm -in "$directory/snapshots/$1.tar.gz" -out "$target/.$1.new" \
     "$work/recipient" 2> "$work/log" || fail "the backup $1 was made, but not encrypted: $(tail -n 1 "$work/log")"
-  sync "$target/.$1.new"
+  echo "$ca_sha256" > "$target/.$1.id"
+  sync "$target/.$1.new" "$target/.$1.id"
   mv -f -- "$target/.$1.new" "$target/$1.tar.gz.cms"
   prune "$target" "$1"
 }
@@ -197,7 +198,7 @@ read_disk() {
 
 case ${1:-} in
   take) take "$2" "$3" ;;
-  timer) take "$(date -u +%Y%m%dT%H%M%SZ)-$host" timer ;;
+  now | timer) take "$(date -u +%Y%m%dT%H%M%SZ)-$host" "${2:-timer}" ;;
   check)
     find_etcdctl
     find_member
@@ -206,7 +207,7 @@ case ${1:-} in
     ;;
   rehearse)
     begin
-    bytes=$(tar -xzOf "$2" --occurrence=1 manifest.json 2> /dev/null | sed -n 's/.*"bytes":\([0-9]*\).*/\1/p')
+    bytes=$(field_of "$2" bytes)
     need_space "$(backup_bytes "${bytes:-0}")" "$(reserve "$directory")"
     tar -xzf "$2" -C "$work/content" || fail "$2 is damaged"
     rehearse
@@ -231,5 +232,5 @@ case ${1:-} in
     make_room $(($(stat -c %s "$work/content/etcd.db") + 134217728)) 67108864
     store "$2" "$3" "$4"
     ;;
-  *) fail "usage: backup take NAME REASON | timer | check | rehearse FILE | inspect DATA | recover DATA | pack NAME REASON DISK" ;;
+  *) fail "usage: backup take NAME REASON | now REASON | timer | check | rehearse FILE | inspect DATA | recover DATA | pack NAME REASON DISK" ;;
 esac

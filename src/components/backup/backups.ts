@@ -1,6 +1,7 @@
 /** Phase: every control-plane node backs up etcd and the keys of the cluster, on a timer. */
 
-import { masters } from '../../model/cluster.ts';
+import { type Cluster, masters } from '../../model/cluster.ts';
+import type { Host } from '../../model/host.ts';
 import type { Phase } from '../../model/phase.ts';
 import type { Step } from '../../model/step.ts';
 import { undoScript } from '../undo.ts';
@@ -18,7 +19,7 @@ export const backups: Phase = {
   name: 'backups',
   summary: 'back up etcd and the keys of the cluster on a timer',
   usualSeconds: 1,
-  hosts: (cluster) => (cluster.etcd.name === 'foreign' ? [] : masters(cluster).filter((host) => !host.adopted || cluster.backup.storage)),
+  hosts: backupHosts,
   adopted: true,
   plan: async ({ cluster, host }) => {
     const { everyHours } = cluster.backup;
@@ -49,6 +50,10 @@ export const backups: Phase = {
     ];
   },
 };
+
+export function backupHosts(cluster: Cluster): readonly Host[] {
+  return cluster.etcd.name === 'foreign' ? [] : masters(cluster).filter((host) => !host.adopted || cluster.backup.storage);
+}
 
 /** For `trivet reset --delete-backups`. */
 export const deletedBackups: Phase = {

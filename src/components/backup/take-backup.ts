@@ -36,18 +36,23 @@ export function takeBackup(request: BackupRequest): Phase {
       const leaves = (one: Host) => Number(request.except?.some(({ address }) => address === one.address) ?? false);
       const control = reachableHosts(cluster, masters(cluster)).toSorted((one, other) => leaves(one) - leaves(other));
       const all = await Promise.all(control.map((one) => read(one, readiness(cluster, one))));
-      // A member that lost its data may have created an empty cluster of its own, so the revision decides.
-      const [newest] = all.flatMap(({ member }) => member ?? []).toSorted((one, other) => other.revision - one.revision);
-      const chosen = all.find(
-        ({ member, problem }) =>
-          problem === undefined && (member?.revision === newest?.revision || (member?.leader && member.leader === newest?.leader)),
-      );
+      const chosen = chooseHost(all);
       if (chosen !== undefined) return chosen.host === host ? [takeStep(cluster, chosen, request)] : [];
-      const recent = newest === undefined || request.fresh ? undefined : await recentStep(control, request.at, read);
+      const isSilent = all.every(({ member }) => member === undefined);
+      const recent = isSilent || request.fresh ? undefined : await recentStep(control, request.at, read);
       if (recent === undefined && host === control[0]) throw noBackup(all, request);
       return recent?.host === host.name ? [recent] : [];
     },
   };
+}
+
+/** The first host that can make a backup of the newest state. A member that lost its data may have created an empty cluster of its own. */
+export function chooseHost(all: readonly Readiness[]): Readiness | undefined {
+  const [newest] = all.flatMap(({ member }) => member ?? []).toSorted((one, other) => other.revision - one.revision);
+  return all.find(
+    ({ member, problem }) =>
+      problem === undefined && (member?.revision === newest?.revision || (member?.leader && member.leader === newest?.leader)),
+  );
 }
 
 interface Readiness {
@@ -58,7 +63,7 @@ interface Readiness {
   readonly problem: string | undefined;
 }
 
-function readiness(cluster: Cluster, host: Host): Fact<Readiness> {
+export function readiness(cluster: Cluster, host: Host): Fact<Readiness> {
   return {
     name: 'backup-readiness',
     argv: backupArgv(cluster, host, 'check'),

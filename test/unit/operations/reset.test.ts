@@ -71,7 +71,9 @@ describe('reset', () => {
     expect(result?.changed).toBeGreaterThan(20);
     for (const [index, machine] of machines.entries()) {
       expect(visible(machine)).toEqual(before[index]);
-      expect([...machine.files.keys()].filter((path) => path.includes('trivet') && !path.endsWith('90-trivet.conf'))).toEqual([]);
+      expect([...machine.files.keys()].filter((path) => path.includes('trivet') && !path.endsWith('90-trivet.conf'))).toEqual(
+        index === 0 ? [expect.stringMatching(/^\/var\/lib\/trivet-backup\/snapshots\/.*-m1.tar.gz$/)] : [],
+      );
     }
     const again = await tearDown(machines, 'plan');
     expect(again.result?.planned).toEqual([]);

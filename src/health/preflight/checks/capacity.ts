@@ -57,11 +57,16 @@ function disks({ host, capacity, traces }: SurveyedHost, cluster: Cluster): read
 }
 
 /** The kubelet counts in percent: it starts no pod on a disk of 1 TB with 140 GB free. */
-function diskPressure(cluster: Cluster, { mount, paths, freeBytes, totalBytes }: Disk, all: readonly Disk[]): Problem | undefined {
+export function evictionBytes(cluster: Cluster, { paths, totalBytes }: Disk, all: readonly Disk[]): number {
   const limits = Object.entries(diskSignals)
     .filter(([, path]) => paths.includes(all.some((disk) => disk.paths.includes(path)) ? path : '/var/lib'))
     .map(([signal]) => diskThreshold(cluster.kubernetes.kubeadm.kubelet, signal, totalBytes));
-  const limit = Math.max(0, ...limits);
+  return Math.max(0, ...limits);
+}
+
+function diskPressure(cluster: Cluster, disk: Disk, all: readonly Disk[]): Problem | undefined {
+  const { mount, freeBytes } = disk;
+  const limit = evictionBytes(cluster, disk, all);
   if (freeBytes >= limit) return undefined;
   return {
     severity: unlessIgnored(cluster, 'DiskPressure'),
