@@ -9,7 +9,7 @@ import { type CareLab, careMasters, careNode, careVip, httpsPort } from './care-
 import type { Guard } from './care-trial.ts';
 import { onMachine } from './on-machine.ts';
 
-/** Long enough for all clients to be served again, and for a frozen backend not to count as slow in the next trial (src/care/judge/slow-backend.ts). */
+/** Long enough for all clients to be served again, and for a frozen backend to be cut. */
 const watchMs = 8000;
 /** lvscare needs one interval of 5 s and one timeout of 10 s to remove a backend. */
 const lvscareWatchMs = 25_000;

@@ -15,7 +15,7 @@ const lax = { wait: 1, cut: 1, out: 1 };
 const goals: Readonly<Record<CareFault, Readonly<Record<'nft' | 'proxy', Goals>>>> = {
   'black hole': { nft: lax, proxy: { ...lax, wait: 0.25 } },
   killed: { nft: { ...lax, out: 0.1 }, proxy: { ...lax, out: 0.1 } },
-  frozen: { nft: { wait: 1.5, cut: 1.5, out: 1.5 }, proxy: { wait: 1.5, cut: 1.5, out: 1.5 } },
+  frozen: { nft: { wait: 1.5, cut: 6, out: 1.5 }, proxy: { wait: 1.5, cut: 6, out: 1.5 } },
 };
 
 export function careTable(result: CareResult): string {

@@ -168,10 +168,10 @@ describe('startCareLoop', () => {
     await dataplane.until(`cut ${b.text}`);
     c.kill();
     await dataplane.until('reject');
-    await dataplane.until(`cut ${c.text}`);
     expect(loop.healthy()).toEqual([]);
     await b.start();
     await dataplane.until(/^serve .*=1$/);
+    await dataplane.until(`cut ${c.text}`);
     await a.start();
     await c.start();
     await dataplane.until(serve(`${a.text}=1`, `${b.text}=1`, `${c.text}=1`));

@@ -112,7 +112,9 @@ export function startCareLoop(input: CareLoopInput): CareLoop {
     const distrusted = is.trouble === 'untrusted' && was.trouble !== 'untrusted';
     if (was.state !== is.state || distrusted) reportTransition(address, was, is, probe);
     if (was.state !== is.state) input.onStates?.(pool());
-    if (!settled || decisive(was) !== decisive(is)) decide();
+    // Its cut may still wait for an answer of another backend.
+    const hasJustFallen = is.state === 'DOWN' && now() - is.sinceMs < tickMs;
+    if (!settled || hasJustFallen || decisive(was) !== decisive(is)) decide();
   };
   const reportTransition = (address: Address, was: BackendHealth, is: BackendHealth, probe: Probe): void => {
     const backend = addressText(address);

@@ -7,13 +7,14 @@ import { newHealth, observe } from './judge/observe.ts';
 import { defaultHealth, defaultPace } from './settings.ts';
 
 const base = { ...newHealth(0), neverAnswered: false } satisfies BackendHealth;
-const up: BackendHealth = { ...base, state: 'UP', lastCheck: 'ok' };
+const up: BackendHealth = { ...base, state: 'UP', lastCheck: 'ok', aliveBegunMs: 120 };
 const silent: BackendHealth = { ...base, state: 'SUSPECT', lastCheck: 'ok', trouble: 'hard', misses: 1 };
 const hung: BackendHealth = { ...base, state: 'SUSPECT', lastCheck: 'unanswered', trouble: 'soft' };
 const held: BackendHealth = { ...base, state: 'SUSPECT', lastCheck: 'ok', mustRise: true, heldUntilMs: 5000 };
 const untrusted: BackendHealth = { ...base, state: 'SUSPECT', lastCheck: 'untrusted', trouble: 'untrusted' };
 const drain: BackendHealth = { ...base, state: 'DRAIN', lastCheck: 'draining', trouble: 'soft', mustRise: true };
-const down: BackendHealth = { ...base, state: 'DOWN', lastCheck: 'unanswered', trouble: 'hard', misses: 4, mustRise: true };
+const missed = { firstMissBegunMs: 100, lastMissBegunMs: 130 };
+const down: BackendHealth = { ...base, ...missed, state: 'DOWN', lastCheck: 'unanswered', trouble: 'hard', misses: 4, mustRise: true };
 /** DOWN, although its kernel accepts connections. */
 const frozen: BackendHealth = { ...down, trouble: 'soft', accepts: true };
 const neverAnswered = newHealth(0);
@@ -106,7 +107,7 @@ describe('decideTable', () => {
     expect(cutOf(pool([up, up]), pool([frozen, up]))).toEqual([{ ip: '10.0.0.1', family: 4, port: 6443 }]);
     expect(cutOf(pool([up, up]), pool([frozen, frozen]))).toEqual([]);
     expect(cutOf(pool([frozen, frozen]), pool([frozen, up]))).toEqual([{ ip: '10.0.0.1', family: 4, port: 6443 }]);
-    expect(cutOf(pool([down, frozen]), pool([down, down]))).toEqual([{ ip: '10.0.0.2', family: 4, port: 6443 }]);
+    expect(cutOf(pool([down, frozen]), pool([down, down]))).toEqual([]);
     const some = fc.array(anyHealth, { minLength: 4, maxLength: 4 });
     fc.assert(
       fc.property(some, some, (was, is) => {
@@ -119,7 +120,7 @@ describe('decideTable', () => {
     );
   });
 
-  it('cutOf: exactly the backends that became DOWN or left', () => {
+  it('cutOf: exactly the backends that are now DOWN beside one that is UP, or have left', () => {
     const some = fc.array(fc.option(notFrozen, { nil: undefined }), { minLength: 8, maxLength: 8 });
     const from = (healths: readonly (BackendHealth | undefined)[]): readonly PoolMember[] =>
       pool(healths.map((health) => health ?? down)).filter((_, index) => healths[index] !== undefined);
@@ -128,7 +129,8 @@ describe('decideTable', () => {
         const cut = new Set(cutOf(from(was), from(is)).map(addressText));
         for (let index = 0; index < 8; index += 1) {
           const [before, after] = [was[index]?.state, is[index]?.state];
-          const expected = after === undefined ? before !== undefined : after === 'DOWN' && before !== 'DOWN';
+          const expected =
+            after === undefined ? before !== undefined : after === 'DOWN' && is.includes(up) && !(before === 'DOWN' && was.includes(up));
           expect(cut.has(`10.0.0.${index + 1}:6443`)).toBe(expected);
         }
       }),

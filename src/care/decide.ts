@@ -10,7 +10,7 @@
  *   5. SUSPECT because of its certificate: clients verify it themselves
  * All DOWN:     those that still accept connections, if any. When all fail at once, an overloaded host is the likely reason, and
  *               waiting is better than a refusal. Otherwise reject.
- * In all other cases DOWN backends are not in the table, and their connections are cut.
+ * In all other cases DOWN backends are not in the table. Their connections are cut while another backend is UP.
  */
 
 import { type Address, addressText } from './address.ts';
@@ -41,21 +41,25 @@ function kept(pool: readonly PoolMember[]): readonly PoolMember[] {
   return alive.length > 0 ? alive : pool.filter(({ health }) => health.trouble === 'soft');
 }
 
-/**
- * Backends whose established connections must be cut between two states of the pool: those that became DOWN, and those that are no
- * longer members. Not those that were DOWN before, are SUSPECT or DRAIN, or are DOWN but still used as a last resort.
- */
+/** Backends whose established connections must be cut between two states of the pool: those that are now lost, or no longer members. */
 export function cutOf(before: readonly PoolMember[], after: readonly PoolMember[]): readonly Address[] {
-  const keptBefore = textsOf(kept(before));
-  const keptAfter = textsOf(kept(after));
+  const lostBefore = textsOf(lost(before));
   const members = textsOf(after);
-  const known = textsOf(before);
-  const fallen = after.filter(({ address, health }) => {
-    const text = addressText(address);
-    return health.state === 'DOWN' && !keptAfter.has(text) && (keptBefore.has(text) || !known.has(text));
-  });
+  const fallen = lost(after).filter(({ address }) => !lostBefore.has(addressText(address)));
   const left = before.filter(({ address }) => !members.has(addressText(address)));
   return [...fallen, ...left].map(({ address }) => address);
+}
+
+/**
+ * The backends that fail while another one answers. Without that proof, this host's own network may have paused: then they go DOWN one after
+ * another, return one after another, and their connections would have survived.
+ */
+function lost(pool: readonly PoolMember[]): readonly PoolMember[] {
+  const up = pool.filter(({ health }) => health.state === 'UP').map(({ health }) => health);
+  return pool.filter(
+    ({ health: { state, firstMissBegunMs, lastMissBegunMs } }) =>
+      state === 'DOWN' && up.some(({ sinceMs, aliveBegunMs }) => sinceMs <= lastMissBegunMs && aliveBegunMs > firstMissBegunMs),
+  );
 }
 
 function textsOf(pool: readonly PoolMember[]): ReadonlySet<string> {

@@ -66,6 +66,16 @@ describe.each(['nft', 'proxy'] as const)('trivet care --backend %s', (dataplane)
     expect(new Set(await sendRequests(care, 6))).toEqual(new Set(careMasters));
   });
 
+  test('a backend that pauses for 3 s gets no new connections, and keeps its own', { meta: { safety: true } }, async () => {
+    await rehold();
+    const pausedMs = care.backend(m1).signal('SIGSTOP');
+    await delay(3000);
+    care.backend(m1).signal('SIGCONT');
+    const { changes } = await daemon.until('all UP again', deadlineSeconds, allUp);
+    expect(changes.map(({ what }) => what)).toContain('UP → SUSPECT');
+    expect(endsOf(held, m1, pausedMs)).toEqual([]);
+  });
+
   test('a frozen backend, which still accepts connections, is DOWN and its clients are cut; it returns', async () => {
     await rehold();
     const frozenMs = care.backend(m1).signal('SIGSTOP');

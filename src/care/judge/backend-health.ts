@@ -31,6 +31,9 @@ export interface BackendHealth {
   readonly aliveBegunMs: number;
   readonly goodBegunMs: number;
   readonly acceptedBegunMs: number;
+  /** Start times of the first and the newest of the consecutive misses. */
+  readonly firstMissBegunMs: number;
+  readonly lastMissBegunMs: number;
   /** Consecutive successes, counted from the first successful full check. */
   readonly rises: number;
   /** When it answered again after its last silences without a failed connection, newest last; at most flapCount. */
@@ -41,11 +44,6 @@ export interface BackendHealth {
   readonly heldUntilMs: number;
   /** Length of the last hold, doubled by the next one; 0: none recently. */
   readonly holdMs: number;
-  /** It last went DOWN because it accepted connections without answering. */
-  readonly fellSilent: boolean;
-  /** Until toleratedUntilMs it must be silent for this long before it is DOWN, because it was slow before. */
-  readonly toleratedMs: number;
-  readonly toleratedUntilMs: number;
 }
 
 /** The next probe, and the delay before it in milliseconds. */

@@ -5,6 +5,13 @@ import type { Probe } from './probe.ts';
 
 /** `probe` must not be void. Leaves state, since and why unchanged. */
 export function learnProbe(health: BackendHealth, probe: Probe): BackendHealth {
+  const next = counted(health, probe);
+  if (next.misses <= health.misses) return next;
+  const { startedMs } = probe;
+  return { ...next, firstMissBegunMs: health.misses === 0 ? startedMs : health.firstMissBegunMs, lastMissBegunMs: startedMs };
+}
+
+function counted(health: BackendHealth, probe: Probe): BackendHealth {
   const { kind, result, startedMs } = probe;
   const isFullCheck = kind === 'check' || kind === 'fresh';
   const aliveSince = startedMs < health.aliveBegunMs;

@@ -53,14 +53,14 @@ describe('observe, from UP', () => {
       ['SUSPECT', 'SUSPECT', 'DOWN'],
     ],
     [
-      'frozen: DOWN after a missed PING and a missed fresh check',
+      'slow: only SUSPECT after a missed PING and a missed fresh check',
       ['ping missed', 'connect ok', 'fresh missed'],
-      ['SUSPECT', 'SUSPECT', 'DOWN'],
+      ['SUSPECT', 'SUSPECT', 'SUSPECT'],
     ],
     [
-      'frozen without a session: DOWN after the second missed check',
-      ['fresh missed', 'connect ok', 'fresh missed'],
-      ['SUSPECT', 'SUSPECT', 'DOWN'],
+      'slow, and one lost connection: only SUSPECT',
+      ['ping missed', 'fresh missed', 'connect missed', 'fresh missed'],
+      ['SUSPECT', 'SUSPECT', 'SUSPECT', 'SUSPECT'],
     ],
     [
       'never DOWN because of a single connection',
@@ -183,7 +183,7 @@ describe('observe, a backend that flickers', () => {
       ['ping missed', 'connect missed', 'connect missed', 'ping missed', 'connect missed'],
       ['UP', 'SUSPECT', 'SUSPECT', 'SUSPECT', 'DOWN'],
     ],
-    ['frozen: DOWN after a missed fresh check', ['ping missed', 'connect ok', 'fresh missed'], ['UP', 'UP', 'DOWN']],
+    ['frozen: SUSPECT after a missed fresh check', ['ping missed', 'connect ok', 'fresh missed'], ['UP', 'UP', 'SUSPECT']],
     ['a refusal is DOWN at once', ['connect refused'], ['DOWN']],
     ['not ready is DRAIN at once', ['check draining'], ['DRAIN']],
   ])('%s', (_, words, states) => {
@@ -213,26 +213,16 @@ describe('observe, a slow backend', () => {
   const back = (health: BackendHealth, afterMs: number) =>
     [0, 1, 2].reduce((one, nth) => observe(one, probe('fresh', 'ok', health.sinceMs + afterMs + nth), policy, pace), health);
 
-  it('after a quick recovery from silence it may be silent for 2, 4, 8 s, and is not held down', () => {
+  it('is DOWN after 5 s of silence, each time, and is never held down for it', () => {
     let [health, atMs] = [up, 1000];
-    const took = [1, 2, 3, 4, 5].map(() => {
+    const took = [1, 2, 3, 4].map(() => {
       const fallen = silence(health, atMs);
       health = back(fallen.health, 3000);
       expect(health).toMatchObject({ state: 'UP', holdMs: 0 });
       atMs = health.sinceMs + 5000;
       return fallen.tookMs;
     });
-    expect(took).toEqual([1200, 2200, 4200, 8200, 8200]);
-    expect(health.why).toMatch(/it was only slow: next time it goes DOWN after 8 s without an answer/);
-  });
-
-  it('no tolerance after a longer silence or a refusal; it expires after ten quiet minutes', () => {
-    expect(back(silence(up, 1000).health, 5001)).toMatchObject({ state: 'UP', toleratedMs: 0 });
-    const refused = observe(up, probe('connect', 'refused', 1000), policy, pace);
-    expect(back(refused, 3000)).toMatchObject({ state: 'UP', toleratedMs: 0 });
-    const slow = back(silence(up, 1000).health, 3000);
-    expect(silence(slow, slow.sinceMs + 590_000).tookMs).toBe(2200);
-    expect(silence(slow, slow.sinceMs + 600_000).tookMs).toBe(1200);
+    expect(took).toEqual([5200, 5200, 5200, 5200]);
   });
 
   it('one that accepts no connections is DOWN without delay', () => {

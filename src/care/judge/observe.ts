@@ -16,10 +16,9 @@
  * refused                               DOWN at once
  *
  * state    becomes   if
- * any      DOWN      refused; or `fall` failed connections in a row; or misses that count `fall`, including a fresh miss. At least 2 misses,
- *                    so that one connection never decides: each connect is a new one, and one fresh miss alone counts too little.
- *                    Power off: 1 PING and 3 connects. Frozen: 1 PING and 1 fresh miss, or 2 fresh misses; if it was slow before,
- *                    after 2 s to 8 s of silence (slow-backend.ts).
+ * any      DOWN      refused; or `fall` failed connections in a row; or 5 s of misses that count `fall`, including a fresh miss. At least 2
+ *                    misses, so that one connection never decides: each connect is a new one, and one fresh miss alone counts too little.
+ *                    Power off: 1 PING and 3 connects. Frozen: 5 s after the first miss.
  * UP       SUSPECT   a miss; or a full check without an answer. A missed PING is not enough if that happens often (flicker.ts)
  * SUSPECT  UP        not silent, and the last full check succeeded (and recovered, if it was DOWN or DRAIN before)
  * DRAIN    UP        recovered: `rise` consecutive successes, the first of them a full check
@@ -35,10 +34,12 @@ import { flickers, learnSilence } from './flicker.ts';
 import { holdAfterDown } from './hold-down.ts';
 import { learnProbe } from './learn-probe.ts';
 import type { Probe } from './probe.ts';
-import { learnTolerance, toleranceOf } from './slow-backend.ts';
 import { troubleOf, whyOf } from './state-reason.ts';
 
 export type ObservePace = Pick<Pace, 'ownStallMs' | 'timeoutMs' | 'checkTimeoutMs'>;
+
+/** A process whose kernel accepts connections may be this slow before they are cut: docs/decisions/0018-slow-is-not-frozen.md. */
+const slowMs = 5000;
 
 /** A backend that was never probed. */
 export function newHealth(nowMs: number): BackendHealth {
@@ -57,14 +58,13 @@ export function newHealth(nowMs: number): BackendHealth {
     aliveBegunMs: Number.NEGATIVE_INFINITY,
     goodBegunMs: Number.NEGATIVE_INFINITY,
     acceptedBegunMs: Number.NEGATIVE_INFINITY,
+    firstMissBegunMs: Number.NEGATIVE_INFINITY,
+    lastMissBegunMs: Number.NEGATIVE_INFINITY,
     rises: 0,
     silencesMs: [],
     downsMs: [],
     heldUntilMs: Number.NEGATIVE_INFINITY,
     holdMs: 0,
-    fellSilent: false,
-    toleratedMs: 0,
-    toleratedUntilMs: Number.NEGATIVE_INFINITY,
   };
 }
 
@@ -82,14 +82,11 @@ export function observe(health: BackendHealth, probe: Probe, policy: HealthPolic
     const fallen = downFacts(health, next, { probe, policy, nowMs });
     return { ...next, ...fallen, sinceMs: nowMs, why: whyOf(state, next, probe, nowMs) };
   }
-  const learned = health.state === 'DOWN' ? learnTolerance(health, nowMs) : undefined;
-  const slow =
-    learned === undefined ? '' : `; it was only slow: next time it goes DOWN after ${learned.toleratedMs / 1000} s without an answer`;
   const damped =
     state === 'UP' && flickers(next, nowMs, policy)
       ? '; it often misses PINGs for a moment: stays UP until a connection or a full check fails'
       : '';
-  return { ...next, ...learned, sinceMs: nowMs, why: `${whyOf(state, next, probe, nowMs)}${slow}${damped}` };
+  return { ...next, sinceMs: nowMs, why: `${whyOf(state, next, probe, nowMs)}${damped}` };
 }
 
 interface Circumstances {
@@ -124,17 +121,17 @@ function hasFallen(facts: BackendHealth, policy: HealthPolicy, nowMs: number): b
   const fall = Math.max(2, policy.fall);
   if (failedConnects >= fall) return true;
   if (freshMisses === 0 || misses - freshMisses + freshMisses * (fall - 1) < fall) return false;
-  return failedConnects > 0 || nowMs - facts.aliveBegunMs >= toleranceOf(facts, nowMs);
+  return nowMs - facts.firstMissBegunMs >= slowMs;
 }
 
-/** A backend that fell for silence gets more time instead of a hold: if all are slow, a hold would overload the remaining ones. */
+/** A backend that fell for silence is not held down: if all are slow, a hold would overload the remaining ones. */
 function downFacts(
   before: BackendHealth,
   { failedConnects }: BackendHealth,
   { probe, policy, nowMs }: Circumstances,
 ): Partial<BackendHealth> {
-  const fellSilent = probe.result !== 'refused' && failedConnects === 0;
-  const fallen = { lastCheck: 'unanswered', rises: 0, fellSilent } as const;
+  const fellSilent = probe.result !== 'refused' && failedConnects < Math.max(2, policy.fall);
+  const fallen = { lastCheck: 'unanswered', rises: 0 } as const;
   if (before.neverAnswered) return fallen;
   // After a real failure, the next missed PING counts at once.
   return { ...fallen, mustRise: true, ...(fellSilent ? {} : { silencesMs: [], ...holdAfterDown(before, nowMs, policy) }) };

@@ -70,9 +70,9 @@ describe('schemeBudgets by fault', () => {
   it('frozen: allows for timeouts, also of watches', () => {
     expect(of('apiserver-frozen', 'local-care/nft').get('new-connections')).toBe(1500);
     expect(of('apiserver-frozen', 'vip-on-masters/haproxy').get('new-connections')).toBe(1500);
-    expect(of('balancer-frozen', 'vip-on-masters/haproxy').get('new-connections')).toBe(4000);
+    expect(of('balancer-frozen', 'vip-on-masters/haproxy').get('new-connections')).toBe(8000);
     expect(of('balancer-frozen', 'local-proxy/haproxy').get('new-connections')).toBe(1500);
-    expect(of('apiserver-frozen', 'local-care/nft').get('watch-cut')).toBe(1750);
+    expect(of('apiserver-frozen', 'local-care/nft').get('watch-cut')).toBe(6000);
     expect(of('apiserver-killed', 'local-care/nft').get('new-connections')).toBe(1000);
   });
 

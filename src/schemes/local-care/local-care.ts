@@ -42,7 +42,7 @@ function localCareWith(backend: CareBackend): SchemeParts {
       ...costsOf[backend],
       'clients outside the cluster connect to a control-plane node; only kubectl on a computer with trivet finds another one by itself',
     ],
-    budgets: { newConnections: 1000, frozen: 1500, watchCut: 1000 },
+    budgets: { newConnections: 1000, frozen: 1500, watchCut: 1000, frozenWatchCut: 5750 },
     // sealos's default. It is local to each node and exists on no network.
     address: { kind: 'every-node', default: '10.103.97.2', fixed: false },
     port: userspace ? { kind: 'listener', default: 6443, role: 'node' } : { kind: 'any', default: 6443 },

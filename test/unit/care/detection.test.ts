@@ -24,7 +24,7 @@ function slowestDown(
   const delays = Array.from({ length: trials }, (_, trial) => {
     const fromMs = 3000 + 1000 * seededRandom(trial * 7919)();
     const backends = Array.from({ length: count }, (__, index): readonly Episode[] => (index === 0 ? [{ fromMs, kind }] : []));
-    const { transitions } = simulate({ ...scene, backends, seed: trial + 1, lengthMs: fromMs + 2500 });
+    const { transitions } = simulate({ ...scene, backends, seed: trial + 1, lengthMs: fromMs + (kind === 'frozen' ? 7500 : 2500) });
     const down = transitions.find(({ backend, to, atMs }) => backend === 0 && to === 'DOWN' && atMs >= fromMs);
     expect(transitions.filter(({ backend, to }) => backend !== 0 && to === 'DOWN')).toEqual([]);
     return (down?.atMs ?? Number.POSITIVE_INFINITY) - fromMs;
@@ -41,28 +41,28 @@ function stalls(lengthMs: number, seed: number): readonly (readonly [number, num
 }
 
 describe('detection in a simulated pool', () => {
-  it('with a held session: killed within 20 ms, black-holed within 600 ms, frozen within 1.4 s', () => {
+  it('with a held session: killed within 20 ms, black-holed within 600 ms, frozen within 5.4 s', () => {
     expect(slowestDown('killed')).toBeLessThanOrEqual(20);
     expect(slowestDown('black-hole')).toBeLessThanOrEqual(600);
-    expect(slowestDown('frozen')).toBeLessThanOrEqual(1400);
+    expect(slowestDown('frozen')).toBeLessThanOrEqual(5400);
   });
 
   it('the same at 1 % loss', () => {
     expect(slowestDown('killed', { loss: 0.01 })).toBeLessThanOrEqual(250);
     expect(slowestDown('black-hole', { loss: 0.01 })).toBeLessThanOrEqual(700);
-    expect(slowestDown('frozen', { loss: 0.01 })).toBeLessThanOrEqual(1500);
+    expect(slowestDown('frozen', { loss: 0.01 })).toBeLessThanOrEqual(5500);
   });
 
-  it('without a session, each check on a new connection: killed within 250 ms, black-holed within 600 ms, frozen within 1.5 s', () => {
+  it('without a session, each check on a new connection: killed within 250 ms, black-holed within 600 ms, frozen within 5.8 s', () => {
     expect(slowestDown('killed', { session: false })).toBeLessThanOrEqual(250);
     expect(slowestDown('black-hole', { session: false })).toBeLessThanOrEqual(600);
-    expect(slowestDown('frozen', { session: false })).toBeLessThanOrEqual(1500);
+    expect(slowestDown('frozen', { session: false })).toBeLessThanOrEqual(5800);
   });
 
-  it('200 backends: killed within 20 ms, black-holed within 1 s, frozen within 1.8 s', () => {
+  it('200 backends: killed within 20 ms, black-holed within 1 s, frozen within 5.8 s', () => {
     expect(slowestDown('killed', { count: 200, trials: 2 })).toBeLessThanOrEqual(20);
     expect(slowestDown('black-hole', { count: 200, trials: 2 })).toBeLessThanOrEqual(1000);
-    expect(slowestDown('frozen', { count: 200, trials: 2 })).toBeLessThanOrEqual(1800);
+    expect(slowestDown('frozen', { count: 200, trials: 2 })).toBeLessThanOrEqual(5800);
   });
 
   it.each([true, false])('no false DOWN and no gap in service in 10 minutes with 1% loss and pauses of 300 ms (session: %s)', (session) => {
@@ -153,6 +153,39 @@ describe('detection in a simulated pool', () => {
       const { transitions, tables } = simulate({ seed, backends: [blip, blip, blip] });
       expect(transitions.filter(({ to }) => to === 'DOWN')).toEqual([]);
       expect(tables.every(({ table }) => table.kind === 'serve')).toBe(true);
+    }
+  });
+
+  const pauses = (kind: 'frozen' | 'black-hole', lengthMs: number, seed: number): Episode[] => [
+    { fromMs: 5000 + 13 * seed, kind },
+    { fromMs: 5000 + 13 * seed + lengthMs, kind: 'well' },
+  ];
+  const trials = Array.from({ length: 20 }, (_, index) => index + 1);
+
+  it.each([1500, 3000, 4900])('a process that pauses for %i ms gets no new connections, and keeps its own', (lengthMs) => {
+    for (const seed of trials) {
+      const { transitions, cuts } = simulate({ seed, backends: [pauses('frozen', lengthMs, seed), [], []] });
+      const states = transitions.filter(({ backend }) => backend === 0);
+      expect([states.map(({ to }) => to), cuts]).toEqual([['UP', 'SUSPECT', 'UP'], []]);
+      expect(states[1]?.atMs).toBeLessThan(5400 + 13 * seed);
+    }
+  });
+
+  it.each([450, 600, 1000, 3000, 8000])('nothing is cut if the network of this host pauses for %i ms', (lengthMs) => {
+    for (const seed of trials) {
+      const hole = pauses('black-hole', lengthMs, seed);
+      expect(simulate({ seed, backends: [hole, hole, hole] }).cuts).toEqual([]);
+    }
+  });
+
+  it('a silent host is cut within 600 ms; one that stays silent after a pause of the network, once another is UP', () => {
+    for (const seed of trials) {
+      const [dies] = pauses('black-hole', 0, seed);
+      const hole = pauses('black-hole', 3000, seed);
+      const [alone, afterPause] = [[], hole].map((others) => simulate({ seed, backends: [[dies as Episode], others, others] }).cuts);
+      expect([alone, afterPause]).toMatchObject([[{ backend: 0 }], [{ backend: 0 }]]);
+      expect(alone?.[0]?.atMs).toBeLessThanOrEqual(5600 + 13 * seed);
+      expect(afterPause?.[0]?.atMs).toBeLessThanOrEqual(9200 + 13 * seed);
     }
   });
 

@@ -3,7 +3,7 @@
  */
 
 import type { Table } from '../../../src/care/dataplane/dataplane.ts';
-import { decideTable } from '../../../src/care/decide.ts';
+import { cutOf, decideTable, type PoolMember } from '../../../src/care/decide.ts';
 import type { BackendHealth, BackendState } from '../../../src/care/judge/backend-health.ts';
 import { nextProbe } from '../../../src/care/judge/next-probe.ts';
 import { newHealth, observe } from '../../../src/care/judge/observe.ts';
@@ -40,6 +40,7 @@ export interface Transition {
 export interface PoolRecord {
   readonly transitions: readonly Transition[];
   readonly tables: readonly { readonly atMs: number; readonly table: Table }[];
+  readonly cuts: readonly { readonly atMs: number; readonly backend: number }[];
   readonly probes: number;
   readonly healths: readonly BackendHealth[];
 }
@@ -54,6 +55,8 @@ export function simulatePool(input: PoolInput): PoolRecord {
   const time = simulatedTime(input.stalls ?? []);
   const transitions: Transition[] = [];
   const tables: { atMs: number; table: Table }[] = [];
+  const cuts: { atMs: number; backend: number }[] = [];
+  let decided: readonly PoolMember[] = [];
   let probes = 0;
   const healths = input.backends.map(() => newHealth(0));
   const decide = (): void => {
@@ -63,6 +66,8 @@ export function simulatePool(input: PoolInput): PoolRecord {
       local: false,
     }));
     tables.push({ atMs: time.now(), table: decideTable(pool, { preferLocal: true }) });
+    for (const address of cutOf(decided, pool)) cuts.push({ atMs: time.now(), backend: pool.findIndex((one) => one.address === address) });
+    decided = pool;
   };
   input.backends.forEach((episodes, backend) => {
     const line = simulatedLine(episodes, input.loss ?? 0, random);
@@ -70,7 +75,7 @@ export function simulatePool(input: PoolInput): PoolRecord {
     for (const { fromMs, kind } of episodes) if (kind === 'killed') time.at(fromMs, 'answer', kill);
   });
   time.runUntil(input.lengthMs);
-  return { transitions, tables, probes, healths };
+  return { transitions, tables, cuts, probes, healths };
 
   /** Probes one backend. Returns a function that simulates the death of its process. */
   function watch(backend: number, line: Line): () => void {
@@ -83,9 +88,9 @@ export function simulatePool(input: PoolInput): PoolRecord {
       const probe = { kind, result, startedMs, endedMs: time.now(), ownDelayMs: time.stallSince(startedMs), detail };
       const after = observe(before, probe, input.policy, input.pace);
       healths[backend] = after;
-      if (before.state === after.state) return;
-      transitions.push({ atMs: time.now(), backend, from: before.state, to: after.state, why: after.why });
-      decide();
+      if (before.state !== after.state)
+        transitions.push({ atMs: time.now(), backend, from: before.state, to: after.state, why: after.why });
+      if (before.state !== after.state || after.state === 'DOWN') decide();
     };
     const arm = (): void => {
       armed += 1;
