@@ -109,6 +109,15 @@ describe('kubernetesClient', () => {
     expect(requests).toBe(1);
   });
 
+  it('repeats a read and an apply after a broken connection, but only once', async () => {
+    let requests = 0;
+    answer = (request, response) => (++requests % 2 === 1 ? request.socket.destroy() : json(response, 200, { ok: true }));
+    expect([await open().get('/api/v1/x'), await open().apply('/api/v1/x', {})]).toEqual([{ ok: true }, { ok: true }]);
+    answer = (request) => void request.socket.destroy(new Error(String(++requests)));
+    await expect(open().get('/api/v1/x')).rejects.toMatchObject({ code: 'KUBERNETES_UNREACHABLE' });
+    expect(requests).toBe(6);
+  });
+
   it('fails after its timeout, and immediately when aborted', async () => {
     answer = () => undefined;
     const client = open();

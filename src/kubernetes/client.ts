@@ -42,9 +42,14 @@ export interface KubernetesClient {
   readonly close: () => void;
 }
 
+const applyPatch = 'application/apply-patch+yaml';
+
 const objectSchema: z.ZodType<JsonObject> = z.record(z.string(), z.json());
 
-/** Connects on the first request. Tries the servers in order, but does not repeat a write that a server may have processed. */
+/**
+ * Connects on the first request. Tries the servers in order, and once more after a broken connection. Does not repeat a write that a server
+ * may have processed, unless that changes nothing.
+ */
 export function kubernetesClient(access: KubernetesAccess | TokenAccess): KubernetesClient {
   const agent = new Agent({
     keepAlive: true,
@@ -58,14 +63,17 @@ export function kubernetesClient(access: KubernetesAccess | TokenAccess): Kubern
 
   async function onServers<T>(request: ApiRequest, use: (server: string, timeout: AbortSignal) => Promise<T>): Promise<T> {
     const errors: string[] = [];
-    for (const server of access.servers) {
+    const servers = [...access.servers];
+    for (const server of servers) {
       const deadline = startDeadline(request.timeoutSeconds ?? 30);
       try {
         return await use(server, deadline.signal);
       } catch (error) {
         if (!(error instanceof Unanswered)) throw error;
         errors.push(error.message);
-        if (error.sent && request.method !== 'GET') break;
+        if (error.sent && !isRepeatable(request)) break;
+        // The address may be an endpoint, which leads to another apiserver now.
+        if (error.sent && !deadline.signal.aborted && servers.length === access.servers.length) servers.push(server);
       } finally {
         deadline.cancel();
       }
@@ -117,7 +125,7 @@ export function kubernetesClient(access: KubernetesAccess | TokenAccess): Kubern
         method: 'PATCH',
         path: `${path}?fieldManager=trivet&force=true`,
         body: object,
-        contentType: 'application/apply-patch+yaml',
+        contentType: applyPatch,
       }),
     patch: (path, change, options) =>
       expect({ ...options, method: 'PATCH', path, body: change, contentType: 'application/merge-patch+json' }),
@@ -130,6 +138,10 @@ export function kubernetesClient(access: KubernetesAccess | TokenAccess): Kubern
     watch: (path, options) => watchEvents(open, path, options),
     close: () => agent.destroy(),
   };
+}
+
+function isRepeatable({ method, contentType }: ApiRequest): boolean {
+  return method === 'GET' || contentType === applyPatch;
 }
 
 const pageSchema = z.object({ metadata: z.object({ continue: z.string().optional() }), items: z.array(objectSchema) });

@@ -1,10 +1,12 @@
 /** Reaches the cluster on a lab without a cluster file, so that nothing but the lab's own hosts can be meant. */
 
+import { setTimeout as delay } from 'node:timers/promises';
 import type { LocalOptions } from '../../local/run-local.ts';
 import { runLocal } from '../../local/run-local.ts';
 import type { RunResult } from '../../model/connection.ts';
 import { Failure } from '../../model/failure.ts';
 import { quote } from '../../model/quote.ts';
+import { temporary } from '../../model/temporary-error.ts';
 import { lastLine } from '../../model/text.ts';
 import { labDirectories } from '../lab-directories.ts';
 import { requireLab } from '../lab-file.ts';
@@ -21,7 +23,7 @@ export interface LabCluster {
   readonly hosts: readonly LabHost[];
   /** One of them whose kubectl works. */
   readonly master: LabHost;
-  /** Returns standard output; throws LAB. */
+  /** Returns standard output; throws LAB. The command must be safe to repeat, as it is after a broken connection to the API. */
   readonly run: (host: LabHost, argv: readonly string[], options?: LocalOptions) => Promise<string>;
   readonly kubectl: (args: readonly string[], options?: LocalOptions) => Promise<string>;
 }
@@ -38,7 +40,12 @@ export async function openLabCluster(name: string, signal?: AbortSignal): Promis
   const attempt = (host: LabHost, argv: readonly string[], options: LocalOptions = {}) =>
     runOnHost(name, host, argv, { timeoutSeconds: 400, ...(signal && { signal }), ...options });
   const run: LabCluster['run'] = async (host, argv, options) => {
-    const { code, stdout, stderr } = await attempt(host, argv, options);
+    let result = await attempt(host, argv, options);
+    for (let left = 3; left > 0 && result.code !== 0 && temporary.test(lastLine(result.stderr)); left -= 1) {
+      await delay(2000, undefined, { signal });
+      result = await attempt(host, argv, options);
+    }
+    const { code, stdout, stderr } = result;
     if (code === 0) return stdout;
     throw new Failure('LAB', `a command failed on ${host.name} of lab ${name}: ${lastLine(stderr)}`, {
       host: host.name,
