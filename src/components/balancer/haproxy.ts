@@ -55,13 +55,13 @@ export function haproxyFingerprint(input: BalancerInput): string {
 }
 
 /** Budgets in milliseconds for three failed checks: of a dead host, and of an apiserver that accepts connections but does not answer. */
-export const haproxyCuts = { watchCut: 1200, frozenWatchCut: 4000 } as const;
+export const haproxyCuts = { watchCut: 1200, frozenWatchCut: 6000 } as const;
 
 /** The options of a server, in the file and in the socket's `add server`, which ignores default-server. */
 export function serverOptions({ balancers }: Pick<BalancerInput, 'balancers'>): string {
   // With up to 200 balancers, an apiserver gets at most about 100 checks a second.
   const inter = Math.min(2000, Math.max(250, balancers * 10));
-  // Three failed checks in a row: a lost packet, or an apiserver that is busy for two seconds, costs no connection.
+  // Three failed checks in a row: a lost packet, or an apiserver that is busy for five seconds, costs no connection.
   const health = `check inter ${inter}ms fastinter 50ms downinter 500ms fall 3 rise 3`;
   // An apiserver that returns answers before its etcd has caught up, so it starts with one connection in thirty while others serve.
   return `${health} slowstart 30s on-marked-down shutdown-sessions`;
@@ -84,7 +84,7 @@ defaults
     timeout connect 250ms
     retries 3
     option redispatch 1
-    timeout check 1s
+    timeout check 1700ms
     # Watches may be idle for hours. TCP keepalive finds dead peers instead.
     timeout client 24h
     timeout server 24h

@@ -61,7 +61,7 @@ open() {
   nft flush set inet "$table" shut
   opened_at=$now
   # So short a time was not worth it, except at boot and for an apiserver that was not running.
-  if [ -n "$had_etcd" ] && [ -n "$reported" ] && [ $((now - closed_at)) -lt 1500 ] && [ $delay -lt 6400 ]; then
+  if [ -n "$had_etcd" ] && [ -n "$reported" ] && [ $((now - closed_at)) -lt 1500 ] && [ $delay -lt 4800 ]; then
     delay=$((delay * 2))
   fi
   echo "open: $1; the next time it shuts after $((delay / 100)) s without etcd"
@@ -79,7 +79,7 @@ table inet $table {
 END
 closed=''
 opened_at=''
-delay=400 # hundredths of a second without etcd before it shuts
+delay=600 # hundredths of a second since it last had etcd, before it shuts: a pause of 5 s begins up to 1 s later
 seen=''      # when the apiserver last had etcd
 reported=''  # the apiserver itself has reported since then that etcd is missing
 starting=yes # nothing has listened since it was last open
@@ -133,14 +133,16 @@ while :; do
       case $starting$checks in yes*2??\ 0) with=2 ;; esac
       ;;
   esac
+  # An apiserver that does not run has no connections to lose.
+  if [ -n "$reported" ]; then limit=$delay; else limit=400; fi
   if [ $with -ge 2 ]; then
     [ -z "$starting" ] || reported=''
     open "the apiserver on $address has etcd"
     reported='' starting='' awaited=''
-    if [ -n "$opened_at" ] && [ $((now - opened_at)) -ge 60000 ]; then opened_at='' delay=400; fi
+    if [ -n "$opened_at" ] && [ $((now - opened_at)) -ge 60000 ]; then opened_at='' delay=600; fi
   elif [ $with -eq 1 ]; then
     [ -z "$closed" ] || shut again
-  elif [ -n "$closed" ] || { [ $without -ge 2 ] && { [ -z "$seen" ] || [ $((now - seen)) -ge $delay ]; }; }; then
+  elif [ -n "$closed" ] || { [ $without -ge 2 ] && { [ -z "$seen" ] || [ $((now - seen)) -ge $limit ]; }; }; then
     if [ -n "$healthy" ]; then shut "the apiserver on $address has no etcd, and $healthy has"; else open "no other control-plane node has etcd"; fi
   fi
   if [ -n "$awaited" ]; then sleep 0.2; elif [ $without -gt 0 ]; then sleep 0.5; else sleep 1; fi

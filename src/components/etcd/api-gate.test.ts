@@ -21,11 +21,11 @@ function gate(events: Events, seconds: number, address: string = own) {
 const actions = (reports: ReturnType<typeof gate>) => reports.flatMap(({ text }) => (text.startsWith('ss') ? [] : [text]));
 
 describe('apiGate', () => {
-  test('shuts after 4 s without etcd while a peer has it, resets the connections once, and opens when etcd is back', () => {
+  test('shuts after 6 s without etcd while a peer has it, resets the connections once, and opens when etcd is back', () => {
     const [shut, reset, open, ...more] = gate({ 0: all('200'), 5: { [`ready-${own}`]: 'no-etcd' }, 12: all('401') }, 20);
     expect(shut).toMatchObject({ text: 'shut' });
-    expect(shut?.seconds).toBeGreaterThan(8);
-    expect(shut?.seconds).toBeLessThan(9.6);
+    expect(shut?.seconds).toBeGreaterThan(10);
+    expect(shut?.seconds).toBeLessThan(11.6);
     expect(reset?.text).toBe('ss -K state established ( sport = :6443 )');
     expect(open?.text).toBe('open');
     expect(more).toEqual([]);
@@ -54,11 +54,11 @@ describe('apiGate', () => {
       return [first, second].map((report) => Math.floor(report?.seconds ?? 0));
     };
     const [first, second] = twice('no-etcd');
-    expect([first, second]).toEqual([5, 19]);
+    expect([first, second]).toEqual([7, 23]);
     expect(twice('refused')[1]).toBeLessThan(17);
   });
 
-  test('at boot it shuts without waiting for 4 s, and opens when no peer has etcd any more; a starting apiserver answers 403', () => {
+  test('at boot it shuts without waiting for 6 s, and opens when no peer has etcd any more; a starting apiserver answers 403', () => {
     const events = {
       0: { ...all('403'), [`ready-${own}`]: 'refused' },
       5: { [`ready-${peer}`]: '200' },

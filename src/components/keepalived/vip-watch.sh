@@ -143,7 +143,7 @@ bad=2      # failed checks of the endpoint here, in a row
 good=0     # successful ones
 with=0     # successful checks of etcd, in a row
 round=0
-behind=yes # without etcd for 4 s, or since boot
+behind=yes # without etcd for 6 s, or since boot
 doubt=yes  # something failed in the last round
 if [ "$decision" = 0 ]; then behind='' with=2; fi
 lasting=   # requests for ask_while
@@ -178,8 +178,13 @@ while :; do
   tick
   here=${1:-000}
   if serves "$here"; then bad=0 good=$((good + 1)) served=$now; else bad=$((bad + 1)) good=0; fi
-  # Slow is not dead, for 10 s: its clients would only overload the next apiserver.
-  if [ "$what $bad $here" = 'apiserver 2 000' ] && [ $((now - asked)) -ge 90 ] && [ $((now - served)) -lt 1000 ] && sends; then bad=1; fi
+  # Slow is not dead: the VIP takes all connections with it. A program that refuses gets 2 s at most, one that times out 5 s from its pause.
+  grace=200
+  [ $((now - asked)) -lt 90 ] || grace=550
+  if [ "$grace $bad $here" = '550 2 000' ]; then
+    # An apiserver that still answers others gets 10 s: its clients would only overload the next one.
+    if [ $((now - served)) -lt $grace ] || { [ "$what" = apiserver ] && [ $((now - served)) -lt 1000 ] && sends; }; then bad=1; fi
+  fi
 
   silent=0
   if [ -n "$control_plane" ]; then
@@ -204,7 +209,7 @@ while :; do
     fi
     if [ $with -ge 2 ]; then
       behind=''
-    elif [ $with -eq 0 ] && [ $((now - etcd_seen)) -ge 400 ]; then
+    elif [ $with -eq 0 ] && [ $((now - etcd_seen)) -ge 600 ]; then
       # A member that talks with its peers is only slow, as long as that lasts no longer than 15 s and clients may still connect.
       if [ $((now - etcd_seen)) -ge 1500 ] || ! etcd_talks || gate_shut; then behind=yes; fi
     fi
@@ -221,7 +226,7 @@ while :; do
     elif [ "$decision" != -254 ]; then
       decide -253 "the $what on $address does not serve (HTTP $here), but neither does any other host"
     fi
-  elif [ $silent -ge 200 ] && [ -n "$healthy" ]; then
+  elif [ $silent -ge $grace ] && [ -n "$healthy" ]; then
     decide -254 "the kubelet has not answered for $((silent / 100)) s, and $healthy is healthy"
   elif [ $good -lt 2 ]; then
     : # One good check is not enough.
@@ -235,7 +240,7 @@ while :; do
     else
       decide -253 "the $what on $address has no etcd, but no other control-plane node is healthy"
     fi
-  elif [ $silent -ge 200 ]; then
+  elif [ $silent -ge $grace ]; then
     decide 0 "the $what serves; the kubelet does not answer, but no other control-plane node is healthy"
   else
     decide 0 "the $what serves"

@@ -27,7 +27,7 @@ const values = (events: Events, seconds: number) => decisions(events, seconds).m
 
 /** Seconds from `since` to the next decision. */
 function delay(events: Events, since: number): number {
-  const next = decisions(events, since + 3).find(({ seconds }) => seconds >= since);
+  const next = decisions(events, since + 8).find(({ seconds }) => seconds >= since);
   expect(next?.text).toBe('-254');
   return (next?.seconds ?? 0) - since;
 }
@@ -43,9 +43,18 @@ describe('vipWatch', () => {
     ]);
   });
 
-  test('releases the VIP within 0.7 s of a crash of the apiserver, and within 2.8 s of a freeze', () => {
+  test('releases the VIP within 0.7 s of a crash of the apiserver, and within 7 s of a freeze', () => {
     expect(delay({ 0: healthy, 2: answers('api', 'refused', [own]) }, 2)).toBeLessThan(0.7);
-    expect(delay({ 0: healthy, 2: answers('api', 'silent', [own]) }, 2)).toBeLessThan(2.8);
+    expect(delay({ 0: healthy, 2: answers('api', 'silent', [own]) }, 2)).toBeLessThan(7);
+  });
+
+  test.each([
+    ['apiserver', { ...answers('api', 'silent', [own]), ...answers('etcd', 'silent', [own]) }],
+    ['etcd', answers('etcd', 'silent', [own])],
+    ['kubelet', { 'kubelet-127.0.0.1': 'silent' }],
+  ])('keeps the VIP while the %s pauses for less than 5 s', (_, paused) => {
+    // A fake that is silent when a check begins stays so for its whole second.
+    for (const start of [2, 2.3]) expect(values({ 0: healthy, [start]: paused, [start + 4]: healthy }, 10)).toEqual(['-254', '0']);
   });
 
   test('keeps the VIP for 15 s beside a slow etcd that talks with its peers, but not beside one that receives nothing', () => {

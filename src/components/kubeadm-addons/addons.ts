@@ -152,7 +152,9 @@ function dnsSteps(cluster: Cluster, host: Host, have: DnsWorkloads, former?: Dns
 
 /** Every release has set these variables. */
 function hasTimeouts(spec: JsonObject): boolean {
-  return isPatched(spec, { template: { spec: { containers: [{ name: 'coredns', env: clientGoTimeouts }] } } });
+  return isPatched(spec, {
+    template: { spec: { containers: [{ name: 'coredns', env: clientGoTimeouts.map(({ name }) => ({ name })) }] } },
+  });
 }
 
 /** Once the nodes are Ready: if DNS exists as both kinds, the wanted one takes over and the other is deleted, if it is trivet's. */

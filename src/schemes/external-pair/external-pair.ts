@@ -59,7 +59,7 @@ export const externalPair = defineScheme({
         newConnections: 800,
         newConnectionsWithoutBalancer: 1000,
         frozen: 1500,
-        frozenBalancer: 4000,
+        frozenBalancer: 8000,
         ...(proxy === 'haproxy' ? haproxyCuts : {}),
       },
       address: { kind: 'one-host', role: 'lb' },

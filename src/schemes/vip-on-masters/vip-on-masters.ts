@@ -30,13 +30,13 @@ const survives: Readonly<Record<Proxy, readonly SurvivableFault[]>> = {
 };
 
 /**
- * frozen: the VIP watcher waits 1 s for each of two answers of the local program, 0.4 s apart, and possibly for one about etcd first.
- * deafHolder: a holder that receives nothing releases the VIP after 5 s (an idle kubelet sends every 3 s), then VRRP elects another.
+ * frozen: the VIP watcher gives the local program 5.5 s, and then waits for its last check and that of a peer.
+ * deafHolder: a holder that receives nothing releases the VIP after 5 s (an idle kubelet sends at least every 3 s), then VRRP elects another.
  */
 const budgets: Readonly<Record<Proxy, SchemeBudgets>> = {
-  none: { newConnections: 650, frozen: 4000, deafHolder: 8000 },
-  haproxy: { newConnections: 900, frozen: 1500, frozenBalancer: 4000, deafHolder: 8000, ...haproxyCuts },
-  nginx: { newConnections: 900, frozen: 1500, frozenBalancer: 4000 },
+  none: { newConnections: 650, frozen: 8000, deafHolder: 8000 },
+  haproxy: { newConnections: 900, frozen: 1500, frozenBalancer: 8000, deafHolder: 8000, ...haproxyCuts },
+  nginx: { newConnections: 900, frozen: 1500, frozenBalancer: 8000 },
 };
 
 export const vipOnMasters = defineScheme({

@@ -23,6 +23,6 @@ spec:
         - name: coredns
           env:
             - name: HTTP2_READ_IDLE_TIMEOUT_SECONDS
-              value: "3"
+              value: "1"
             - name: HTTP2_PING_TIMEOUT_SECONDS
-              value: "3"
+              value: "5"

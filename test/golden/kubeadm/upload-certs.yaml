@@ -30,21 +30,21 @@ apiServer:
       value: "true"
   extraEnvs:
     - name: HTTP2_READ_IDLE_TIMEOUT_SECONDS
-      value: "3"
+      value: "1"
     - name: HTTP2_PING_TIMEOUT_SECONDS
-      value: "3"
+      value: "5"
 controllerManager:
   extraEnvs:
     - name: HTTP2_READ_IDLE_TIMEOUT_SECONDS
-      value: "3"
+      value: "1"
     - name: HTTP2_PING_TIMEOUT_SECONDS
-      value: "3"
+      value: "5"
 scheduler:
   extraEnvs:
     - name: HTTP2_READ_IDLE_TIMEOUT_SECONDS
-      value: "3"
+      value: "1"
     - name: HTTP2_PING_TIMEOUT_SECONDS
-      value: "3"
+      value: "5"
 etcd:
   local:
     dataDir: /var/lib/etcd
