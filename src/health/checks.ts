@@ -60,6 +60,7 @@ import { vip } from './preflight/checks/vip.ts';
 import { virtualRouterId } from './preflight/checks/virtual-router-id.ts';
 import { gatherSurvey } from './preflight/gather-survey.ts';
 import type { Survey } from './preflight/survey.ts';
+import { backedUp, backupRoom } from './recent-backup.ts';
 import { benchmark } from './security/benchmark.ts';
 import { dormantPolicies, enforcedPolicies } from './security/network-policies.ts';
 import { starved } from './starved.ts';
@@ -85,6 +86,7 @@ export const settledChecks: readonly Check[] = clusterChecks.filter(({ name }) =
 /** All checks of a running cluster, including one that was set up by hand: for doctor. */
 export const doctorChecks: readonly Check[] = [
   ...clusterChecks,
+  backedUp,
   webhooks,
   starved,
   addonCheck,
@@ -157,6 +159,7 @@ export const componentChecks: readonly Check[] = [
   proxyServes,
   proxyMode,
   dataDirectories,
+  backupRoom,
 ];
 
 /** What trivet installs has requirements; on adopted hosts it installs nothing. */

@@ -6,6 +6,7 @@ import { metrics, monitoringNodes } from '../addons/monitoring/phases.ts';
 import { offSite } from '../archive/recorder/phase.ts';
 import { keepRevoked } from '../components/access/grants.ts';
 import { backups } from '../components/backup/backups.ts';
+import { recentBackup } from '../components/backup/recent-backup.ts';
 import { binaries } from '../components/binaries/binaries.ts';
 import { certificateRenewal } from '../components/certificates/certificate-renewal.ts';
 import { clusterFile } from '../components/cluster-file/cluster-file.ts';
@@ -80,7 +81,7 @@ export const up: Operation = {
     parallel(joinersFencing, joinMasters, joinWorkers, registeredNodes, addons),
     parallel(podNetwork, fencing, certificateRenewal, backups, clusterId, fileModes),
     parallel(restoredKernelState, fencedBalancers, movableVip, networkAddons),
-    parallel(finish, clusterFile, monitoringNodes, listLimit, kubeletCertificates, keepRevoked([])),
+    parallel(finish, clusterFile, monitoringNodes, listLimit, kubeletCertificates, keepRevoked([]), recentBackup),
     parallel(metrics, offSite),
     parallel(installAddons),
   ],
