@@ -197,6 +197,8 @@ export interface ClusterSpec extends HostExtras {
   readonly programs?: 'bundled' | 'host' | undefined;
   /** Private registries and mirrors. Absent: none. */
   readonly registryOptions?: readonly RegistryOptions[];
+  /** Settings that the file turns off by name: `copies`, `archive`, `proxy`, `REGISTRY login`, `REGISTRY caFile`. */
+  readonly ended?: readonly string[];
   /** In the order of their installation. Absent: none. */
   readonly addons?: readonly Addon[];
   /** Name of the lab that the hosts belong to; commands enter its network namespace. */

@@ -113,6 +113,7 @@ const smallScripts: Answer = (argv, machine) => {
   if (is(argv, schedulers.argv)) return { stdout: 'disk mq-deadline vda\n' };
   if (is(argv, hostCapacity.argv)) return { stdout: '\n==section memory\nMemTotal: 8000000 kB' };
   if (is(argv, podsMemory.argv)) return {};
+  if (args[2] === 'pull-settings') return { stdout: matches(machine, '/etc/containerd', args.slice(3)) };
   if (program === 'bridge') return { code: 255 };
   if (is(argv, ['/usr/local/bin/trivet', '--version'])) return { code: machine.files.has(program ?? '') ? 0 : 127 };
   if (is(argv, hostEnvironment.argv)) return { stdout: 'cgroup2fs\nnone\nN\n' };
@@ -158,6 +159,14 @@ function network(cluster: FakeCluster): Answer {
     };
     return { stdout: targets.map((target) => `${target} ${outcome(target)}\n`).join('') };
   };
+}
+
+/** As grep -HoF with these arguments. */
+function matches(machine: FakeMachine, directory: string, args: readonly string[]): string {
+  const found = (path: string) => args.filter((text) => text !== '-e' && machine.files.get(path)?.content.includes(text));
+  return pathsUnder(machine, directory)
+    .flatMap((path) => found(path).map((text) => `${path}:${text}\n`))
+    .join('');
 }
 
 function cat(machine: FakeMachine, path: string): Partial<RunResult> {

@@ -62,6 +62,7 @@ export const changeChecks: Readonly<Record<string, string>> = {
   leftovers: 'A former installation of Kubernetes left files on the host.',
   memory: 'The host has too little memory.',
   'memory-cgroup': 'The kernel does not limit the memory of processes, which the kubelet requires.',
+  'missing-lines': 'The cluster file lacks a setting that the cluster has, as an older or a recovered file does. Only none ends one.',
   'mixed-up-addresses': 'Two addresses in the cluster file may be swapped.',
   'mounted-files': 'The control plane mounts a file that the host does not have: it would not start.',
   'operating-system': 'trivet is not tested with the operating system of the host, or does not support it: docs/hosts.md.',

@@ -23,7 +23,12 @@ export async function formerFile(cluster: Cluster, master: Host, read: ReadFact)
 interface KeptSpec {
   readonly hosts?: readonly (Pick<Host, 'name' | 'roles'> & Partial<Host>)[];
   readonly addons?: readonly Addon[];
-  readonly backup?: { readonly archive?: boolean; readonly copies?: { readonly url?: string } };
+  readonly backup?: {
+    readonly keep?: number;
+    readonly keepDays?: number;
+    readonly archive?: boolean;
+    readonly copies?: { readonly url?: string; readonly directory?: string };
+  };
   readonly dns?: DnsOptions;
   readonly network?: { readonly cni?: unknown };
 }
