@@ -51,7 +51,7 @@ const answers: Answer = ([program, , script = '', name, ...args], { host }) => {
   if (args[0]?.includes('rolebindings?'))
     return { stdout: '{"items":[{"metadata":{"labels":{"trivet.dev/access":"0123456789ab"}}}]}\n==list listed\n' };
   if (name === 'maintenance') return { stdout: 'boot\n0\ncrictl\n\n' };
-  if (name === 'backup')
+  if (name === 'backup' && args[0] !== 'now')
     return { stdout: args.includes('lost-objects') ? 'complete\n' : `state 1001 801 20480 a 2 ${host.name === 'm1' ? 9 : 8}\n` };
   const known = ['free-space', 'recorded-servers', 'services-on-one-node'].includes(name ?? '');
   return known || script === storedBackups.argv[2] || /answers=|trivet-backup\/restored/.test(script) ? {} : undefined;
