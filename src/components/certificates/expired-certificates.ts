@@ -13,7 +13,7 @@ export const expiredCertificates: Check = {
         // An interrupted join may have left a kubelet without its certificate: the next one starts again.
         ({ name, until }) => until <= seen.now && name !== 'kubelet server' && (seen.joined || name !== 'kubelet client'),
       );
-      return certificateProblems(host.name, { ...seen, certificates, timers: [] });
+      return certificateProblems(host.name, { ...seen, certificates, timers: [], lacks: [] });
     });
     return (await Promise.all(problems)).flat();
   },

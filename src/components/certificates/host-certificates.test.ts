@@ -149,3 +149,15 @@ test('expiredCertificates: an error for what has expired, and nothing before', a
     },
   ]);
 });
+
+test("hostCertificates: an apiserver's certificate without the endpoint's address is an error, which does not stop up", async () => {
+  const moved = { ...cluster, endpoint: { ...cluster.endpoint, address: '192.0.2.177' } };
+  const result = { code: 0, stdout: output, stderr: '' };
+  expect(certificateProblems('m1', hostCertificates(moved, master ?? expect.fail()).parse(result))[0]).toMatchObject({
+    severity: 'error',
+    message: expect.stringMatching(/not valid for .*192\.0\.2\.177/),
+    remedy: 'trivet up',
+  });
+  const read: ReadFact = async (_, fact) => fact.parse(result);
+  expect(await expiredCertificates.run({ cluster: moved, hosts: moved.hosts.slice(0, 1), read })).toEqual([]);
+});

@@ -1,7 +1,8 @@
 /** Reads the certificates on a host, without their keys. */
 
 import { X509Certificate } from 'node:crypto';
-import type { Cluster } from '../../model/cluster.ts';
+import { isIP } from 'node:net';
+import { type Cluster, certifiedNames, isAdopted } from '../../model/cluster.ts';
 import type { Fact } from '../../model/fact.ts';
 import type { Host } from '../../model/host.ts';
 import { completedMarker } from '../../model/receipt.ts';
@@ -35,6 +36,8 @@ export interface HostCertificates {
   readonly withoutKey: readonly string[];
   /** Of neededFiles(): those that are missing or empty. Only where trivet has completed the node. */
   readonly missing: readonly string[];
+  /** Names of the endpoint that the apiserver's certificate lacks. Absent: none, or the certificate is the user's. */
+  readonly lacks?: readonly string[];
   /** What renews certificates in time. */
   readonly timers: readonly RenewalTimer[];
 }
@@ -122,7 +125,10 @@ export function hostCertificates(cluster: Cluster, host: Host): Fact<HostCertifi
       const isThere = (path: string) =>
         keys.has(path) || (files.get(path) ?? '').trim() !== '' || kubeconfigLines.some((line) => line.startsWith(`${path}:`));
       const property = unitProperties(section('units'));
+      const names = isAdopted(cluster) || cluster.movesEndpoint ? [] : certifiedNames(cluster);
+      const lacks = lackedNames(files.get(`${kubernetesPki}/apiserver.crt`), names);
       return {
+        ...(lacks.length > 0 && { lacks }),
         now: Number(section('now')),
         joined,
         certificates,
@@ -136,6 +142,18 @@ export function hostCertificates(cluster: Cluster, host: Host): Fact<HostCertifi
       };
     },
   };
+}
+
+/** The names that a certificate is not valid for. None for a missing or damaged one, which is a problem of its own. */
+export function lackedNames(pem: string | undefined, names: readonly string[]): readonly string[] {
+  try {
+    const certificate = new X509Certificate(pem ?? '');
+    return [...new Set(names)].filter(
+      (name) => !(isIP(name) ? certificate.checkIP(name) : certificate.checkHost(name, { subject: 'never' })),
+    );
+  } catch {
+    return [];
+  }
 }
 
 /** Parses the blocks of systemctl show, in each of which systemd chooses the order. */

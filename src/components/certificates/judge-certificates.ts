@@ -24,13 +24,17 @@ export function verdict({ renewedBy, from, until }: Certificate, now: number): V
 }
 
 /** An error only for what has expired, or is about to; everything else is a warning. */
-export function certificateProblems(host: string, { certificates, now, timers, withoutKey }: HostCertificates): readonly Problem[] {
+export function certificateProblems(
+  host: string,
+  { certificates, now, timers, withoutKey, lacks = [] }: HostCertificates,
+): readonly Problem[] {
   if (certificates.length === 0) return [];
   const bad = certificates
     .map((certificate) => ({ certificate, verdict: verdict(certificate, now) }))
     .filter((each) => each.verdict !== 'valid');
   const groups = Map.groupBy(bad, ({ certificate, verdict: found }) => `${found === 'expired'} ${certificate.renewedBy}`);
   return [
+    ...(lacks.length > 0 ? [problem(host, 'error', `the apiserver's certificate is not valid for ${lacks.join(', ')}`, 'trivet up')] : []),
     ...[...groups.values()].map((group) => {
       const ends = Math.min(...group.map(({ certificate }) => certificate.until));
       const names = group.map(({ certificate }) => certificate.name).join(', ');

@@ -2,7 +2,7 @@
 
 import { type Cluster, type JsonObject, masters, nodes } from '../../model/cluster.ts';
 import type { Host } from '../../model/host.ts';
-import type { Phase } from '../../model/phase.ts';
+import type { Phase, PlanInput } from '../../model/phase.ts';
 import type { Step } from '../../model/step.ts';
 import { clusterTraces } from '../host/cluster-traces.ts';
 import { hostsBlock } from '../host/host.ts';
@@ -102,19 +102,19 @@ export function kubeProxyEndpoint(move: EndpointMove): Phase {
     usualSeconds: 30,
     hosts: (cluster) => membersOf(move, masters(cluster)),
     adopted: true,
-    plan: async ({ cluster, host, read }) => {
-      if ((await completedMaster(cluster, read)) !== host) return [];
-      const { kubeProxy } = await read(host, addonWorkloads);
-      const maps = [
-        configMapStep(move, host, 'kube-public', 'cluster-info', 'name the endpoint for nodes that join'),
-        ...(kubeProxy === undefined ? [] : [configMapStep(move, host, 'kube-system', 'kube-proxy', 'name the endpoint for kube-proxy')]),
-      ];
-      return [
-        ...(move.servers.from === move.servers.to ? [] : maps),
-        ...restartSteps({ cluster, host, read }, 'kube-proxy-endpoint', kubeProxy, endpointVersion(cluster)),
-      ];
-    },
+    plan: async (input) => ((await completedMaster(input.cluster, input.read)) === input.host ? newServerSteps(input, move.servers) : []),
   };
+}
+
+/** On a complete control-plane node: names the endpoint in cluster-info and for kube-proxy. */
+export async function newServerSteps(input: PlanInput, servers: EndpointMove['servers']): Promise<readonly Step[]> {
+  const { cluster, host, read } = input;
+  const { kubeProxy } = await read(host, addonWorkloads);
+  const maps = [
+    configMapStep(servers, host, 'kube-public', 'cluster-info', 'name the endpoint for nodes that join'),
+    ...(kubeProxy === undefined ? [] : [configMapStep(servers, host, 'kube-system', 'kube-proxy', 'name the endpoint for kube-proxy')]),
+  ];
+  return [...(servers.from === servers.to ? [] : maps), ...restartSteps(input, 'kube-proxy-endpoint', kubeProxy, endpointVersion(cluster))];
 }
 
 /** Pods that have it were started after the endpoint's name led to this address. */
@@ -224,7 +224,7 @@ function serverStep(host: Host, id: string, title: string, parameters: ShellPara
   };
 }
 
-function configMapStep({ servers }: EndpointMove, host: Host, namespace: string, map: string, title: string): Step {
+function configMapStep(servers: EndpointMove['servers'], host: Host, namespace: string, map: string, title: string): Step {
   const argv = program('configmap-server.sh', { ...servers, namespace, map });
   return {
     id: `kube-proxy-endpoint/${map}`,

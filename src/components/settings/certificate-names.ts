@@ -1,4 +1,4 @@
-/** Steps that add the names of `extraSANs` to the apiserver's certificate on one host. The apiserver keeps running. */
+/** Steps that add the names of the endpoint and of `extraSANs` to the apiserver's certificate on one host. The apiserver keeps running. */
 
 import type { PlanInput } from '../../model/phase.ts';
 import type { Step } from '../../model/step.ts';
@@ -9,18 +9,17 @@ import { completedMaster } from '../kubeadm/joining.ts';
 import { settingsDocuments } from '../kubeadm/kubeadm-config.ts';
 import { shellProgram } from '../shell-program.ts';
 import { currentSettings } from './cluster-settings.ts';
-import { wantedSettings } from './settings.ts';
+import { sharedNames, wantedSettings } from './settings.ts';
 
 /** The certificate keeps its other names: clients may use one that was added by hand. */
 export async function certificateSteps({ cluster, host, read }: PlanInput): Promise<readonly Step[]> {
-  if (cluster.endpoint.extraSans.length === 0) return [];
   const { certificate } = await read(host, endpointAsBuilt(host.internalAddress));
-  const missing = cluster.endpoint.extraSans.filter((name) => certificate?.names.includes(name) === false);
-  const master = await completedMaster(cluster, read);
-  if (missing.length === 0 || master === undefined) return [];
+  const missing = sharedNames(cluster).filter((name) => certificate?.names.includes(name) === false);
+  const master = missing.length === 0 ? undefined : await completedMaster(cluster, read);
+  if (master === undefined) return [];
   const settings = wantedSettings(cluster, await currentSettings(cluster, master, read));
   const wanted = asObject(settings.cluster.apiServer);
-  const apiServer = { ...wanted, certSANs: [...new Set([...asList(wanted.certSANs), ...(certificate?.names ?? [])])] };
+  const apiServer = { ...wanted, certSANs: [...new Set([...asList(wanted.certSANs), ...missing, ...(certificate?.names ?? [])])] };
   const documents = settingsDocuments(host, { ...settings, cluster: { ...settings.cluster, apiServer, certificatesDir: '@DIRECTORY@' } });
   const names = missing.map((name) => name.replace(/^\*\./, 'any.'));
   const parameters = { address: host.internalAddress, replace_pair: replacePair() };

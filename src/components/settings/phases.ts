@@ -7,6 +7,7 @@ import type { Phase } from '../../model/phase.ts';
 import { asObject } from '../apply-difference.ts';
 import { fileSteps } from '../control-plane-files/control-plane-files.ts';
 import { keptPods } from '../drain/kept-pods.ts';
+import { endpointAsBuilt } from '../host/endpoint-as-built.ts';
 import { kubernetesState } from '../kubeadm/kubernetes-state.ts';
 import { keyFile } from '../kubeadm/security/key-file.ts';
 import { securitySteps } from '../kubeadm/security/level-steps.ts';
@@ -45,7 +46,11 @@ export const controlPlaneSettings: Phase = {
   adopted: true,
   plan: async (input) => {
     const { cluster, host, read } = input;
-    const [{ completed }] = await Promise.all([read(host, kubernetesState), read(host, keyFile)]);
+    const [{ completed }] = await Promise.all([
+      read(host, kubernetesState),
+      read(host, keyFile),
+      read(host, endpointAsBuilt(host.internalAddress)),
+    ]);
     if (!completed) return [];
     return [
       ...fileSteps(cluster, host, controlPlane.name),

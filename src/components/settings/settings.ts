@@ -1,7 +1,7 @@
 /** The settings that the cluster file asks for, in a form that can be compared with those of the cluster. */
 
 import { isDeepStrictEqual } from 'node:util';
-import { type Cluster, isAdopted, type Json, type JsonObject, masters } from '../../model/cluster.ts';
+import { type Cluster, certifiedNames, isAdopted, type Json, type JsonObject, masters } from '../../model/cluster.ts';
 import { isObject } from '../../model/json.ts';
 import { asList, asObject } from '../apply-difference.ts';
 import { type ClusterSettings, clusterSettings, ownEntries } from '../kubeadm/kubeadm-config.ts';
@@ -29,6 +29,11 @@ export function wantedSettings(cluster: Cluster, before: ClusterSettings): Clust
     // Without kubeadm's kube-proxy, there is nothing to configure.
     kubeProxy: Object.keys(before.kubeProxy).length === 0 ? before.kubeProxy : wanted.kubeProxy,
   };
+}
+
+/** The names that the certificate of every apiserver must have. The owner of an adopted cluster has chosen those of its endpoint. */
+export function sharedNames(cluster: Cluster): readonly string[] {
+  return [...new Set([...(isAdopted(cluster) ? [] : certifiedNames(cluster)), ...cluster.endpoint.extraSans])];
 }
 
 /** kubeadm accepts an endpoint without a port. An adopted cluster may have none at all, and no range for its pods. */
@@ -64,7 +69,7 @@ function withoutNewDefaults(cluster: Cluster, component: string, wanted: JsonObj
   });
   // A new control-plane node has its names in its own certificate; the others need not know them.
   const names = asList(before.certSANs);
-  const certSANs = cluster.endpoint.extraSans.every((name) => names.includes(name)) ? names : asList(wanted.certSANs);
+  const certSANs = sharedNames(cluster).every((name) => names.includes(name)) ? names : asList(wanted.certSANs);
   return { ...wanted, ...Object.fromEntries(lists), ...(wanted.certSANs === undefined ? {} : { certSANs }) };
 }
 

@@ -1,6 +1,7 @@
 /** Subjects: the certificates of the cluster fit its hosts and the endpoint, and their keys are private. */
 
 import { X509Certificate } from 'node:crypto';
+import { lackedNames } from '../../components/certificates/host-certificates.ts';
 import type { Problem } from '../../model/check.ts';
 import { certifiedNames, isAdopted } from '../../model/cluster.ts';
 import { makePrivate } from './fixes.ts';
@@ -26,8 +27,9 @@ for file in /etc/kubernetes/*.conf; do sed -n "s|^ *client-certificate-data: |in
       const { host } = examined;
       const certificates = certificatesOf(examined);
       const serving = certificates.get(`${pki}/apiserver.crt`);
-      const wanted = [...certifiedNames(cluster), host.internalAddress, ...(isAdopted(cluster) ? [] : cluster.endpoint.extraSans)];
-      const missing = serving === undefined ? [] : [...new Set(wanted)].filter((name) => !covers(serving, name));
+      // The check certificates has the endpoint's names of trivet's own clusters.
+      const wanted = [...(isAdopted(cluster) ? certifiedNames(cluster) : cluster.endpoint.extraSans), host.internalAddress];
+      const missing = lackedNames(serving?.toString(), wanted);
       const node = /CN=system:node:(\S+)/.exec(certificates.get(kubeletCertificate)?.subject ?? '')?.[1];
       return [
         ...(missing.length === 0
@@ -36,7 +38,9 @@ for file in /etc/kubernetes/*.conf; do sed -n "s|^ *client-certificate-data: |in
               names.error(
                 host.name,
                 `the apiserver's certificate is not valid for ${missing.join(', ')}`,
-                `add it to certSANs in the ConfigMap kubeadm-config; on that host: rm ${pki}/apiserver.*; kubeadm init phase certs apiserver --config FILE; restart the apiserver`,
+                !isAdopted(cluster) && !missing.includes(host.internalAddress)
+                  ? 'trivet up'
+                  : `add it to certSANs in the ConfigMap kubeadm-config; on that host: rm ${pki}/apiserver.*; kubeadm init phase certs apiserver --config FILE; restart the apiserver`,
               ),
             ]),
         ...(node === undefined || node === host.name || !hosts.some((other) => other.host.name === node)
@@ -114,8 +118,4 @@ function parsed(pem: string): X509Certificate | undefined {
   } catch {
     return undefined;
   }
-}
-
-function covers(certificate: X509Certificate, name: string): boolean {
-  return /^[\d.]+$/.test(name) ? certificate.checkIP(name) !== undefined : certificate.checkHost(name, { subject: 'never' }) !== undefined;
 }

@@ -126,6 +126,11 @@ describe('schemeChange', () => {
     expect(schemeChange({ ...survey, hosts, cluster: { ...survey.cluster, leaving } })).toEqual([]);
   });
 
+  test('leaves a certificate without the endpoint’s address to up, on a host that uses this endpoint', () => {
+    const named = { address: '192.0.2.100', domain: 'apiserver.cluster.local' };
+    expect(messages({ named, certificate: { sha256: '', names: ['apiserver.cluster.local'] } })).toEqual([]);
+  });
+
   test('refuses a certificate without the endpoint’s address', () => {
     expect(messages({ certificate: { sha256: '', names: ['apiserver.cluster.local', '192.0.2.99'] } })).toEqual([
       'm1: the certificate of its apiserver lacks 192.0.2.100',

@@ -2,7 +2,7 @@
 
 import type { EndpointAsBuilt } from '../../../components/host/endpoint-as-built.ts';
 import type { Judge, Problem } from '../../../model/check.ts';
-import { type Cluster, certifiedNames } from '../../../model/cluster.ts';
+import { type Cluster, certifiedNames, isAdopted } from '../../../model/cluster.ts';
 import type { Host } from '../../../model/host.ts';
 import { belongs, type SurveyedHost } from '../survey.ts';
 
@@ -61,7 +61,7 @@ function formerAddress({ endpoint: { domain, address } }: Cluster, members: read
 
 /** The most telling difference. */
 function difference(cluster: Cluster, host: Host, built: EndpointAsBuilt): string | undefined {
-  const { domain, port } = cluster.endpoint;
+  const { domain, address, port } = cluster.endpoint;
   const wanted = cluster.scheme.variant;
   // Before trivet changes the endpoint of an adopted cluster, it is the user's.
   const scheme = built.scheme ?? (host.adopted ? 'external' : undefined);
@@ -73,7 +73,9 @@ function difference(cluster: Cluster, host: Host, built: EndpointAsBuilt): strin
   }
   if (built.certificate === undefined) return undefined;
   const missing = certifiedNames(cluster).filter((name) => !built.certificate?.names.includes(name));
-  const lacks = missing.length === 0 ? undefined : `the certificate of its apiserver lacks ${missing.join(' and ')}`;
+  // `up` issues the certificate again where the host already uses this endpoint.
+  const isDamaged = !isAdopted(cluster) && built.server?.host === domain && (built.named?.address === address || domain === address);
+  const lacks = missing.length === 0 || isDamaged ? undefined : `the certificate of its apiserver lacks ${missing.join(' and ')}`;
   // Where the user's apiserver listens is up to the user.
   if (cluster.scheme.balancer === 'user' && host.adopted) return lacks;
   const bound = cluster.scheme.apiserverBindAddress(host);

@@ -1,0 +1,70 @@
+/** Runs `trivet up` on fake hosts whose API has the state of an earlier backup. */
+
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { controlPlaneSettings } from '../../../src/components/settings/phases.ts';
+import { up } from '../../../src/operations/up.ts';
+import { versionsToBuild } from '../../../src/versions/versions.ts';
+import { fakeBundle } from '../../fake-host/fake-bundle.ts';
+import { livingCluster } from '../../fake-host/living-cluster.ts';
+import { bind, clusterFile, specOf } from '../../fake-host/rehearsal.ts';
+import { certificate } from '../../fake-host/survey-answers.ts';
+import { runningVersions } from '../../fake-host/upgrade-answers.ts';
+
+let directory = '';
+beforeAll(async () => {
+  directory = await mkdtemp(join(tmpdir(), 'trivet-after-restore-'));
+});
+afterAll(() => rm(directory, { recursive: true }));
+
+// Fake hosts begin with the kube-proxy of the older one.
+const [older, version] = ['v1.34.4', versionsToBuild('1.35').kubernetes];
+const file = clusterFile({ masters: 3, workers: 1, version });
+
+/** `change`: turns the text of a present object into that of the backup. */
+async function restored(change: (text: string) => string) {
+  const living = await livingCluster(file, await fakeBundle(directory, version));
+  const { configMaps, workloads } = living.fake;
+  for (const [name, map] of configMaps) configMaps.set(name, JSON.parse(change(JSON.stringify(map))));
+  for (const [name, spec] of workloads) workloads.set(name, JSON.parse(change(JSON.stringify(spec))));
+  const converge = async () => {
+    expect((await living.run(up, living.cluster)).error).toBeUndefined();
+    expect((await living.run(up, living.cluster)).steps('changed')).toEqual([]);
+  };
+  return { ...living, converge, stored: () => configMaps.get('kubeadm-config')?.data.ClusterConfiguration };
+}
+
+test("up stores the endpoint's address again, for the certificates of nodes that join", async () => {
+  const { converge, stored } = await restored((text) => text.replaceAll('192.0.2.100', '10.103.97.2'));
+  await converge();
+  expect(stored()).toContain('192.0.2.100');
+});
+
+test('up leads kube-proxy and cluster-info back to the port of the endpoint', async () => {
+  const { converge, stored, fake } = await restored((text) => text.replaceAll('cluster.local:6443', 'cluster.local:16443'));
+  await converge();
+  const server = { server: 'apiserver.cluster.local:6443' };
+  expect(['cluster-info', 'kube-proxy'].map((name) => fake.workloads.get(`configmap/${name}`))).toEqual([server, server]);
+  expect(JSON.stringify(fake.workloads.get('daemonset/kube-proxy'))).toContain('"trivet.dev/endpoint":"192.0.2.100:6443"');
+  expect(stored()).not.toContain('16443');
+});
+
+test('up gives kube-proxy the version of the hosts again', async () => {
+  const { converge, fake } = await restored((text) => text.replaceAll(version, older));
+  expect(runningVersions(fake)['kube-proxy']).toEqual([older]);
+  await converge();
+  expect(runningVersions(fake)['kube-proxy']).toEqual([version]);
+});
+
+test("up issues a certificate again that lacks the endpoint's address", async () => {
+  const { fake, read, cluster } = await restored((text) => text);
+  fake.machines.get('m3')?.put('/etc/kubernetes/pki/apiserver.crt', { content: certificate });
+  const titles = async (address: string) => {
+    const wanted = bind(specOf(file.replace('192.0.2.100', address)), cluster.openBundle);
+    const steps = await controlPlaneSettings.plan({ cluster: wanted, host: wanted.hosts[2] ?? expect.fail(), read: read() });
+    return steps.map(({ title }) => title).filter((title) => title.includes('certificate with'));
+  };
+  expect([await titles('192.0.2.100'), await titles('192.0.2.101')]).toEqual([[], ["issue the apiserver's certificate with 192.0.2.101"]]);
+});
