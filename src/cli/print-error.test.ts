@@ -1,6 +1,7 @@
+import { setTimeout as delay } from 'node:timers/promises';
 import { describe, expect, test } from 'vitest';
 import { Failure } from '../model/failure.ts';
-import { describeFailure, printError } from './print-error.ts';
+import { describeFailure, errorJson, printError } from './print-error.ts';
 
 describe('describeFailure', () => {
   test('formats the message, the host, the findings, the next command and the log', () => {
@@ -44,4 +45,15 @@ describe('printError', () => {
     expect(text).toContain('error INTERNAL: TypeError: x is undefined\n    at ');
     expect(text).toContain('defect in trivet');
   });
+});
+
+test.each([
+  ['the reason of the signal', new Failure('INTERRUPTED', 'stopped'), 'INTERRUPTED', 130],
+  ['an interruption, if the signal has no reason', undefined, 'INTERRUPTED', 130],
+  ['a defect, if nothing has handled a timeout', new DOMException('late', 'TimeoutError'), 'INTERNAL', 1],
+])('an aborted wait is reported as %s', async (_, reason, code, exitCode) => {
+  const error = await delay(1000, undefined, { signal: AbortSignal.abort(reason) }).catch((thrown: unknown) => thrown);
+  const texts: string[] = [];
+  expect([printError(error, (text) => texts.push(text)), errorJson(error).code]).toEqual([exitCode, code]);
+  expect(texts[0]).toContain(`error ${code}: `);
 });

@@ -6,9 +6,10 @@ import { groupedFindings } from './same-causes.ts';
 
 /** Writes to standard error and returns the exit code: 2 for wrong usage, 130 after Ctrl-C, otherwise 1. */
 export function printError(
-  error: unknown,
+  thrown: unknown,
   write: (text: string) => void = (text) => process.stderr.write(fitTerminal(text, process.stderr)),
 ): number {
+  const error = withInterruption(thrown);
   if (!(error instanceof Failure)) {
     write(`\nerror INTERNAL: ${error instanceof Error ? (error.stack ?? error.message) : String(error)}\n`);
     write('This is a defect in trivet: please report it with the lines above.\n');
@@ -19,10 +20,19 @@ export function printError(
 }
 
 /** For `-o json`, on standard output. Absent parts are left out. */
-export function errorJson(error: unknown): Readonly<Record<string, unknown>> {
+export function errorJson(thrown: unknown): Readonly<Record<string, unknown>> {
+  const error = withInterruption(thrown);
   if (!(error instanceof Failure)) return { kind: 'Error', code: 'INTERNAL', message: messageOf(error) };
   const { code, message, host, findings: problems, remedy: next, log } = error;
   return { kind: 'Error', code, message, host, problems, next, log };
+}
+
+/** Node's timers, streams and events reject with an AbortError, whose cause is the reason of the signal. A timeout is no interruption. */
+function withInterruption(error: unknown): unknown {
+  if (!(error instanceof Error) || error.name !== 'AbortError') return error;
+  if (error.cause instanceof Failure) return error.cause;
+  if (error.cause instanceof Error && error.cause.name !== 'AbortError') return error;
+  return new Failure('INTERRUPTED', 'stopped', { remedy: 'run the same command again to continue' });
 }
 
 /** Formats the message, the host, the findings, the next command and the log. */
