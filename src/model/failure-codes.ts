@@ -30,6 +30,7 @@ export const failureCodes = {
   KUBERNETES_UNREACHABLE: 'No apiserver responds.',
   KUBERNETES_BUSY: 'The apiserver works, but throttles requests or answers too slowly.',
   NEWER_FORMAT: 'A later version of trivet has written this file or record, and this one cannot read it.',
+  DAMAGED_RECORD: 'A record that trivet keeps on a host or in the cluster is not as trivet wrote it.',
   LAB: 'A lab could not be created, changed or deleted.',
   LAB_MISSING: 'There is no lab with this name.',
   TOOL_MISSING: 'A required program is not installed on this computer.',
