@@ -11,8 +11,13 @@ export interface EditableText {
 /** Bytes that are not UTF-8, such as a comment in GBK, become lone surrogates, which no decoded text has (as in Python's PEP 383). */
 const surrogates = 0xdc00;
 
-/** As with decodeText(), a lone CR becomes LF. */
+/** As with decodeText(), a lone CR becomes LF. A file that has no other line ends gets them back. */
 export function editableText(bytes: Buffer): EditableText {
+  const { text, encode } = decoded(bytes);
+  return { text, encode: (edited) => encode(bytes.includes('\r') && !bytes.includes('\n') ? edited.replaceAll('\n', '\r') : edited) };
+}
+
+function decoded(bytes: Buffer): EditableText {
   const encoding = encodingOf(bytes);
   const mark = new TextDecoder(encoding, { ignoreBOM: true }).decode(bytes.subarray(0, 4)).startsWith('\ufeff') ? '\ufeff' : '';
   if (encoding !== 'utf-8') {

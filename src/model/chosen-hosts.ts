@@ -8,11 +8,15 @@ import { unknownHost } from './unknown-host.ts';
 export function chosenHosts(cluster: ClusterSpec, words: readonly string[]): readonly Host[] {
   const known = [...new Set(cluster.hosts.flatMap(({ roles }) => roles))];
   const chosen = words.flatMap((word) => {
-    const role = word === 'control-plane' ? 'master' : word.replace(/s$/, '');
-    const withRole = cluster.hosts.filter(({ roles }) => roles.some((one) => one === role));
+    const withRole = cluster.hosts.filter(({ roles }) => roles.flatMap(roleWords).includes(word));
     return withRole.length > 0 && !cluster.hosts.some(({ name }) => name === word) ? withRole : [chosenHost(cluster, word, known)];
   });
   return cluster.hosts.filter((host) => words.length === 0 || chosen.includes(host));
+}
+
+/** The spellings that select the hosts of a role. */
+export function roleWords(role: string): readonly string[] {
+  return [role, `${role}s`, ...(role === 'master' ? ['control-plane'] : [])];
 }
 
 /** By name or address. Throws USAGE, which also offers `roles`. */

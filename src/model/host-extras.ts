@@ -1,5 +1,7 @@
 /** What the cluster file adds to hosts beside Kubernetes: a proxy, the user's files, and hooks. */
 
+import { roleWords } from './chosen-hosts.ts';
+import type { Cluster } from './cluster.ts';
 import type { Host, PasswordSource } from './host.ts';
 import type { Secret } from './secret.ts';
 
@@ -17,7 +19,7 @@ export interface ProxyOptions {
 }
 
 interface ForHosts {
-  /** Names and roles. Absent: all hosts. */
+  /** Names, addresses and roles. Absent: all hosts. */
   readonly hosts?: readonly string[] | undefined;
 }
 
@@ -50,9 +52,42 @@ export interface ExtrasContent {
   readonly files: readonly (HostFile & { readonly sha256: string; readonly bytes: number })[];
 }
 
-export function forHost<T extends ForHosts>(all: readonly T[] | undefined, { name, roles }: Host): readonly T[] {
-  return (all ?? []).filter(({ hosts }) => hosts === undefined || [name, ...roles].some((word) => hosts.includes(word)));
+export function forHost<T extends ForHosts>(all: readonly T[] | undefined, host: Host): readonly T[] {
+  const words = [...ownWords(host), ...host.roles.flatMap(roleWords)];
+  return (all ?? []).filter(({ hosts }) => hosts === undefined || words.some((word) => hosts.includes(word)));
 }
+
+/**
+ * Returns the change of each `hosts` for a host that replaces another. `heir`, `former`: name first, then addresses. `named`: the words of
+ * all these lists; if the heir is among them, the operator has chosen what it gets.
+ */
+export function inheritedBy(heir: readonly string[], former: readonly string[], named: readonly string[]) {
+  const isChosen = heir.some((word) => named.includes(word) && !former.includes(word));
+  return (words: readonly string[]): readonly string[] =>
+    isChosen || !former.some((word) => words.includes(word)) ? words : [...new Set([...words, ...heir.slice(0, 1)])];
+}
+
+/** Gives a host the files and hooks that name the one that it replaces. */
+export function withInheritance(cluster: Cluster, old: string, heir: Host): Cluster {
+  const { files, hooks, extras } = cluster;
+  const former = cluster.hosts.find(({ name }) => name === old);
+  const entries: readonly ForHosts[] = [...(files ?? []), ...Object.values(hooks ?? {}).flatMap((all = []) => all)];
+  const inherit = inheritedBy(
+    ownWords(heir),
+    former ? ownWords(former) : [old],
+    entries.flatMap(({ hosts = [] }) => hosts),
+  );
+  const changed = <T extends ForHosts>(all: readonly T[] = []): readonly T[] =>
+    all.map((one) => (one.hosts ? { ...one, hosts: inherit(one.hosts) } : one));
+  return {
+    ...cluster,
+    ...(files && { files: changed(files) }),
+    ...(hooks && { hooks: Object.fromEntries(Object.entries(hooks).map(([event, all]) => [event, changed(all)])) }),
+    ...(extras && { extras: { ...extras, files: changed(extras.files) } }),
+  };
+}
+
+const ownWords = ({ name, address, internalAddress }: Host): readonly string[] => [name, address, internalAddress];
 
 /** Replaces each path on the operator's computer. */
 export function withExtrasPaths({ proxy, files }: HostExtras, to: (path: string) => string): HostExtras {

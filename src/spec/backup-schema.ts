@@ -4,7 +4,7 @@ import * as z from 'zod';
 import { placeOf, placeText } from '../model/storage.ts';
 import type { Finding } from './finding.ts';
 import { record } from './record.ts';
-import { expects, integer, map, path, text } from './schema-values.ts';
+import { expects, integer, map, orNone, path, text } from './schema-values.ts';
 
 const intervals = ['1h', '2h', '3h', '4h', '6h', '8h', '12h', '24h', 'never'] as const;
 
@@ -40,8 +40,10 @@ export const backup = z.strictObject(
     archive: z
       .boolean(expects('true or false'))
       .optional()
-      .describe('Also record every change to copies.url, for trivet restore --at and trivet past. Default: false.'),
-    copies: copies.optional().describe('Encrypted copies outside the control-plane nodes.'),
+      .describe(
+        'Also record every change to copies.url, for trivet restore --at and trivet past. Default: false; in a cluster that has an archive, only false ends it.',
+      ),
+    copies: orNone(copies, 'a map').optional().describe('Encrypted copies outside the control-plane nodes; none ends them.'),
   },
   map(),
 );
@@ -53,7 +55,8 @@ export function backupFindings(data: unknown): readonly Finding[] {
   const keys = record(given);
   const has = (...names: readonly string[]) => names.some((name) => name in keys);
   const hasDirectory = has('directory', 'certificate');
-  const hasUrl = has('url', 'sealFile', 'credentialsFile') || archive === true || (given !== undefined && !hasDirectory);
+  const hasUrl =
+    has('url', 'sealFile', 'credentialsFile') || archive === true || (given !== undefined && given !== 'none' && !hasDirectory);
   const needed = {
     ...(hasDirectory && { directory: 'an absolute path', certificate: 'a PEM certificate' }),
     ...(hasUrl && { url: placeText, sealFile: 'the file backup.seal that trivet backup key writes' }),

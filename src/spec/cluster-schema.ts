@@ -21,6 +21,7 @@ import {
   passthrough,
   path,
   port,
+  sizePattern,
   subjectName,
   subnet,
   text,
@@ -224,7 +225,7 @@ export const clusterSchema = z
               .enum(['standard', 'fast'], expects('standard or fast'))
               .optional()
               .describe(
-                "How soon a dead node leaves Services, and its pods are replaced. fast, which trivet init writes: after 12 s and 27 s. Default: standard, Kubernetes' 50 s and 350 s.",
+                "How soon a dead node leaves Services, and the pods of Deployments are replaced. fast, which trivet init writes: after 12 s and 27 s. Default: standard, Kubernetes' 50 s and 350 s.",
               ),
             controlPlaneFirst: z
               .boolean(expects('true or false'))
@@ -234,7 +235,7 @@ export const clusterSchema = z
               ),
             security,
             oidc,
-            reservedMemory: text('auto, none, or a size such as 1536Mi or 2Gi', /^(auto|none|[1-9]\d{0,6}[MG]i)$/)
+            reservedMemory: text('auto, none, or a size such as 512Mi or 1.5Gi', new RegExp(`^(auto|none|${sizePattern.source})$`))
               .optional()
               .describe(
                 'Memory of each node that pods cannot have. auto: by its size. Default: auto for a new cluster; a running one stays as it is.',

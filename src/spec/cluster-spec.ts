@@ -11,6 +11,7 @@ import type { Scheme } from '../model/scheme.ts';
 import { withStoragePaths } from '../model/storage.ts';
 import { schemeOf } from '../schemes/schemes.ts';
 import type { ClusterFile } from './cluster-schema.ts';
+import { wholeSize } from './schema-values.ts';
 import { serviceSubnetOf, toSchemeOptions } from './scheme-options.ts';
 
 type FileHost = ClusterFile['spec']['hosts'][number];
@@ -35,6 +36,7 @@ export function toClusterSpec(file: ClusterFile, context: PathContext): ClusterS
   const path = (text: string) => absolutePath(text, context);
   const hosts = spec.hosts.map((host) => toHost(host, spec.ssh ?? {}, path, context.sshDefaults));
   const { kubeadm } = spec.kubernetes;
+  const [proxy, ended] = [unlessNone(spec.proxy), endedSettings(spec)];
   const schemeOptions = toSchemeOptions(spec.scheme, spec.controlPlaneEndpoint.address !== undefined, spec.profile);
   if (schemeOptions === undefined) throw new Failure('INTERNAL', 'the schema accepted a scheme that cannot be read');
   const scheme = schemeOf(schemeOptions);
@@ -64,7 +66,7 @@ export function toClusterSpec(file: ClusterFile, context: PathContext): ClusterS
     profile: spec.profile,
     ...(spec.nodeFailover && { nodeFailover: spec.nodeFailover }),
     ...(spec.controlPlaneFirst !== undefined && { controlPlaneFirst: spec.controlPlaneFirst }),
-    ...(spec.reservedMemory && { reservedMemory: spec.reservedMemory }),
+    ...(spec.reservedMemory && { reservedMemory: wholeSize(spec.reservedMemory) }),
     ...(spec.security && { security: spec.security }),
     ...(spec.oidc && { oidc: spec.oidc }),
     certificates: spec.certificates,
@@ -84,7 +86,8 @@ export function toClusterSpec(file: ClusterFile, context: PathContext): ClusterS
     directories: spec.directories,
     ...(spec.registries.length === 0 ? {} : { registryOptions: spec.registries.map((registry) => toRegistry(registry, path)) }),
     ...(spec.addons?.length ? { addons: spec.addons.map((one) => withPaths(typeof one === 'string' ? { name: one } : one, path)) } : {}),
-    ...withExtrasPaths({ files: spec.files, proxy: spec.proxy && { ...spec.proxy, login: toLogin(spec.proxy.login, path) } }, path),
+    ...withExtrasPaths({ files: spec.files, proxy: proxy && { ...proxy, login: toLogin(proxy.login, path) } }, path),
+    ...(ended.length > 0 && { ended }),
     ...(spec.hooks && { hooks: spec.hooks }),
     lab: spec.lab,
     drillBudgets: toBudgets(spec.drill.budgets),
@@ -140,7 +143,7 @@ function toStoredPassword(password: Exclude<FilePassword, { prompt: true }>, pat
   return { kind: 'file', path: path(password.file) } as const;
 }
 
-function toLogin(login: FileRegistry['login'], path: (text: string) => string): Login | undefined {
+function toLogin(login: Exclude<FileRegistry['login'], 'none'>, path: (text: string) => string): Login | undefined {
   return login && { username: login.username, password: toStoredPassword(login.password, path) };
 }
 
@@ -155,19 +158,31 @@ function toBundle(bundle: ClusterFile['spec']['bundle'], path: (text: string) =>
   return { bundle: path(bundle.path), ...(Object.keys(trust).length === 0 ? {} : { bundleTrust: trust }) };
 }
 
+function unlessNone<T extends object>(value: T | 'none' | undefined): T | undefined {
+  return value === 'none' ? undefined : value;
+}
+
+function endedSettings({ backup, proxy, registries }: ClusterFile['spec']): readonly string[] {
+  const ofRegistries = registries.flatMap(({ host, login, caFile }) =>
+    Object.entries({ [`${host} login`]: login, [`${host} caFile`]: caFile }),
+  );
+  const all = [...Object.entries({ copies: backup.copies, archive: backup.archive, proxy }), ...ofRegistries];
+  return all.flatMap(([key, value]) => (value === 'none' || value === false ? [key] : []));
+}
+
 function toRegistry({ host, mirror, login, caFile }: FileRegistry, path: (text: string) => string): RegistryOptions {
   return {
     host,
     mirror: mirror?.replace(/\/$/, ''),
-    login: toLogin(login, path),
-    caFile: caFile === undefined ? undefined : path(caFile),
+    login: toLogin(unlessNone(login), path),
+    caFile: caFile === undefined || caFile === 'none' ? undefined : path(caFile),
   };
 }
 
 /** With endpoints it is the user's own etcd; validation ensures that its certificates are named. */
 function toEtcd(etcd: ClusterFile['spec']['etcd'], path: (text: string) => string): EtcdOptions {
   if (typeof etcd === 'string') return { kind: etcd === 'stacked' ? 'stacked' : 'hosted' };
-  const quota = etcd.quota === undefined ? {} : { quota: etcd.quota };
+  const quota = etcd.quota === undefined ? {} : { quota: wholeSize(etcd.quota) };
   if (etcd.topology === 'stacked') return { kind: 'stacked', ...quota };
   const { endpoints, caFile = '', certFile = '', keyFile = '', onHosts } = etcd;
   if (endpoints === undefined) return { kind: 'hosted', ...quota };
@@ -182,10 +197,10 @@ function toEtcd(etcd: ClusterFile['spec']['etcd'], path: (text: string) => strin
 }
 
 function toBackup(
-  { every, keep, keepDays, archive, copies = {} }: ClusterFile['spec']['backup'],
+  { every, keep, keepDays, archive, copies }: ClusterFile['spec']['backup'],
   path: (text: string) => string,
 ): ClusterSpec['backup'] {
-  const { directory, certificate, url, sealFile, credentialsFile } = copies;
+  const { directory, certificate, url, sealFile, credentialsFile } = unlessNone(copies) ?? {};
   return {
     everyHours: every === 'never' ? undefined : Number.parseInt(every, 10),
     keep,

@@ -21,10 +21,10 @@ test('withVersion names the version where the file had the default', () => {
     'spec:\n  hosts: []\n  kubernetes:\n    version: v1.35.12\n  bundle: /b\n',
   );
   expect(withVersion('spec:\n  kubernetes: { files: [] }\n  hosts: []\n', 'v1.35.12', undefined)).toBe(
-    'spec:\n  kubernetes: { version: v1.35.12, files: [] }\n  hosts: []\n',
+    'spec:\n  kubernetes: { files: [], version: v1.35.12 }\n  hosts: []\n',
   );
   expect(withVersion('spec:\n  kubernetes:\n    # Ours.\n    files: []\n', 'v1.35.12', undefined)).toBe(
-    'spec:\n  kubernetes:\n    # Ours.\n    version: v1.35.12\n    files: []\n',
+    'spec:\n  kubernetes:\n    # Ours.\n    files: []\n    version: v1.35.12\n',
   );
 });
 
@@ -38,6 +38,5 @@ test('withVersion changes the path of a signed bundle, but leaves a pinned diges
 });
 
 test('withVersion gives up on a file that it cannot edit', () => {
-  expect(withVersion('{ spec: { hosts: [] } }', 'v1.35.12', undefined)).toBeUndefined();
   expect(withVersion('spec: [', 'v1.35.12', undefined)).toBeUndefined();
 });

@@ -1,9 +1,9 @@
 /** The schema of `etcd`: stacked, or external with members of trivet's or the user's own. */
 
 import * as z from 'zod';
-import { expects, list, path, text } from './schema-values.ts';
+import { expects, list, path, sizePattern, text } from './schema-values.ts';
 
-const quota = text('a size such as 4Gi or 512Mi', /^[1-9]\d{0,4}[MG]i$/)
+const quota = text('a size such as 4Gi or 512Mi', new RegExp(`^(?!\\d{6})${sizePattern.source}$`))
   .optional()
   .describe("Size of the database from which etcd refuses writes. Default: etcd's, 2Gi; its makers advise at most 8Gi.");
 

@@ -1,42 +1,44 @@
 /** The schemas of spec.proxy, spec.files and spec.hooks. */
 
 import * as z from 'zod';
+import { roleWords } from '../model/chosen-hosts.ts';
 import { listOf } from '../model/json.ts';
 import type { Draft, DraftHost } from './draft.ts';
 import { type Finding, formatPath, type Meaning, type Path } from './finding.ts';
 import { record } from './record.ts';
 import { login } from './registry-schema.ts';
-import { expects, integer, list, map, path, text } from './schema-values.ts';
+import { expects, integer, list, map, orNone, path, text } from './schema-values.ts';
 
 const urlText = 'a URL such as http://proxy.example.org:3128; a user and a password belong in login';
 
-export const proxy = z
-  .strictObject(
-    {
-      url: text(urlText, /^https?:\/\/[A-Za-z0-9][\w.-]*(:[1-9]\d{0,4})?\/?$/)
-        .refine((url) => URL.canParse(url), expects(urlText))
-        .describe('The proxy, for HTTP and HTTPS.'),
-      login: login.optional().describe('Credentials. Hosts keep them in a file that only root can read.'),
-      noProxy: z
-        .array(
-          text('one domain, address or subnet, such as .example.org or 10.0.0.0/8', /^(\*?\.)?\w[\w.-]*(:\d+|\/([12]?\d|3[0-2]))?$/),
-          list,
-        )
-        .max(500, expects('at most 500 entries'))
-        .optional()
-        .describe('Reached directly, beside the names and networks of the cluster and the /24 of each host.'),
-      caFile: path().optional().describe('CA certificate of a proxy that inspects TLS, a file on this computer.'),
-    },
-    map('a map with url'),
-  )
+const proxyOptions = z.strictObject(
+  {
+    url: text(urlText, /^https?:\/\/[A-Za-z0-9][\w.-]*(:[1-9]\d{0,4})?\/?$/)
+      .refine((url) => URL.canParse(url), expects(urlText))
+      .describe('The proxy, for HTTP and HTTPS.'),
+    login: login.optional().describe('Credentials. Hosts keep them in a file that only root can read.'),
+    noProxy: z
+      .array(
+        text('one domain, address or subnet, such as .example.org or 10.0.0.0/8', /^(\*?\.)?\w[\w.-]*(:\d+|\/([12]?\d|3[0-2]))?$/),
+        list,
+      )
+      .max(500, expects('at most 500 entries'))
+      .optional()
+      .describe('Reached directly, beside the names and networks of the cluster and the /24 of each host.'),
+    caFile: path().optional().describe('CA certificate of a proxy that inspects TLS, a file on this computer.'),
+  },
+  map('a map with url'),
+);
+
+export const proxy = orNone(proxyOptions, 'a map with url')
   .optional()
-  .describe('HTTP proxy through which containerd pulls images. Kubernetes and pods do not get it.');
+  .describe('HTTP proxy through which containerd pulls images; none removes it. Kubernetes and pods do not get it.');
 
 const hosts = z
   .array(text('a role or the name of a host', /^[a-z0-9][a-z0-9.-]*$/), expects('a list such as [worker, m1]'))
   .min(1, expects('at least one role or host'))
   .optional()
-  .describe('Roles and names. Default: all hosts. Hooks run only on nodes.');
+  .describe('Roles, names and addresses. Default: all hosts. Hooks run only on nodes.');
 
 /** trivet and kubeadm write there, or it does not last. */
 const reserved = new RegExp(
@@ -98,9 +100,12 @@ export const hooks = z
   .optional()
   .describe('Commands that run as root on the nodes. One that fails stops the operation, and may run again when that is repeated.');
 
-const wordsOf = ({ name, isMaster, isWorker, isEtcd, isBalancer }: DraftHost): readonly unknown[] => [
+const roles = ['master', 'worker', 'etcd', 'lb'];
+const wordsOf = ({ name, address, internalAddress, isMaster, isWorker, isEtcd, isBalancer }: DraftHost): readonly unknown[] => [
   name?.value,
-  ...['master', 'worker', 'etcd', 'lb'].filter((_, index) => [isMaster, isWorker, isEtcd, isBalancer][index]),
+  address?.value.text,
+  internalAddress?.value.text,
+  ...roles.filter((_, index) => [isMaster, isWorker, isEtcd, isBalancer][index]).flatMap(roleWords),
 ];
 
 /** An unknown name is only a warning: trivet remove leaves such names behind. */
@@ -111,7 +116,7 @@ export function extrasFindings(data: unknown, draft: Draft): Meaning {
       .slice(0, 200)
       .map((item, index) => ({ at: ['spec', ...keys, index], target: record(item).path, words: listOf(record(item).hosts) }));
   const copied = entries(spec.files, 'files');
-  const known = new Set(['master', 'worker', 'etcd', 'lb', ...draft.hosts.flatMap(wordsOf)]);
+  const known = new Set([...roles.flatMap(roleWords), ...draft.hosts.flatMap(wordsOf)]);
   const warnings = [...copied, ...Object.entries(record(spec.hooks)).flatMap(([key, items]) => entries(items, 'hooks', key))].flatMap(
     ({ at, words }) =>
       words

@@ -7,7 +7,7 @@ import { asKubectlReads } from '../model/yaml-style.ts';
 import type { SshDefaults } from './cluster-spec.ts';
 import { type Finding, formatPath, type Path } from './finding.ts';
 import { type Problem, type SpecResult, withoutPasswords } from './problem.ts';
-import { readYaml, type Span } from './read-yaml.ts';
+import { maximumCharacters, readYaml, type Span } from './read-yaml.ts';
 import { isAnsibleInventory, isManifest, otherTool } from './unsupported.ts';
 import { validate } from './validate.ts';
 
@@ -26,7 +26,8 @@ export interface ParseOptions {
 
 /** Never throws, whatever the text. */
 export function parseClusterFile(text: string, options: ParseOptions): SpecResult {
-  const toProblem = placer(text, options.path);
+  // Of a text that is too large, only the first line is shown.
+  const toProblem = placer(text.slice(0, maximumCharacters), options.path);
   const ofOtherTool = (span: Span, message: string): SpecResult => {
     const expected = `a cluster file; trivet init --from ${options.path === '<stdin>' ? '-' : options.path} creates one`;
     return { kind: 'problems', problems: [toProblem(span, '', message, expected)] };

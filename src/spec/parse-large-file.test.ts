@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { largeClusterFile } from '../../test/fake-host/large-cluster.ts';
 import { withoutHosts } from './edit-hosts.ts';
 import { parseClusterFile } from './parse-cluster-file.ts';
+import { decodeClusterFile } from './read-spec.ts';
 
 const options = { path: 'cluster.yaml', directory: '/clusters', home: '/home/operator' };
 
@@ -16,4 +17,24 @@ test('parseClusterFile accepts 5,000 hosts, and refuses one more by that limit',
 test('withoutHosts removes many hosts at once', () => {
   const names = Array.from({ length: 400 }, (_, index) => `worker-${101 + index}`);
   expect(withoutHosts(largeClusterFile(500), names)).toBe(largeClusterFile(100));
+});
+
+function cpuSeconds(work: () => void): number {
+  const before = process.cpuUsage();
+  work();
+  return process.cpuUsage(before).user / 1e6;
+}
+
+test.each([
+  ['below spec', '  key-N: 1\n'],
+  ['in labels that are not text', '        a-N: []\n'],
+])('20,000 wrong keys %s are refused in a time that grows only with their number', (_, line) => {
+  const start = 'apiVersion: trivet.dev/v1alpha1\nkind: Cluster\nspec:\n  hosts:\n    - name: m1\n      labels:\n        a: b\n';
+  const text = start + Array.from({ length: 20_000 }, (__, index) => line.replace('N', String(index))).join('');
+  expect(cpuSeconds(() => expect(parseClusterFile(text, options).kind).toBe('problems'))).toBeLessThan(10);
+});
+
+test('a file of 48 MB is refused by its size alone', () => {
+  const bytes = Buffer.alloc(48e6, 'a\n');
+  expect(cpuSeconds(() => expect(() => decodeClusterFile(bytes, 'big.yaml')).toThrow('big.yaml is too large'))).toBeLessThan(0.5);
 });

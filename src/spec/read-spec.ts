@@ -1,12 +1,16 @@
 /** Reads a cluster file from disk, and loads the parser (yaml, zod) only for that. */
 
-import { readFile } from 'node:fs/promises';
+import { createReadStream } from 'node:fs';
 import { dirname, resolve } from 'node:path';
+import { buffer } from 'node:stream/consumers';
 import { Failure } from '../model/failure.ts';
 import { fileProblem } from '../model/file-problem.ts';
 import { decodeText, garbledLine, saveAsUtf8 } from '../model/text.ts';
 import type { SshDefaults } from './cluster-spec.ts';
 import type { SpecResult } from './problem.ts';
+
+/** Far above what the parser accepts, in any encoding. No more is read. */
+const mostBytes = 8 * 2 ** 20;
 
 export interface ReadSpecOptions {
   /** Accept an even number of control-plane nodes, with a warning. Default false. */
@@ -28,7 +32,7 @@ export async function readSpec(path: string, options: ReadSpecOptions = {}): Pro
 }
 
 async function readText(absolute: string, path: string): Promise<string> {
-  const bytes = await readFile(absolute).catch((error: unknown) => {
+  const bytes = await buffer(createReadStream(absolute, { end: mostBytes })).catch((error: unknown) => {
     throw new Failure('CLUSTER_FILE_MISSING', `${path} ${fileProblem(error)}`, {
       remedy: 'name the file with -f FILE, or create one: trivet init IP IP IP --worker IP; for a running cluster: trivet adopt root@HOST',
       cause: error,
@@ -39,6 +43,8 @@ async function readText(absolute: string, path: string): Promise<string> {
 
 /** Refuses an encoding that would put other characters into hooks and settings. Comments may have any. */
 export function decodeClusterFile(bytes: Buffer, path: string): string {
+  if (bytes.length > mostBytes)
+    throw new Failure('CLUSTER_FILE', `${path} is too large for a cluster file`, { remedy: 'name the cluster file with -f FILE' });
   const line = garbledLine(bytes);
   if (line > 0) throw new Failure('CLUSTER_FILE', `line ${line} of ${path} is neither UTF-8 nor UTF-16`, { remedy: saveAsUtf8 });
   return decodeText(bytes);

@@ -1,17 +1,6 @@
 /** YAML text → plain data and the place of every key and value. Aliases, depth and size are limited, because the text is not trusted. */
 
-import {
-  Document,
-  isAlias,
-  isMap,
-  isScalar,
-  isSeq,
-  LineCounter,
-  type Node,
-  type ParsedNode,
-  parseAllDocuments,
-  type YAMLError,
-} from 'yaml';
+import { isAlias, isMap, isScalar, isSeq, LineCounter, type Node, type ParsedNode, parseAllDocuments, type YAMLError } from 'yaml';
 import { mostHosts } from '../model/host.ts';
 import type { Path } from './finding.ts';
 import { lookalikes } from './lookalikes.ts';
@@ -42,7 +31,7 @@ export interface YamlText {
 }
 
 /** Enough for each host to have a few labels and taints, of its own or by an alias. */
-const maximumCharacters = 400 * mostHosts;
+export const maximumCharacters = 400 * mostHosts;
 const maximumRepeated = 20 * mostHosts;
 const maximumDepth = 50;
 
@@ -67,11 +56,6 @@ export function readYaml(text: string): YamlText {
     const message = error instanceof RangeError ? 'nested too deeply' : `not readable as YAML: ${String(error)}`;
     return { documents: [], problems: [{ message, breaks: true, start: 0, end: 0 }] };
   }
-}
-
-/** For editing: the document with `spec`, also between empty ones. Its ranges are offsets into the whole text. */
-export function clusterDocument(text: string): Document {
-  return parseAllDocuments(text).find((each) => each.has('spec')) ?? new Document();
 }
 
 /** One mistake can cause many parser errors: each message is kept once, and of tabs only the first. */

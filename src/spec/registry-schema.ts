@@ -2,7 +2,7 @@
 
 import * as z from 'zod';
 import { isPublicKey } from '../model/public-key.ts';
-import { expects, list, map, path, text } from './schema-values.ts';
+import { expects, list, map, orNone, path, text } from './schema-values.ts';
 
 const digestText = 'sha256: and 64 hexadecimal digits';
 const keyText = "minisign's public key, 56 characters that begin with RW";
@@ -56,8 +56,10 @@ const registry = z.strictObject(
     mirror: text(urlText, /^https?:\/\/[A-Za-z0-9][\w.-]*(:\d{1,5})?(\/[\w.-]+)*\/?$/)
       .optional()
       .describe('Pull these images only from here, such as a registry that trivet bundle push has filled. Default: the registry itself.'),
-    login: login.optional().describe('Credentials. Hosts keep them in a file that only root can read.'),
-    caFile: path().optional().describe('CA certificate of the registry, a file on this computer.'),
+    login: orNone(login, 'a map with username and password')
+      .optional()
+      .describe('Credentials. Hosts keep them in a file that only root can read; none removes them.'),
+    caFile: path().optional().describe('CA certificate of the registry, a file on this computer; none removes it.'),
   },
   map('a map with host'),
 );

@@ -20,6 +20,16 @@ export const integer = (expected: string, least: number, most: number) =>
   z.number(expects(expected)).int(expects(expected)).min(least, expects(expected)).max(most, expects(expected));
 export const port = () => integer('a port, 1–65535', 1, 65535);
 
+/** As Kubernetes writes it, from 1Mi: 512Mi, 1.5Gi, 2G. */
+export const sizePattern = /(?:[1-9]\d{0,6}(?:\.\d{1,3})?[MG]|0\.(?!0+G)\d{1,3}G)i?/;
+
+/** A size with a fraction or a decimal unit becomes whole mebibytes, rounded up; other text stays. */
+export function wholeSize(size: string): string {
+  const [, number, prefix, binary] = /^([\d.]+)([MG])(i?)$/.exec(size) ?? [];
+  if (number === undefined || /^\d+.i$/.test(size)) return size;
+  return `${Math.ceil((Number(number) * (binary ? 1024 : 1000) ** (prefix === 'M' ? 2 : 3)) / 2 ** 20)}Mi`;
+}
+
 const isIpv4 = (value: string) => parseIpv4(value) !== undefined;
 const isDomain = (value: string) => domainPattern.test(value) && !/^[\d.]+$/.test(value);
 const addressText = 'an IPv4 address such as 192.0.2.11';
@@ -52,3 +62,8 @@ export const passthrough = (kind: string) =>
       type: 'object',
       description: `Raw ${kind}, merged into trivet's key by key. Lists of named items, such as arguments, are merged by name; other lists are replaced.`,
     });
+
+/** For a setting that a running cluster keeps if its line is missing. */
+export function orNone<Schema extends z.ZodType>(schema: Schema, what: string) {
+  return z.union([schema, z.literal('none')], expects(`${what}, or none`));
+}

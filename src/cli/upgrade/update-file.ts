@@ -2,12 +2,13 @@
 
 import { readFile } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
-import { parseDocument } from 'yaml';
 import { Failure } from '../../model/failure.ts';
 import { decodeText } from '../../model/text.ts';
 import { planFileChange, writeFileChange } from '../../operations/local-files/edit-cluster-file.ts';
 import { withVersion } from '../../spec/edit-version.ts';
 import { parseClusterFile } from '../../spec/parse-cluster-file.ts';
+import { readYaml } from '../../spec/read-yaml.ts';
+import { valueAt } from '../../spec/record.ts';
 import type { RunOptions } from '../change-cluster.ts';
 import { clusterFileOf } from '../cluster-options.ts';
 import { readStandardInput } from '../standard-input.ts';
@@ -17,11 +18,8 @@ export async function statesVersion(options: RunOptions): Promise<boolean> {
   if (options.version !== undefined) return true;
   const file = options.file === '-' ? '-' : clusterFileOf(options);
   if (file === undefined) return false;
-  return parseDocument(await (file === '-' ? readStandardInput() : readFile(file).then(decodeText))).hasIn([
-    'spec',
-    'kubernetes',
-    'version',
-  ]);
+  const { documents } = readYaml(await (file === '-' ? readStandardInput() : readFile(file).then(decodeText)));
+  return documents.some(({ value }) => valueAt(['spec', 'kubernetes', 'version'], value) !== undefined);
 }
 
 /** Returns what the operator should know, or has left to do. */

@@ -25,7 +25,20 @@ export interface UpgradeOptions extends RunOptions, ClientOptions {
   readonly rollback?: boolean;
 }
 
+/** For the subcommands of kubeadm upgrade, and flags without their dashes. */
+const meant: readonly (readonly [RegExp, string])[] = [
+  [/^(plan|diff|check|dry-run|status)$/, 'trivet upgrade --dry-run'],
+  [/^(apply|node|continue|resume)$/, 'trivet upgrade'],
+  [/^(rollback|undo|abort)$/, 'trivet upgrade --rollback'],
+  [/^prepare$/, 'trivet upgrade --prepare'],
+];
+
 export async function upgrade(wanted: string | undefined, options: UpgradeOptions): Promise<void> {
+  if (wanted !== undefined && !/^v?\d/.test(wanted)) {
+    throw new Failure('USAGE', `${wanted} is not a version, and trivet upgrade has no subcommands`, {
+      remedy: meant.find(([words]) => words.test(wanted))?.[1] ?? 'trivet upgrade takes the next minor; trivet versions lists all',
+    });
+  }
   if (options.rollback && wanted !== undefined) {
     throw new Failure('USAGE', '--rollback takes no version: it goes back to the one from before', {
       remedy: 'trivet upgrade --rollback',

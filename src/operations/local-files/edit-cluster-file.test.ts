@@ -1,9 +1,10 @@
 import { chmodSync, mkdtempSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { afterEach, beforeEach, expect, onTestFinished, test } from 'vitest';
 import { clusterFile } from '../../../test/fake-host/rehearsal.ts';
 import { clusterFileOf } from '../../cli/cluster-options.ts';
+import { runLocal } from '../../local/run-local.ts';
 import { withoutHosts } from '../../spec/edit-hosts.ts';
 import { planFileChange, withFileChange, writeFileChange } from './edit-cluster-file.ts';
 
@@ -85,4 +86,41 @@ test.each<[string, (content: string) => Buffer]>([
   expect(change && (await writeFileChange(change))).toBe(true);
   expect(readFileSync(path)).toEqual(saved(text.replace(/.*name: m3.*\n/, '')));
   expect(readFileSync(`${path}.new`, 'utf8')).toBe('draft');
+});
+
+test('writeFileChange: keeps line ends that are a lone CR', async () => {
+  writeFileSync(path, text.replaceAll('\n', '\r'));
+  const change = await planFileChange(path, 'without m3', (before) => withoutHosts(before, ['m3']));
+  expect(change && (await writeFileChange(change))).toBe(true);
+  expect(readFileSync(path, 'utf8')).toBe(text.replace(/.*name: m3.*\n/, '').replaceAll('\n', '\r'));
+});
+
+test('in a directory without write access, a command that needs the change names the directory, and others go on', async () => {
+  const locked = mkdtempSync('/tmp/trivet-locked-');
+  onTestFinished(() => {
+    chmodSync(locked, 0o700);
+    rmSync(locked, { recursive: true });
+  });
+  const file = join(locked, 'cluster.yaml');
+  writeFileSync(file, text, { mode: 0o644 });
+  chmodSync(locked, 0o555);
+  // Root may write anywhere.
+  const script = `
+    const { planFileChange, withFileChange, writeFileChange } = await import(${JSON.stringify(join(import.meta.dirname, 'edit-cluster-file.ts'))});
+    if (process.getuid() === 0) process.setuid(65534);
+    const change = await planFileChange(process.argv[1], 'with a comment', (text) => text + '# new');
+    const { code, message } = await withFileChange(change, false, async () => process.exit(1)).catch((error) => error);
+    console.log(JSON.stringify([change.unwritable.code, code, message, await writeFileChange(change)]));`;
+  const { stdout } = await runLocal([process.execPath, '--input-type=module', '-e', script, file]);
+  expect(JSON.parse(stdout)).toEqual([
+    'CLUSTER_FILE',
+    'CLUSTER_FILE',
+    expect.stringContaining(`directory ${locked}: permission denied`),
+    false,
+  ]);
+});
+
+test('withFileChange: runs nothing if the operator has changed the file meanwhile', async () => {
+  const running = withFileChange({ path, before: 'other', after: 'new' }, false, async () => expect.unreachable());
+  await expect(running).rejects.toThrow('has changed meanwhile');
 });

@@ -1,10 +1,10 @@
 /** Changes the operator's cluster file, and never leaves an invalid one. */
 
-import { readFile, realpath, stat } from 'node:fs/promises';
+import { access, constants, readFile, realpath, stat } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { editableText } from '../../local/editable-text.ts';
 import { replaceFile } from '../../local/replace-file.ts';
-import { Failure } from '../../model/failure.ts';
+import { Failure, messageOf } from '../../model/failure.ts';
 import { parseClusterFile } from '../../spec/parse-cluster-file.ts';
 import { formatProblem } from '../../spec/problem.ts';
 
@@ -14,6 +14,8 @@ export interface FileChange {
   readonly path: string;
   readonly before: string;
   readonly after: string;
+  /** Why it cannot be written, if that is known beforehand. */
+  readonly unwritable?: Failure | undefined;
 }
 
 /**
@@ -31,7 +33,12 @@ export async function planFileChange(
   const after = edit(before);
   if (after === undefined) return undefined;
   const result = parseClusterFile(after, { path, directory: dirname(absolute), allowEven: true });
-  if (result.kind === 'ok') return { path, before, after };
+  if (result.kind === 'ok') {
+    const directory = dirname(await realpath(absolute));
+    const unwritable =
+      after === before ? undefined : await access(directory, constants.W_OK).catch((cause: unknown) => notWritten(path, directory, cause));
+    return { path, before, after, ...(unwritable && { unwritable }) };
+  }
   throw new Failure('CLUSTER_FILE', `${what}, ${path} would not describe a valid cluster; nothing was changed`, {
     findings: result.problems.map(formatProblem),
     remedy,
@@ -48,7 +55,8 @@ export async function withFileChange(
   work: (options: { readonly starts?: () => void; readonly fileText?: string }) => Promise<void>,
 ): Promise<void> {
   if (dryRun) return work({ fileText: change.after });
-  await writeFileChange(change);
+  const failure = await write(change);
+  if (failure !== undefined) throw failure;
   const restore = () => writeFileChange({ ...change, before: change.after, after: change.before });
   let started = false;
   try {
@@ -63,13 +71,28 @@ export async function withFileChange(
   }
 }
 
-/** Replaces the file, unless it has changed since the change was planned: returns false then. */
-export async function writeFileChange({ path, before, after }: FileChange): Promise<boolean> {
-  const target = await realpath(path);
-  const { text, encode } = editableText(await readFile(target));
-  if (text !== before) return false;
-  if (after === before) return true;
-  const { mode } = await stat(target);
-  await replaceFile(target, encode(after), mode & 0o777);
-  return true;
+/** Returns false if the file has changed since the change was planned, or cannot be written: the operator has to change it then. */
+export async function writeFileChange(change: FileChange): Promise<boolean> {
+  return (await write(change)) === undefined;
+}
+
+async function write({ path, before, after }: FileChange): Promise<Failure | undefined> {
+  let target = resolve(path);
+  try {
+    target = await realpath(path);
+    const { text, encode } = editableText(await readFile(target));
+    if (text !== before) return new Failure('CLUSTER_FILE', `${path} has changed meanwhile`, { remedy: 'run the same command again' });
+    if (after !== before) await replaceFile(target, encode(after), (await stat(target)).mode & 0o777);
+    return undefined;
+  } catch (cause) {
+    return notWritten(path, dirname(target), cause);
+  }
+}
+
+function notWritten(path: string, directory: string, cause: unknown): Failure {
+  const why = messageOf(cause).replace(/^E\w+: ([^,]+),.*/s, '$1');
+  return new Failure('CLUSTER_FILE', `${path} must be changed, but cannot be replaced in the directory ${directory}: ${why}`, {
+    remedy: `get write access to ${directory}, or run the command with a copy of the file in another directory`,
+    cause,
+  });
 }
