@@ -77,6 +77,8 @@ export function restorePhases(restore: Restore): { readonly [Name in 'prepare' |
               }),
             ]
           : []),
+        // The next phase reads the restored bindings there.
+        ...(firstOf(cluster, restore) === host ? [servingStep(cluster, host, restore, 'start-control-plane')] : []),
       ],
     },
     finish: {
@@ -116,19 +118,11 @@ async function finishSteps(input: PlanInput, restore: Restore): Promise<readonly
   const { cluster, host, read } = input;
   const step = stepOf(host, 'restored-control-plane');
   if (!masters(cluster).includes(host)) return clean(cluster, host, step);
-  const first = restore.hosts.find((one) => masters(cluster).includes(one)) === host;
-  const serving = step('serving', 'wait until the apiserver on this host serves', {
-    kind: 'wait',
-    argv: readyArgv(cluster, host),
-    everySeconds: 0.3,
-    deadlineSeconds: limitSeconds(600, restore.backup.manifest.bytes),
-    hint: 'inspect the host: journalctl -u kubelet -n 50; tail /var/log/pods/kube-system_*/*/*.log',
-  });
   const leases = ['kube-controller-manager', 'kube-scheduler'];
   const marker = `${restoreDirectory}/leases`;
   return [
-    serving,
-    ...(first
+    servingStep(cluster, host, restore, 'restored-control-plane'),
+    ...(firstOf(cluster, restore) === host
       ? [
           ...(await unbindSteps(input, 'restored-control-plane')),
           ...deleteNodes(cluster, host, step, restore),
@@ -149,6 +143,20 @@ async function finishSteps(input: PlanInput, restore: Restore): Promise<readonly
       : []),
     ...clean(cluster, host, step, restore.staticMembers),
   ];
+}
+
+function firstOf(cluster: Cluster, { hosts }: Restore): Host | undefined {
+  return hosts.find((one) => masters(cluster).includes(one));
+}
+
+function servingStep(cluster: Cluster, host: Host, restore: Restore, phase: string): Step {
+  return stepOf(host, phase)('serving', 'wait until the apiserver on this host serves', {
+    kind: 'wait',
+    argv: readyArgv(cluster, host),
+    everySeconds: 0.3,
+    deadlineSeconds: limitSeconds(600, restore.backup.manifest.bytes),
+    hint: 'inspect the host: journalctl -u kubelet -n 50; tail /var/log/pods/kube-system_*/*/*.log',
+  });
 }
 
 function readyArgv(cluster: Cluster, host: Host): readonly string[] {

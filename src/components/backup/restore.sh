@@ -98,7 +98,7 @@ replace_encryption() {
   if grep -qsxF "$mark" "$present"; then
     if grep -qxF "$mark" "$state/encryption"; then
       # The present key goes on writing: the one of the backup may have been replaced for a reason.
-      awk 'NR == FNR || /^  - / { if (!seen[$0]++) print }' "$present" "$state/encryption" > "$present.new"
+      awk 'NR == FNR || /^#?  - / { if (!seen[$0]++) print }' "$present" "$state/encryption" > "$present.new"
       sync "$present.new"
       mv -f -- "$present.new" "$present"
       return 0
