@@ -203,6 +203,7 @@ case ${1:-} in
     find_etcdctl
     find_member
     echo "member $revision $bytes $leader"
+    for lock in /run/trivet/machine.lock "$directory/lock"; do [ ! -e "$lock" ] || flock -n "$lock" true || echo "busy $lock"; done
     check_room "$(backup_bytes "$bytes")"
     ;;
   rehearse)

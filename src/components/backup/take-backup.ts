@@ -46,13 +46,14 @@ export function takeBackup(request: BackupRequest): Phase {
   };
 }
 
-/** The first host that can make a backup of the newest state. A member that lost its data may have created an empty cluster of its own. */
+/** The first host that can make a backup of the newest state, at once if possible. A member that lost its data may have created an empty cluster of its own. */
 export function chooseHost(all: readonly Readiness[]): Readiness | undefined {
   const [newest] = all.flatMap(({ member }) => member ?? []).toSorted((one, other) => other.revision - one.revision);
-  return all.find(
+  const able = all.filter(
     ({ member, problem }) =>
       problem === undefined && (member?.revision === newest?.revision || (member?.leader && member.leader === newest?.leader)),
   );
+  return able.find(({ locks }) => locks.length === 0) ?? able[0];
 }
 
 interface Readiness {
@@ -61,6 +62,8 @@ interface Readiness {
   readonly member: { readonly revision: number; readonly bytes: number; readonly leader: string | undefined } | undefined;
   /** undefined: the host can make a backup. */
   readonly problem: string | undefined;
+  /** The paths of those that others hold. */
+  readonly locks: readonly string[];
 }
 
 export function readiness(cluster: Cluster, host: Host): Fact<Readiness> {
@@ -71,17 +74,19 @@ export function readiness(cluster: Cluster, host: Host): Fact<Readiness> {
     parse: ({ code, stdout, stderr }) => {
       const [, revision, bytes, leader] = /^member (\d+) (\d+) (\d+)?$/m.exec(stdout) ?? [];
       const member = revision === undefined ? undefined : { revision: Number(revision), bytes: Number(bytes), leader };
-      return { host, member, problem: code === 0 && member !== undefined ? undefined : (stderr.trim().split('\n').at(-1) ?? '') };
+      const locks = stdout.match(/(?<=^busy ).*/gm) ?? [];
+      return { host, member, locks, problem: code === 0 && member !== undefined ? undefined : (stderr.trim().split('\n').at(-1) ?? '') };
     },
   };
 }
 
-function takeStep(cluster: Cluster, { host, member }: Readiness, { at, reason }: BackupRequest): Step {
+function takeStep(cluster: Cluster, { host, member, locks }: Readiness, { at, reason }: BackupRequest): Step {
   const name = `${timeStamp(at)}-${host.name}`;
   return {
     id: 'backup/take',
     host: host.name,
     title: `make the backup ${name}`,
+    ...(locks.includes(`${backupDirectory}/lock`) && { warning: `waiting for the backup that ${host.name} is making` }),
     action: {
       kind: 'command',
       argv: backupArgv(cluster, host, 'take', name, reason),

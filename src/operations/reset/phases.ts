@@ -1,5 +1,6 @@
 /** The phases of reset: undo the changes in the receipt, check that nothing is left, and delete the receipt. */
 
+import { recoveredSnapshot, restoreDirectory, restoredMarker } from '../../components/backup/backup-paths.ts';
 import { firstMaster } from '../../components/kubeadm/first-master.ts';
 import { joinMasters } from '../../components/kubeadm/join-masters.ts';
 import { joinWorkers } from '../../components/kubeadm/join-workers.ts';
@@ -27,7 +28,9 @@ export function undoEverything(hosts: Phase['hosts']): { readonly undo: Phase; r
       adopted: true,
       // First, as a fault can only be undone while what it broke is still installed.
       plan: async (input) =>
-        (await recorded(input)) === undefined ? [] : [removeDrillLeftovers(input.host.name), ...(await undoAll(input, 'undo'))],
+        (await recorded(input)) === undefined
+          ? []
+          : [removeDrillLeftovers(input.host.name), ...(await undoAll(input, 'undo')), ...forgetRestores(input.host)],
     },
     // Repeats the undo, because pods that were starting may have left something behind.
     proveGone: {
@@ -44,6 +47,16 @@ export function undoEverything(hosts: Phase['hosts']): { readonly undo: Phase; r
       },
     },
   };
+}
+
+/** These are beside the backups, which stay. The next cluster on the host would take them for its own. */
+function forgetRestores({ name: host }: Host): readonly Step[] {
+  return [restoredMarker, restoreDirectory, recoveredSnapshot].map((path) => ({
+    id: `undo/${path}`,
+    host,
+    title: `remove ${path}`,
+    action: { kind: 'remove', path },
+  }));
 }
 
 async function undoAll(input: PlanInput, phase: string): Promise<readonly Step[]> {
