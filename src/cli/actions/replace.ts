@@ -5,7 +5,7 @@ import type { Decision } from '../../operations/decision.ts';
 import { type FileChange, planFileChange, writeFileChange } from '../../operations/local-files/edit-cluster-file.ts';
 import { decideReplace, type ReplaceOutcome } from '../../operations/members/decide-replace.ts';
 import { refuseWithoutLine } from '../../operations/members/replacing-host.ts';
-import { withCopiedHost, withoutAdopted, withoutHosts, withReplacedHost } from '../../spec/edit-hosts.ts';
+import { withCopiedHost, withHeir, withoutAdopted, withoutFormer, withoutHosts, withReplacedHost } from '../../spec/edit-hosts.ts';
 import { changeCluster, type Presentation } from '../change-cluster.ts';
 import { clusterFileOf } from '../cluster-options.ts';
 import { quorumText } from '../quorum-text.ts';
@@ -15,7 +15,7 @@ import { leavingLine, type RemoveOptions, remove } from './remove.ts';
 /** `by`: as for replacingHost(). */
 export async function replace(old: string, by: string | undefined, options: RemoveOptions): Promise<void> {
   const file = clusterFileOf(options);
-  const { order } = await changeCluster(options, {
+  const { order, host } = await changeCluster(options, {
     command: 'replace',
     bundle: true,
     decide: async (session) => {
@@ -36,7 +36,12 @@ export async function replace(old: string, by: string | undefined, options: Remo
       };
     },
   });
-  if (order !== 'leaves-first' && !options.dryRun) await remove([old], { ...options, yes: true });
+  if (options.dryRun) return;
+  if (order !== 'leaves-first') await remove([old], { ...options, yes: true });
+  if (file === undefined || host.name === old) return;
+  // Only now: the hooks of the former host have run when it left.
+  const rest = await planFileChange(file, `without ${old}`, (text) => withoutFormer(text, old, host.name)).catch(() => undefined);
+  if (rest !== undefined) await writeFileChange(rest);
 }
 
 /** undefined: the operator has to change the line. */
@@ -51,10 +56,16 @@ async function fileChange(
   if (order === 'leaves-first') {
     return edited(`with ${host.name} instead of ${old}`, (text) => {
       if (address !== undefined) return withReplacedHost(text, old, address);
-      return host.name === old ? withoutAdopted(text, old) : withoutHosts(text, [old]);
+      if (host.name === old) return withoutAdopted(text, old);
+      const inherited = withHeir(text, old, host.name);
+      return inherited && withoutHosts(inherited, [old]);
     });
   }
-  const change = await edited(`with ${host.name}`, (text) => (address === undefined ? text : withCopiedHost(text, old, address)));
+  const change = await edited(`with ${host.name}`, (text) => {
+    const listed = address === undefined ? text : withCopiedHost(text, old, address);
+    return listed && withHeir(listed, old, host.name);
+  });
+  if (change?.unwritable && address !== undefined) throw change.unwritable;
   const former = hosts.find(({ name }) => name === old);
   if (change === undefined && address !== undefined && former !== undefined) refuseWithoutLine(former, address, file);
   return change;

@@ -8,6 +8,7 @@ import { type Cluster, nodes } from '../../model/cluster.ts';
 import type { ReadFact } from '../../model/fact.ts';
 import { Failure } from '../../model/failure.ts';
 import type { Host } from '../../model/host.ts';
+import { withInheritance } from '../../model/host-extras.ts';
 import type { MembershipChange } from '../../model/membership.ts';
 import type { Site } from '../decision.ts';
 import { type Guarded, guarded } from '../guard.ts';
@@ -40,11 +41,12 @@ export interface ReplaceOutcome extends ReplacingHost {
 
 export const decideReplace = guarded(proposeReplace);
 
-export async function proposeReplace(site: Site, request: ReplaceRequest, read: ReadFact): Promise<Guarded<ReplaceOutcome>> {
-  const { cluster } = site;
+export async function proposeReplace(given: Site, request: ReplaceRequest, read: ReadFact): Promise<Guarded<ReplaceOutcome>> {
+  const { cluster } = given;
   const { old, by } = request;
   const joining = replacingHost(cluster.hosts, old, by);
   const { host, address } = joining;
+  const site = { ...given, cluster: withInheritance(cluster, old, host) };
   const former = cluster.hosts.find(({ name }) => name === old);
   if (host.address !== former?.address && (await stateOf(host, read)) === 'unreachable') throw unreachable(host);
   if (address !== undefined) await refuseSameMachine(old, host, read);
