@@ -21,7 +21,7 @@ protect() {
   for group; do
     stat_of "$group" anon file_mapped
     kept=$((kept + bytes))
-    for inner in "$group" "$group"/*/; do put "${inner%/}/memory.min" "$each"; done
+    for inner in "$group" "$group"/*/ "$group"/*/container/; do put "${inner%/}/memory.min" "$each"; done
   done
   if [ "$each" = 0 ] || [ $# -eq 0 ]; then kept=0; else kept=$(((kept / step + 2) * step)); fi
   for group in $above; do put "$group/memory.min" $kept; done

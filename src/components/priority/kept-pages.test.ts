@@ -24,7 +24,7 @@ const read = (path: string) => readFileSync(join(root, path), 'utf8').trim();
 
 function run(verb: 'watch' | 'restore', sleep = 'kill $PPID') {
   const program = priorityScript(cluster, cluster.hosts[0] ?? expect.fail(), join(root, 'state'));
-  const text = `cgroups=${root} devices=${root}/devices\n${program.replace('/var/log/pods', join(root, 'logs'))}`;
+  const text = `cgroups=${root} devices=${root}/devices proc=${root}/proc\n${program.replace('/var/log/pods', join(root, 'logs'))}`;
   expect(runProgram(text, [verb], { sleep, ionice: '', findmnt: 'echo 8:0' }).stderr).toBe('');
 }
 
@@ -42,6 +42,8 @@ test('cgroup v2 protects what the control plane uses and has mapped, along the w
   const kept = () => groups.map((group) => read(`${group}/memory.min`));
   run('watch');
   expect(kept()).toEqual([`${256 * mib}`, `${256 * mib}`, 'max', 'max', '0']);
+  run('watch', `cd ${root}; [ ! -e reset ] || { kill $PPID; exit; }; touch reset; echo 0 > ${burstable}/memory.min`);
+  expect(read(`${burstable}/memory.min`)).toBe(`${256 * mib}`);
   run('restore');
   expect(kept()).toEqual(groups.map(() => '0'));
 });
@@ -92,9 +94,11 @@ describe('cgroup v1', () => {
   });
 });
 
-describe.for([1, 2])('the writes of pods with cgroup v%i', (version) => {
-  const fileOf = (pod: string) => (version === 2 ? `${pod}/io.max` : `blkio/${pod}/container/blkio.throttle.write_bps_device`);
-  const limit = (bytes?: number) => (version === 2 ? `8:0 wbps=${bytes ?? 'max'}` : `8:0 ${bytes ?? 0}`);
+describe('the writes of pods', () => {
+  const fileOf = (pod: string) => `blkio/${pod}/container/blkio.throttle.write_bps_device`;
+  const limit = (bytes?: number) => `8:0 ${bytes ?? 0}`;
+  /** Of each pod, in a second. */
+  let bytes = 0;
   const limits = () => [etcd, hungry, limited].map((pod) => read(fileOf(pod)));
 
   /** For each second, the time of a flush while the disk writes 400 MB. */
@@ -103,13 +107,15 @@ describe.for([1, 2])('the writes of pods with cgroup v%i', (version) => {
     const stat = (second: number) => `0 0 0 0 ${second} 0 ${second * 800_000} 0 0 0 0 0 0 0 0 ${second} ${sum(second)}`;
     write('devices/8:0/stat', stat(0));
     write('seconds', flushMs.map((_, index) => stat(index + 1)).join('\n'));
-    run('watch', `cd ${root}; [ -s seconds ] || kill $PPID; head -n 1 seconds > devices/8:0/stat; sed -i 1d seconds`);
+    const writes = `echo write_bytes: $(((100 - $(wc -l < seconds)) * ${bytes})) > proc/7/io`;
+    run('watch', `cd ${root}; [ -s seconds ] || kill $PPID; ${writes}; head -n 1 seconds > devices/8:0/stat; sed -i 1d seconds`);
   }
 
   beforeEach(() => {
-    if (version === 2) write('cgroup.controllers', 'cpu io');
+    bytes = 100 * mib;
+    write('proc/7/io', 'write_bytes: 0');
     for (const pod of [etcd, hungry, limited]) {
-      write(version === 2 ? `${pod}/container/cgroup.threads` : `cpu/${pod}/container/tasks`, 7);
+      for (const list of ['tasks', 'cgroup.procs']) write(`cpu/${pod}/container/${list}`, 7);
       write(fileOf(pod), pod === limited ? limit(1000) : '');
     }
   });
@@ -119,9 +125,16 @@ describe.for([1, 2])('the writes of pods with cgroup v%i', (version) => {
     expect(limits()).toEqual(['', '', limit(1000)]);
   });
 
+  test('are left alone while another program congests the disk', () => {
+    bytes = mib;
+    watch(300, 300, 300);
+    expect(limits()).toEqual(['', '', limit(1000)]);
+  });
+
   test('halve while it is congested, but not those of etcd or with a limit of the user, until restore', () => {
     watch(300, 300, 5);
     expect(limits()).toEqual(['', limit(106_004_711), limit(1000)]);
+    write(fileOf(hungry), '');
     watch(...Array(8).fill(300));
     expect(limits()).toEqual(['', limit(16_004_711), limit(1000)]);
     run('restore');

@@ -1,9 +1,9 @@
 #!/bin/sh
-# Functions of priority.sh that slow the writes of pods down while etcd's disk is congested. No I/O priority helps once the data are in the
-# disk's own cache: each flush of etcd waited for all of them, for up to a second (measured).
+# Functions of priority.sh that slow the writes of pods down while they congest etcd's disk, with cgroup v1. No I/O priority helps once the
+# data are in the disk's own cache: each flush of etcd waited for all of them, for up to a second (measured).
 # shellcheck disable=SC2154 # the variables of priority.sh
-devices=${devices:-/sys/dev/block}
-disk='' pace='' calm=0 had_disk=''
+devices=${devices:-/sys/dev/block} proc=${proc:-/proc}
+disk='' pace='' calm=0 had_disk='' written='' writers=''
 slow_ms=50 least_mb=16
 # A limit with these last digits is one of this program.
 signature=004711
@@ -25,10 +25,29 @@ congested() {
   [ $((write_ms - $3 > (writes - $2) * slow_ms || flush_ms - $5 > (flushes - $4) * slow_ms)) = 1 ]
 }
 
-# After find_groups, once a second. $pace, in MB/s for each pod, halves while the disk is congested, grows otherwise, and ends after a minute.
+# Adds the pods to $writers that have written much since the last call. An image pull or a package manager congests the disk too. The
+# counters of cgroup v1 lack buffered writes, and count nothing before a group has a limit.
+find_writers() {
+  former=$written written=''
+  for group in "$pods"/*pod[0-9a-f]* "$pods"/*/*pod[0-9a-f]*; do
+    bytes=0
+    for list in "$group"/*/cgroup.procs; do
+      slurp "$list"
+      for process in $content; do
+        while read -r name amount; do [ "$name" != write_bytes: ] || bytes=$((bytes + amount)); done 2> /dev/null < "$proc/$process/io"
+      done
+    done
+    written="$written $group=$bytes "
+    case $former in *" $group="*) had=${former#*" $group="} ;; *) continue ;; esac
+    [ $((bytes - ${had%% *})) -lt $((least_mb * 1000000)) ] || is_writer || writers="$writers $group "
+  done
+}
+is_writer() { case $writers in *" $group "*) ;; *) return 1 ;; esac; }
+
+# After find_groups, once a second. $pace, in MB/s for each writer, halves while the disk is congested, grows otherwise, and ends after a minute.
 pace_writes() {
   if congested && [ "$mb" -ge $least_mb ]; then
-    [ -n "$pace" ] || echo "etcd's disk $disk is congested at $mb MB/s: limiting the writes of pods"
+    [ -n "$pace" ] || echo "etcd's disk $disk is congested at $mb MB/s: limiting the pods that write much"
     pace=$(((${pace:-mb} < mb ? ${pace:-mb} : mb) / 2)) calm=0
     [ "$pace" -ge $least_mb ] || pace=$least_mb
   elif [ -z "$pace" ]; then
@@ -36,31 +55,23 @@ pace_writes() {
   elif [ $((calm += 1)) -lt 60 ]; then
     pace=$((pace + pace / 16))
   else
-    pace=''
+    pace='' written='' writers=''
     echo 'the writes of pods are no longer limited'
   fi
+  [ -z "$pace" ] || find_writers
   limit_writes "${pace:+$pace$signature}"
 }
 
-# limit_writes BYTES: in a second; empty for no limit. With cgroup v1, that of a pod would not apply to its containers.
+# limit_writes BYTES: in a second, for the writers; empty for no limit on any pod. That of a pod would not apply to its containers.
+# Leaves the limits of others alone. A pod of the control plane may have got one before it was known.
 limit_writes() {
   for group in "$pods"/*pod[0-9a-f]* "$pods"/*/*pod[0-9a-f]*; do
-    if [ "$file" = cpu.weight ]; then
-      throttle "wbps=${1:-max}" "$group/io.max"
-    else
-      throttle "${1:-0}" "$cgroups/blkio${group#"$cpu"}"/*/blkio.throttle.write_bps_device
-    fi
-  done
-}
-
-# throttle VALUE FILE…: of $group. Leaves the limits of others alone. A pod of the control plane may have got one before it was known.
-throttle() {
-  value=$1
-  shift
-  case "$first " in *" $group "*) case $value in wbps=*) value=wbps=max ;; *) value=0 ;; esac ;; esac
-  for limits; do
-    [ -e "$limits" ] || continue
-    slurp "$limits"
-    case $value,$content in 0, | wbps=max,) ;; *, | *,*"$signature"*) echo "$disk $value" 2> /dev/null > "$limits" ;; esac
+    value=0
+    case "$first " in *" $group "*) ;; *) ! is_writer || value=${1:-0} ;; esac
+    for limits in "$cgroups/blkio${group#"$cpu"}"/*/blkio.throttle.write_bps_device; do
+      [ -e "$limits" ] || continue
+      slurp "$limits"
+      case $value,$content in 0,) ;; *, | *,*"$signature"*) echo "$disk $value" 2> /dev/null > "$limits" ;; esac
+    done
   done
 }

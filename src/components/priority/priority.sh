@@ -74,10 +74,10 @@ find_groups() {
 # A flood of requests must not starve etcd and the leaders of the controllers.
 wanted() { if [ "$1" = "$apiserver" ]; then wanted=$((most / 2)); else wanted=$most; fi; }
 
-# Sets $found to the threads of etcd.
+# Sets $found to the threads of etcd. crun puts them into a group below that of the container.
 find_etcd() {
   content='' found=''
-  for list in ${etcd:+"$etcd"/*/"$threads"} "$cpu/system.slice/trivet-etcd.service/$threads"; do
+  for list in ${etcd:+"$etcd"/*/"$threads" "$etcd"/*/container/"$threads"} "$cpu/system.slice/trivet-etcd.service/$threads"; do
     [ -e "$list" ] || continue
     slurp "$list"
     found="$found $content"
@@ -180,7 +180,14 @@ case ${1:-} in
         slow_round
       fi
       round
-      [ -z "$disk" ] || [ -z "$control_plane" ] || pace_writes
+      if [ -z "$control_plane" ]; then
+        :
+      elif [ $file = cpu.shares ]; then
+        [ -z "$disk" ] || pace_writes
+      # systemd resets the protection whenever the kubelet updates the class, once a minute.
+      elif [ -n "$first" ] && read -r kept 2> /dev/null < "$class/memory.min" && [ "$kept" = 0 ]; then
+        keep_pages yes
+      fi
       had_groups=$*
       # A worker has nothing that follows the load.
       if [ -n "$control_plane" ]; then rounds=$((rounds + 1)) && pause 1; else pause 5; fi
