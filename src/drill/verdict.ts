@@ -14,6 +14,7 @@ import { type FaultTimes, faultTimes, type Lane, lanesOf, ownDelay, probedUntil 
 import { loadReasons } from './judge/load-reasons.ts';
 import { excuseOverload, overloadOf } from './judge/overload.ts';
 import { type OwnDelay, ownDelaysOf } from './judge/own-delays.ts';
+import { podReasons } from './judge/pod-reasons.ts';
 import type { Reason } from './judge/reason.ts';
 import { recordingReasons, runReasons } from './judge/run-reasons.ts';
 import { staleReads } from './judge/stale-reads.ts';
@@ -76,6 +77,7 @@ export function judgeRecording(
     ...dataReasons(recording, writes, staleReads(recording, fault.injectedMs), fault),
     ...stateReasons(recording),
     ...loadReasons(recording, fault),
+    ...podReasons(recording),
     ...judged.flatMap(({ reason }) => (reason === undefined ? [] : [reason])),
     ...runReasons(recording, { lanes, gaps, watches, fault, untilMs: window.untilMs, budgets: judged }),
     ...recordingReasons(recording),

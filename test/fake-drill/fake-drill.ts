@@ -173,7 +173,9 @@ export function fakeDrill(options: FakeOptions = {}): FakeDrill {
     list: (path) =>
       path.includes('/configmaps')
         ? step('read back', () => [...writes].slice(options.losesWrites === true ? 40 : 0).map(written))
-        : step('list namespaces', () => []),
+        : path.includes('/pods')
+          ? Promise.resolve([])
+          : step('list namespaces', () => []),
     close: () => undefined,
   };
 

@@ -1,10 +1,13 @@
 /** Describes a planned drill before it is confirmed: hosts, duration, quorum, and how it ends without an operator. */
 
 import { type DrillPlan, servedWithinSeconds, undoWords } from '../../drill/run/plan-drill.ts';
+import type { PodAtRisk } from '../../drill/run/pods-at-risk.ts';
 
 /** Ends with a newline. */
-export function drillPlanText(plan: DrillPlan): string {
+export function drillPlanText(plan: DrillPlan, atRisk: readonly PodAtRisk[] = []): string {
   const { drill, victims, because, quorum } = plan;
+  const pods = atRisk.filter(({ host }) => victims.some(({ name }) => name === host)).map(({ namespace, name }) => `${namespace}/${name}`);
+  const risk = `${pods.join(', ')}: nothing takes over their work if their node fails or restarts; the verdict checks them`;
   const lines = [
     victims.length === 0
       ? ['victims', `none: ${because}`]
@@ -18,6 +21,7 @@ export function drillPlanText(plan: DrillPlan): string {
     ['for', holdWords(plan)],
     ['undone', undoWords(plan)],
     ...(quorum === undefined ? [] : [['quorum', quorum]]),
+    ...(pods.length > 0 && plan.fault ? [['at risk', risk]] : []),
     ...(plan.status.alerts && plan.fault ? [['alerts', 'monitoring reports the fault to your receivers, as it would a real one']] : []),
   ];
   return `${drill.name}: ${drill.summary}\n${lines.map(([name = '', text = '']) => `  ${name.padEnd(7)} ${text}\n`).join('')}`;

@@ -7,6 +7,7 @@ import { type Wanted, wantedDrills } from '../../drill/drills/wanted-drills.ts';
 import { readBudget } from '../../drill/judge/budgets.ts';
 import { clientGoDefaults } from '../../drill/probes/api-session.ts';
 import { type DrillPlan, type PlanOptions, planDrill, refusalReason, unhealthyRemedy } from '../../drill/run/plan-drill.ts';
+import { podsAtRisk } from '../../drill/run/pods-at-risk.ts';
 import { drillTools } from '../../drill/run/real-tools.ts';
 import type { ClusterStatus } from '../../health/cluster-status.ts';
 import { Failure } from '../../model/failure.ts';
@@ -21,7 +22,7 @@ import { lockForDrill } from './drill-lock.ts';
 import { drillLoop, type LoopResult } from './drill-loop.ts';
 import { type OutcomeForms, writeOutcomes } from './drill-outcomes.ts';
 import { drillPlanText } from './drill-plan-text.ts';
-import { drillContext, drillEnvironment } from './drill-session.ts';
+import { adminAccess, drillContext, drillEnvironment } from './drill-session.ts';
 import { type DrillOutcome, exitStatus, summaryRow, summaryText } from './drill-summary.ts';
 
 export interface DrillRunOptions extends ClusterOptions, OutcomeForms {
@@ -57,7 +58,7 @@ export async function drillRun(wanted: Wanted, options: DrillRunOptions): Promis
         checkPlaces(session, options);
         const planned = await plan(drills, wanted, session, options);
         screen.pause();
-        await confirmPlans(planned.plans, options);
+        await confirmPlans(planned.plans, session, options);
         const ran = await run(planned.plans, session, { options, budgets, screen });
         screen.close();
         const outcomes = [...planned.outcomes, ...ran.outcomes];
@@ -167,9 +168,12 @@ function allowsDowntime({ allowDowntime, iMeanIt }: DrillRunOptions): boolean {
 }
 
 /** Throws CONFIRMATION unless the user agrees. */
-async function confirmPlans(plans: readonly DrillPlan[], { yes }: DrillRunOptions): Promise<void> {
+async function confirmPlans(plans: readonly DrillPlan[], session: Session, { yes }: DrillRunOptions): Promise<void> {
   if (plans.length === 0) return;
-  process.stderr.write(plans.map(drillPlanText).join(''));
+  const client = drillTools.client(await adminAccess(session));
+  const victims = new Set(plans.flatMap((one) => (one.fault ? one.victims : [])));
+  const atRisk = await podsAtRisk(client, [...victims], session.signal).finally(client.close);
+  process.stderr.write(plans.map((one) => drillPlanText(one, atRisk)).join(''));
   if (yes === true) return;
   const what = plans.length === 1 ? `Run ${plans[0]?.drill.name} now?` : `Run these ${plans.length} drills, one after another?`;
   if (!(await confirm(what))) throw new Failure('CONFIRMATION', 'not confirmed; nothing was changed');

@@ -93,7 +93,7 @@ function readOther(kind: unknown, fields: Fields): RecordedEvent | undefined {
         ...at(),
         pod: text(fields, 'pod'),
         host: text(fields, 'host'),
-        state: oneOf(fields, 'state', ['restarted', 'evicted']),
+        state: oneOf(fields, 'state', ['restarted', 'evicted', 'deleted', 'ended']),
       };
     case 'health':
       return { kind, ...at(), healthy: bool(fields, 'healthy'), problems: list(fields, 'problems', textOf) };

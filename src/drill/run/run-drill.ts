@@ -20,6 +20,7 @@ import { notePods } from './harmed-pods.ts';
 import { type ClientTokens, makeNamespace, removeNamespace } from './namespace.ts';
 import { type ApplicationPlace, outside, type Places, placesOf } from './places.ts';
 import { type DrillPlan, exerciseSeconds, refused } from './plan-drill.ts';
+import { lostPods, podsAtRisk } from './pods-at-risk.ts';
 import { clusterHeader, recordingFile, recordingName } from './recording-file.ts';
 import { runSequence } from './run-sequence.ts';
 import { notServed, type Running, running } from './running.ts';
@@ -197,8 +198,9 @@ async function recorded(
   let trouble: unknown;
   try {
     const harmed = plan.fault?.effects.includes('load') ? await notePods(client, plan.victims, context.signal) : undefined;
+    const atRisk = plan.fault && !harmed ? await podsAtRisk(client, plan.victims, context.signal) : [];
     await runSequence({ plan, run, faults, application, readStatus: context.readStatus });
-    for (const pod of (await harmed?.()) ?? []) run.record({ ...pod, atMs: clock.nowMs() });
+    for (const pod of await (harmed?.() ?? lostPods(client, atRisk, context.signal))) run.record({ ...pod, atMs: clock.nowMs() });
   } catch (error) {
     trouble = error ?? new Failure('INTERNAL', 'stopped without a reason');
   }

@@ -1,0 +1,13 @@
+/** A fault may cost no pod whose work nothing takes over. */
+
+import type { Recording } from '../recording/recording.ts';
+import { type Reason, reason } from './reason.ts';
+
+/** A pod that may not restart ends with its host's power, whatever the cluster does. The drill's question has named it. */
+export function podReasons({ lines }: Recording): readonly Reason[] {
+  return lines.flatMap(({ line, event }) => {
+    if (event.kind !== 'pod' || (event.state !== 'deleted' && event.state !== 'ended')) return [];
+    const text = `the pod ${event.pod} on ${event.host} was ${event.state}, and its work is lost`;
+    return [reason(event.state === 'deleted' ? 'fail' : 'note', 'lost-pod', text, { lines: [line], atMs: event.atMs })];
+  });
+}
