@@ -58,7 +58,7 @@ await interruptible(Number(values['limit-minutes']), async (signal) => {
 async function measured(way: 'byHand' | 'trivet', signal: AbortSignal): Promise<MeasuredMove> {
   await labDown(name, { emit: quiet, signal });
   const shape = { masters: 1, workers: workers.length, etcd: 0, lb: 0 };
-  const { lab, clusterFile } = await labUp({ name, shape, bundle, emit: quiet, signal });
+  const { lab, clusterFile } = await labUp({ name, shape, bundle, vip: true, emit: quiet, signal });
   const controlPlaneEndpoint = values.endpoint === 'none' ? undefined : values.endpoint;
   await createWithKubeadm({ lab: name, bundle, workers, controlPlaneEndpoint });
   const move = way === 'trivet' ? await prepareTrivet(lab, signal) : () => runGuideProcedure({ lab: name, clusterFile, bundle, signal });

@@ -54,7 +54,7 @@ async function demo(): Promise<void> {
   );
   const isNew = !existsSync(file);
   await part('Lab: three control-plane nodes and a worker', '2 min the first time, then 15 s', () =>
-    trivet(['lab', 'up', '--name', name, '--masters', '3', '--workers', '1', '--bundle', bundle]),
+    trivet(['lab', 'up', '--name', name, '--masters', '3', '--workers', '1', '--vip', '--bundle', bundle]),
   );
   // As in the files of trivet init.
   if (isNew) writeFileSync(file, readFileSync(file, 'utf8').replace(/^ {2}hosts:/m, '  nodeFailover: fast\n$&'));

@@ -34,7 +34,7 @@ export const quiet: Emit = () => undefined;
 /** Creates a new lab, and removes an earlier one with this name. */
 export async function freshLab({ name, bundle }: LabChoice, signal: AbortSignal): Promise<BenchLab> {
   await labDown(name, { emit: quiet, signal });
-  return { ...(await labUp({ name, shape, bundle: bundle ?? defaultBundlePath(), emit: quiet, signal })), made: true };
+  return { ...(await labUp({ name, shape, bundle: bundle ?? defaultBundlePath(), vip: true, emit: quiet, signal })), made: true };
 }
 
 /**
@@ -48,6 +48,7 @@ export async function labWithCluster(
   const earlier = await readLabFile(name);
   console.error(earlier === undefined ? `creating the lab ${name}` : `using the lab ${name}`);
   const { lab, clusterFile } = await labUp({
+    vip: true,
     name,
     shape: earlier === undefined ? (withSpares ? shapeWithSpares : shape) : shapeOf(earlier),
     bundle: bundle ?? earlier?.bundle ?? defaultBundlePath(),

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
+import { exampleClusterFile } from '../spec/render-cluster-file.ts';
 import { clusterFile } from './cluster-file.ts';
 import { planHosts } from './lab-plan.ts';
 
@@ -17,6 +18,11 @@ test.each([
 ])('clusterFile: Kubernetes %s, control groups of version 1: %s', (version, cgroupV1, ignorePreflightErrors) => {
   const { spec } = parse(clusterFile({ ...input, bundle: undefined, version, cgroupV1 }));
   expect(spec.kubernetes).toEqual({ version, ...(ignorePreflightErrors && { ignorePreflightErrors }) });
+});
+
+test('clusterFile: has the settings that init writes', () => {
+  const { spec } = parse(clusterFile({ ...input, bundle: undefined }));
+  expect(spec).toEqual({ ...parse(exampleClusterFile()).spec, lab: 'demo', ssh: spec.ssh, hosts: spec.hosts });
 });
 
 test('clusterFile: lists all hosts with their roles', () => {

@@ -1,4 +1,4 @@
-/** Renders the cluster file for the hosts of a lab. */
+/** Renders the cluster file for the hosts of a lab: that of `trivet init`, with the way into the lab and what containers need. */
 
 import { defaultKubernetesVersion } from '../versions/versions.ts';
 import { type LabHost, labNetwork } from './lab-plan.ts';
@@ -7,6 +7,10 @@ const lowThresholds = `
     kubeadm:
       # The disk of this computer is too full for the kubelet's defaults.
       kubeletConfiguration: {imageGCHighThresholdPercent: 100, evictionHard: {nodefs.available: 1Gi, imagefs.available: 1Gi}}`;
+
+const virtualIp = `  controlPlaneEndpoint: {domain: ${labNetwork.domain}, address: ${labNetwork.vip}, port: 6443}
+  scheme: vip-on-masters
+`;
 
 /** Returns YAML. Paths are written as JSON strings, which are valid YAML. */
 export function clusterFile({
@@ -17,6 +21,7 @@ export function clusterFile({
   bundle,
   version = defaultKubernetesVersion,
   cgroupV1 = false,
+  vip = false,
   disk,
 }: {
   readonly lab: string;
@@ -28,6 +33,8 @@ export function clusterFile({
   readonly version?: string;
   /** The hosts share the control groups of this computer, which are version 1. Kubernetes 1.35 and later refuse them, also after an upgrade. */
   readonly cgroupV1?: boolean;
+  /** With the scheme vip-on-masters. */
+  readonly vip?: boolean | undefined;
   /** Of this computer, as statfs has it. */
   readonly disk?: { readonly bavail: number; readonly blocks: number; readonly bsize: number };
 }): string {
@@ -45,9 +52,8 @@ spec:
     version: ${version}${cgroupV1 ? '\n    ignorePreflightErrors: [SystemVerification]' : ''}${isFull ? lowThresholds : ''}
   ${bundle === undefined ? '# bundle: /path/of/bundle' : `bundle: ${JSON.stringify(bundle)}`}
   ssh: {user: root, keyFile: ${JSON.stringify(keyFile)}, knownHosts: ${JSON.stringify(knownHosts)}}
-  controlPlaneEndpoint: {domain: ${labNetwork.domain}, address: ${labNetwork.vip}, port: 6443}
-  scheme: vip-on-masters
-  hosts:
+${vip ? virtualIp : ''}  hosts:
 ${hosts.join('\n')}
+  nodeFailover: fast
 `;
 }

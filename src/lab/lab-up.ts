@@ -29,6 +29,8 @@ import { ensureTools, requireRoot } from './tools.ts';
 import { cachedKernel } from './uml/kernel.ts';
 
 export interface LabUpInput {
+  /** The cluster file gets the scheme vip-on-masters instead of the default. */
+  readonly vip?: boolean | undefined;
   readonly name: string;
   readonly shape: LabShape;
   /** Debian release; default trixie (13). */
@@ -109,6 +111,7 @@ async function bringUp(input: LabUpInput, hosts: readonly LabHost[]): Promise<La
       clusterFile({
         ...{ lab: name, machines: hosts, keyFile: directories.key, knownHosts: directories.knownHosts, bundle },
         version: await versionIn(bundle),
+        vip: input.vip,
         cgroupV1: await hasCgroupV1(),
         disk: await statfs(directories.machines),
       }),

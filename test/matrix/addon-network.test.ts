@@ -19,7 +19,7 @@ beforeAll(async () => {
   if (await keptLab(name)) return;
   const plain = await testBundle();
   await labDown(name, { emit });
-  await labUp({ name, shape: { masters: 1, workers: 0, etcd: 1, lb: 2 }, bundle: plain, emit });
+  await labUp({ name, shape: { masters: 1, workers: 0, etcd: 1, lb: 2 }, bundle: plain, vip: true, emit });
   writeFileSync(file, variantFile(readFileSync(file, 'utf8'), { scheme: 'external-pair', proxy: 'haproxy', etcd: 'own machines' }));
   const archive = join(dirname(file), 'shop.tar');
   await runLocal([

@@ -32,7 +32,7 @@ describe('hosts', () => {
   beforeAll(async () => {
     const bundle = await testBundle();
     await labDown(lab, { emit });
-    await labUp({ name: lab, shape: { masters: 3, workers: 1, etcd: 0, lb: 0 }, bundle, emit });
+    await labUp({ name: lab, shape: { masters: 3, workers: 1, etcd: 0, lb: 0 }, bundle, vip: true, emit });
     // The long tests are about dpkg.
     text = readFileSync(labFile, 'utf8').replace(/^ {2}scheme:/m, '  programs: host\n$&');
     oneMaster = given(text.replace(/^.*name: (m2|m3|w1),.*\n/gm, ''));

@@ -45,7 +45,7 @@ beforeAll(async () => {
 async function createHosts(): Promise<Lab> {
   const bundle = await testBundle();
   await labDown(lab, { emit });
-  const made = (await labUp({ name: lab, shape: { masters: 3, workers: 1, etcd: 0, lb: 0 }, bundle, emit })).lab;
+  const made = (await labUp({ name: lab, shape: { masters: 3, workers: 1, etcd: 0, lb: 0 }, bundle, vip: true, emit })).lab;
   const text = await readFile(file, 'utf8');
   writeFileSync(small, text.replace(/^.*name: (m2|m3),.*\n/gm, ''));
   return made;

@@ -156,7 +156,7 @@ describe('Debian 12 with its own programs, beside a stripped host', () => {
 
 async function freshLab(os: readonly string[], bundle: string): Promise<void> {
   await labDown(name, { emit });
-  await labUp({ name, shape: { masters: 1, workers: 1, etcd: 0, lb: 0, os }, bundle, emit });
+  await labUp({ name, shape: { masters: 1, workers: 1, etcd: 0, lb: 0, os }, bundle, vip: true, emit });
 }
 
 function setKeys(keys: Readonly<Record<string, unknown>>): void {

@@ -27,7 +27,7 @@ beforeAll(async () => {
   if ((await keptLab(name)) === undefined) {
     const bundle = await testBundle();
     await labDown(name, { emit });
-    await labUp({ name, shape: { masters: 3, workers: 2, etcd: 0, lb: 0 }, bundle, emit });
+    await labUp({ name, shape: { masters: 3, workers: 2, etcd: 0, lb: 0 }, bundle, vip: true, emit });
     await trivetOk('up', '-f', file, '-y');
   }
   lab = await requireLab(name);

@@ -61,7 +61,7 @@ async function editFile(path: readonly string[], value: unknown): Promise<void> 
 async function createCluster(): Promise<Lab> {
   const bundle = await testBundle(`${older},${newer}`);
   await labDown(name, { emit });
-  const made = await labUp({ name, shape, bundle, emit });
+  const made = await labUp({ name, shape, bundle, vip: true, emit });
   await editFile(['version'], versionsToBuild(older).kubernetes);
   await run('up');
   return made.lab;
@@ -72,7 +72,7 @@ async function bootEmpty(spare: string): Promise<void> {
   if (lab.machines.some((host) => host.name === spare)) return reinstall(lab, spare);
   const withSpare = { ...shape, masters: 4 };
   await writeLabFile({ ...lab, machines: planHosts(withSpare) });
-  lab = (await labUp({ name, shape: withSpare, emit })).lab;
+  lab = (await labUp({ name, shape: withSpare, vip: true, emit })).lab;
 }
 
 beforeAll(async () => {

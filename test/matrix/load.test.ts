@@ -47,7 +47,7 @@ describe.for<Variant & { name: string }>([
   beforeAll(async () => {
     if ((await keptLab(name)) !== undefined) return;
     await labDown(name, { emit });
-    await labUp({ name, shape: { masters: 3, workers: 1, etcd: 0, lb: 0 }, bundle: await testBundle(), emit });
+    await labUp({ name, shape: { masters: 3, workers: 1, etcd: 0, lb: 0 }, bundle: await testBundle(), vip: true, emit });
     writeFileSync(file, variantFile(readFileSync(file, 'utf8'), variant));
     await run('up');
   });

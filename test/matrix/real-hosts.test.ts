@@ -58,7 +58,7 @@ describe.each(cases)('$name: $extras', ({ name, extras, variant, remedies, reloa
     if ((await keptLab(name)) !== undefined) return;
     const bundle = await testBundle();
     await labDown(name, { emit });
-    const { clusterFile } = await labUp({ name, shape: { masters: 1, workers: 1, etcd: 0, lb: 0 }, extras, bundle, emit });
+    const { clusterFile } = await labUp({ name, shape: { masters: 1, workers: 1, etcd: 0, lb: 0 }, extras, bundle, vip: true, emit });
     await writeFile(file, variantFile(await readFile(clusterFile, 'utf8'), variant));
   });
   endLabAfterAll(name, file);

@@ -16,7 +16,7 @@ const { file, set, run, refusal } = addonLab(name);
 beforeAll(async () => {
   if (await keptLab(name)) return;
   await labDown(name, { emit });
-  await labUp({ name, shape: { masters: 1, workers: 3, etcd: 3, lb: 2 }, bundle: await testBundle(), emit });
+  await labUp({ name, shape: { masters: 1, workers: 3, etcd: 3, lb: 2 }, bundle: await testBundle(), vip: true, emit });
   // On saturated cores, the health checks of haproxy time out, and it ends sessions.
   set('scheme', 'external-pair/nginx');
   set('etcd', { topology: 'external' });

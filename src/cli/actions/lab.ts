@@ -26,6 +26,7 @@ export interface UpOptions {
   readonly os?: readonly string[];
   readonly subnets: number;
   readonly filterSources?: boolean;
+  readonly vip?: boolean;
   readonly etcdDisk?: number;
   readonly bundle?: string;
   readonly package?: readonly string[];
@@ -33,14 +34,22 @@ export interface UpOptions {
   readonly with?: readonly string[];
 }
 
-export async function labUp({ name, bundle, etcdDisk, package: packages = [], with: extras = [], ...shape }: UpOptions): Promise<void> {
+export async function labUp({
+  name,
+  bundle,
+  vip,
+  etcdDisk,
+  package: packages = [],
+  with: extras = [],
+  ...shape
+}: UpOptions): Promise<void> {
   const optional = {
     packages,
     extras: extras.flatMap((list) => list.split(',')),
     ...(bundle === undefined ? {} : { bundle }),
     ...(etcdDisk === undefined ? {} : { etcdDiskMb: etcdDisk }),
   };
-  const result = await interruptible((signal) => createLab({ name, shape, ...optional, emit: printProgress, signal }));
+  const result = await interruptible((signal) => createLab({ name, shape, vip, ...optional, emit: printProgress, signal }));
   const machines = result.lab.machines.map((machine) => `${machine.name} ${machine.address}`).join(', ');
   process.stdout.write(`${name}: ${machines}\ncluster file: ${result.clusterFile}\n`);
 }

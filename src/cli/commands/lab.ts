@@ -33,6 +33,7 @@ const up: Subcommand = {
       .option('--os <names>', 'systems that the hosts take in turn: trixie (default), bookworm, bullseye, stripped', flags.commaList)
       .option('--subnets <n>', '2 puts the workers behind a router', flags.number('It must be 1 or 2.', 1, 2), 1)
       .option('--filter-sources', 'drop packets whose source is not the address of their host, as clouds do')
+      .option('--vip', 'write a cluster file with the virtual IP 192.0.2.100, instead of the default scheme')
       .option('--bundle <path>', 'offline bundle to name in the cluster file')
       .option('--package <name...>', 'Debian packages that the hosts have from the start, such as tcpdump')
       .option(

@@ -1,5 +1,5 @@
 # Applications. The image hello has no shell, so containers that write data borrow the programs of their host.
-# Every pod may run on a control-plane node, and leaves a dead node after 20 s: drains also succeed with a single worker.
+# Every pod may run on a control-plane node: drains also succeed with a single worker. All but the Job's leave a dead node after 20 s.
 - apiVersion: v1
   kind: Namespace
   metadata:
@@ -76,7 +76,13 @@
   spec:
     backoffLimit: 1000
     template:
-      spec: { restartPolicy: OnFailure, containers: *hello, tolerations: *tolerations, affinity: *onWorkers }
+      spec:
+        {
+          restartPolicy: OnFailure,
+          containers: *hello,
+          affinity: *onWorkers,
+          tolerations: [{ key: node-role.kubernetes.io/control-plane, operator: Exists }],
+        }
 
 # Data in an emptyDir, which is lost with its pod.
 - apiVersion: apps/v1

@@ -28,7 +28,7 @@ export function measuredLab(
   beforeAll(async () => {
     if ((await keptLab(name)) !== undefined) return;
     await labDown(name, { emit });
-    await labUp({ name, shape: { masters: 3, workers: 1, etcd: 0, lb: 0 }, bundle: await twoPatches(), emit });
+    await labUp({ name, shape: { masters: 3, workers: 1, etcd: 0, lb: 0 }, bundle: await twoPatches(), vip: true, emit });
     for (const [key, value] of Object.entries(settings)) set(key, value);
     await create();
   }, 90 * 60_000);

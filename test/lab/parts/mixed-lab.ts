@@ -31,7 +31,7 @@ async function createHosts(name: string, file: string): Promise<Lab> {
   const bundle = await twoPatches();
   await labDown(name, { emit });
   const os = ['bullseye', 'stripped', 'trixie', 'bookworm'];
-  const made = await labUp({ name, shape: { masters: 3, workers: 1, etcd: 0, lb: 0, os, subnets: 2 }, bundle, emit });
+  const made = await labUp({ name, shape: { masters: 3, workers: 1, etcd: 0, lb: 0, os, subnets: 2 }, bundle, vip: true, emit });
   const document = parseDocument(await readFile(file, 'utf8'));
   document.setIn(['spec', 'kubernetes', 'version'], olderPatch);
   // More files that an interruption may leave incomplete. The README's cluster has the default.

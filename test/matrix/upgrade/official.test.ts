@@ -57,7 +57,7 @@ test.each([
 ])('with %s etcd', async (topology, member) => {
   await labDown(name, { emit });
   const shape = { masters: 1, workers: 0, etcd: topology === 'external' ? 1 : 0, lb: 0 };
-  const { clusterFile } = await labUp({ name, shape, release: 'stripped', emit });
+  const { clusterFile } = await labUp({ name, shape, release: 'stripped', vip: true, emit });
   copyFileSync(labDirectories(name).key, join(home, 'key'));
   const document = parseDocument(readFileSync(clusterFile, 'utf8'));
   document.deleteIn(['spec', 'lab']);

@@ -35,7 +35,7 @@ export async function createOlderCluster(wanted: UpgradeLab): Promise<Lab> {
   const { name, minors, variant, masters, workers, kubeadm } = wanted;
   const bundle = (await trivetOk('bundle', 'create', '--from', 'source', '--containerd', '--kubernetes', minors.join(','))).trim();
   await labDown(name, { emit });
-  const { lab, clusterFile } = await labUp({ name, shape: { masters, workers, etcd: 0, lb: 0 }, bundle, emit });
+  const { lab, clusterFile } = await labUp({ name, shape: { masters, workers, etcd: 0, lb: 0 }, bundle, vip: true, emit });
   const document = parseDocument(variantFile(await readFile(clusterFile, 'utf8'), variant));
   document.setIn(['spec', 'kubernetes', 'version'], versionsToBuild(minors[0]).kubernetes);
   await writeFile(fileOf(wanted), withSettings(document.toString(), JSON.stringify({ kubeadm })));
