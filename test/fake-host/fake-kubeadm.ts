@@ -1,6 +1,7 @@
 /** Simulates kubeadm: its preflight checks, the files that it writes, and crashes between its stages. */
 
 import { z } from 'zod';
+import { existingPatchPath } from '../../src/components/etcd/stacked/founded-once.ts';
 import { reservationPatchPath } from '../../src/components/kubeadm/kubeadm-patches.ts';
 import { merge } from '../../src/components/kubeadm/merge.ts';
 import type { JsonObject } from '../../src/model/cluster.ts';
@@ -222,7 +223,13 @@ function bootstrap(cluster: FakeCluster, machine: FakeMachine): void {
 
 function startEtcd(cluster: FakeCluster, machine: FakeMachine, learner: boolean, settings = storedDocuments(cluster)): void {
   if (!cluster.externalEtcd) {
-    machine.put(`${kubernetes}/manifests/etcd.yaml`, { content: renderPhase('etcd local', settings)['etcd.yaml'] ?? '', mode: 0o600 });
+    const rendered = renderPhase('etcd local', settings)['etcd.yaml'] ?? '';
+    const joins = cluster.members.size > (cluster.members.has(machine.host.name) ? 1 : 0);
+    const content =
+      joins || machine.files.has(existingPatchPath)
+        ? rendered.replace(/^( *- )--leader-elect=true$/m, '$&\n$1--initial-cluster-state=existing')
+        : rendered;
+    machine.put(`${kubernetes}/manifests/etcd.yaml`, { content, mode: 0o600 });
     machine.put(memberData, { content: 'revision 2\n', mode: 0o600 });
   }
   const known = cluster.members.get(machine.host.name);

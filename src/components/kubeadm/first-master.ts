@@ -8,6 +8,7 @@ import { quote } from '../../model/quote.ts';
 import { completedMarker } from '../../model/receipt.ts';
 import type { Step } from '../../model/step.ts';
 import { fileSteps } from '../control-plane-files/control-plane-files.ts';
+import { founding } from '../etcd/stacked/founded-once.ts';
 import { hostEnvironment } from '../host/environment.ts';
 import { keptKubernetesFiles } from '../host/kept-files.ts';
 import { durably } from './durably.ts';
@@ -39,7 +40,10 @@ export const firstMaster: Phase = {
       action,
       ...undo,
     });
+    const etcd = founding(cluster, host);
+    const found = etcd === undefined ? '' : `sh -c ${quote([etcd.program])}`;
     return [
+      ...(etcd === undefined ? [] : [etcd.patch]),
       ...fileSteps(cluster, host, 'first-master'),
       ...(await securitySteps({ cluster, host, read }, 'first-master')),
       step('config', 'write the kubeadm configuration', {
@@ -54,7 +58,7 @@ export const firstMaster: Phase = {
         'kubeadm init',
         {
           kind: 'command',
-          argv: durably(['sh', '-ec', initScript(cluster)], completedMarker),
+          argv: durably(['sh', '-ec', found + initScript(cluster)], completedMarker),
           check: ['test', '-f', completedMarker],
           timeoutSeconds: 600,
           hint: 'inspect the control plane: journalctl -u kubelet -n 50; ctr -n k8s.io containers ls; tail /var/log/pods/kube-system_*/*/*.log',
