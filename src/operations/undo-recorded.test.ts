@@ -13,12 +13,16 @@ import { up } from './up.ts';
 const leavesNothing: readonly (readonly [pattern: RegExp, why: string])[] = [
   [/^machine\/(modules|sysctl)$/, 'kernel modules and sysctls remain until the next boot: other programs may use them'],
   [/^file-modes\/set$/, 'changes files that go with kubeadm'],
+  [/^etcd-founded\/manifest$/, 'changes a file that goes with kubeadm'],
   [/^packages\/install$/, 'the receipt records the packages'],
   [/^endpoint\/care-runs$/, 'only prints a version'],
   [/^endpoint\/balancer-servers$/, 'changes a running load balancer'],
   [/^(etcd-access\/note|fencing\/joined)$/, 'a marker in /var/lib/trivet'],
   [/^join-(masters|workers)\//, 'the first step of a join undoes all of it'],
-  [/^(addons|finish|list-limit|publish-settings|pod-network\/apply)\b/, 'changes objects in the cluster, which are deleted with it'],
+  [
+    /^(addons|finish|list-limit|replaceable-pods|publish-settings|pod-network\/apply)\b/,
+    'changes objects in the cluster, which are deleted with it',
+  ],
 ];
 
 test.each(['vip-haproxy', 'etcd-machines', 'etcd-own', 'external-pair-lvs', 'local-care', 'user-cni'])('examples/%s.yaml', async (name) => {

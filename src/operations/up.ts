@@ -15,6 +15,7 @@ import { foundersImages, images } from '../components/containerd/images.ts';
 import { mountDirectories } from '../components/data-directories/data-directories.ts';
 import { etcdAccess, etcdAuthority, etcdCertificates, etcdMembers } from '../components/etcd/etcd-phases.ts';
 import { etcdRedundancy } from '../components/etcd/etcd-redundancy.ts';
+import { foundedOnce } from '../components/etcd/stacked/founded-once.ts';
 import { fencedBalancers } from '../components/fencing/balancer-fencing.ts';
 import { fencing, joinersFencing } from '../components/fencing/fencing.ts';
 import { beforeJoin, ownFiles } from '../components/hooks/hooks.ts';
@@ -26,6 +27,7 @@ import { joinMasters } from '../components/kubeadm/join-masters.ts';
 import { joinWorkers } from '../components/kubeadm/join-workers.ts';
 import { addons } from '../components/kubeadm-addons/addons.ts';
 import { fastFailover, standardFailover, workersFirst } from '../components/node-failover/node-failover.ts';
+import { replaceablePods } from '../components/node-failover/replaceable-pods.ts';
 import { finish } from '../components/nodes/finish.ts';
 import { staleLearners } from '../components/nodes/leave-etcd.ts';
 import { registeredNodes } from '../components/nodes/registered-nodes.ts';
@@ -79,9 +81,10 @@ export const up: Operation = {
     ...settings,
     parallel(restoreLabels),
     parallel(joinersFencing, joinMasters, joinWorkers, registeredNodes, addons),
-    parallel(podNetwork, fencing, certificateRenewal, backups, clusterId, fileModes),
+    parallel(podNetwork, fencing, certificateRenewal, backups, clusterId, fileModes, replaceablePods),
     parallel(restoredKernelState, fencedBalancers, movableVip, networkAddons),
     parallel(finish, clusterFile, monitoringNodes, listLimit, kubeletCertificates, keepRevoked([]), recentBackup),
+    rolling([foundedOnce], [etcdRedundancy, ...joinedServe]),
     parallel(metrics, offSite),
     parallel(installAddons),
   ],

@@ -21,6 +21,8 @@ export function admissionAnswers(cluster: FakeCluster): Answer {
     const listed = (items: readonly object[]) => ({ stdout: `${JSON.stringify({ items })}\n==list listed\n` });
     if (first.includes('trivet.dev/kept-node'))
       return listed(records(cluster).map(({ metadata }) => ({ metadata: { name: `trivet-node-${metadata.name}` } })));
+    if (first.includes('mutatingadmissionpolicybindings'))
+      return listed([...cluster.applied].filter((text) => text.includes('MutatingAdmissionPolicyBinding')).map(() => ({})));
     if (first.includes('kube-node-lease')) {
       renewals += 1;
       return listed(names.map((node) => ({ metadata: { name: node }, spec: { renewTime: new Date(ready.has(node) ? renewals : 0) } })));

@@ -6,6 +6,7 @@ import { masters } from '../../model/cluster.ts';
 import type { Host } from '../../model/host.ts';
 import { isObject } from '../../model/json.ts';
 import { isLockedGate } from '../../versions/versions.ts';
+import { asList, asObject } from '../apply-difference.ts';
 import { fileMounts, filesNamedIn } from '../control-plane-files/control-plane-files.ts';
 import { clientGoTimeouts } from '../kubelet/client-go-timeouts.ts';
 import { apiserverArguments } from './apiserver-arguments.ts';
@@ -41,7 +42,7 @@ export function initDocuments(cluster: Cluster, host: Host, environment: Kubeadm
 
 export function clusterSettings(cluster: Cluster, environment: KubeadmEnvironment): ClusterSettings {
   return {
-    cluster: secured(cluster, clusterConfiguration(cluster)),
+    cluster: secured(cluster, withFeatures(cluster, clusterConfiguration(cluster))),
     kubelet: kubeletConfiguration(cluster, environment),
     kubeProxy: kubeProxyConfiguration(cluster, environment),
   };
@@ -190,6 +191,15 @@ function clusterConfiguration(cluster: Cluster): JsonObject {
     },
     withoutLockedGates(user, cluster.kubernetes.version),
   );
+}
+
+/** Ours come first, so that the user can still turn one of them off. */
+function withFeatures(cluster: Cluster, settings: JsonObject): JsonObject {
+  const apiServer = asObject(settings.apiServer);
+  return {
+    ...settings,
+    apiServer: { ...apiServer, extraArgs: [...failoverSettings(cluster).apiserverFeatures, ...asList(apiServer.extraArgs)] },
+  };
 }
 
 /** A cluster file from before an upgrade may name them. */
