@@ -14,6 +14,7 @@ const leavesNothing: readonly (readonly [pattern: RegExp, why: string])[] = [
   [/^machine\/(modules|sysctl)$/, 'kernel modules and sysctls remain until the next boot: other programs may use them'],
   [/^file-modes\/set$/, 'changes files that go with kubeadm'],
   [/^etcd-founded\/manifest$/, 'changes a file that goes with kubeadm'],
+  [/^recent-backup\/take$/, 'backups outlast the cluster'],
   [/^packages\/install$/, 'the receipt records the packages'],
   [/^endpoint\/care-runs$/, 'only prints a version'],
   [/^endpoint\/balancer-servers$/, 'changes a running load balancer'],
