@@ -4,7 +4,7 @@ import type { Role } from '../../model/host.ts';
 import { Secret } from '../../model/secret.ts';
 import type { Variables } from './ansible-groups.ts';
 import type { Inventory } from './ansible-inventory.ts';
-import type { ForeignHost, ForeignSsh, Note } from './foreign-cluster.ts';
+import type { ForeignHost, ForeignSsh, Note, OwnKey } from './foreign-cluster.ts';
 import { explain, type Hints, isEmpty, isOff, isTrue, notNeeded, portOf, textOf } from './settings.ts';
 import { taintOf } from './taint-text.ts';
 
@@ -99,8 +99,15 @@ export interface UnreadOptions {
 }
 
 /** Returns notes on the unread variables, without those that are empty or switched off. */
-export function unreadNotes(inventory: Inventory, hosts: readonly string[], options: UnreadOptions, hints: Hints): readonly Note[] {
-  const { read, usual, applications } = options;
+export function unreadNotes(
+  inventory: Inventory,
+  hosts: readonly string[],
+  options: UnreadOptions,
+  hints: Hints,
+  ownKeys: readonly OwnKey[],
+): readonly Note[] {
+  const { usual, applications } = options;
+  const read = new Set([...options.read, ...ownKeys.flatMap(({ settings }) => settings)]);
   const installed = new Set<string>();
   const left = new Set<string>();
   for (const host of hosts) {

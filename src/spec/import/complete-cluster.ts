@@ -6,8 +6,10 @@ import { reveal } from '../../model/secret.ts';
 import { everyScheme } from '../../schemes/schemes.ts';
 import { defaultKubernetesVersion, knownVersions, minorOf, versionsOfMinor } from '../../versions/versions.ts';
 import { parseIpv4 } from '../ipv4.ts';
+import { isRecord, record, valueAt } from '../record.ts';
 import { labelPattern } from '../schema-values.ts';
 import type { ForeignCluster, ForeignHost, ForeignSsh, Note } from './foreign-cluster.ts';
+import { ownKeyNote, ownKeysData } from './own-keys.ts';
 import { repaired } from './repair.ts';
 
 /** What DNS and ~/.ssh/config say about a host name. */
@@ -60,23 +62,30 @@ export function completeCluster(foreign: ForeignCluster, path: string, options: 
       text: 'names of clusters have lower-case letters, digits and - in trivet',
     });
   }
+  const { ownKeys = [] } = foreign;
+  const { etcd: quota, ...own } = ownKeysData(ownKeys);
+  const topology = isRecord(foreign.etcd) ? foreign.etcd : { topology: foreign.etcd ?? 'stacked' };
   const data = {
     apiVersion: 'trivet.dev/v1alpha1',
     kind: 'Cluster',
     metadata: { name },
     spec: {
+      ...own,
       kubernetes: { version, kubeadm: foreign.kubeadm },
       hosts: hosts.map((host) => hostData(host, passwords, options, notes)),
       controlPlaneEndpoint: {},
       scheme: foreign.scheme,
-      etcd: foreign.etcd,
+      etcd: quota === undefined ? foreign.etcd : { ...topology, ...record(quota) },
       network: networkOf(foreign, notes),
     },
   };
   const reached = endpointOf(foreign, hosts, options, notes);
   const result = repaired({ ...data, spec: { ...data.spec, ...reached } }, options);
-  const all = [...notes, ...result.notes, ...foreign.notes];
-  return { spec: result.spec, notes: all.filter(({ needs }) => needs === undefined || result.kept.includes(needs)) };
+  const all = [...notes, ...result.notes, ...ownKeys.map((key) => ownKeyNote(key, result.data)), ...foreign.notes];
+  return {
+    spec: result.spec,
+    notes: all.filter(({ needs }) => needs === undefined || valueAt(['spec', needs], result.data) !== undefined),
+  };
 }
 
 type NamedHost = ForeignHost & { readonly name: string };

@@ -4,7 +4,7 @@ import type { Note } from './foreign-cluster.ts';
 
 test('safeArguments: leaves out secrets, and names them in a note', () => {
   const notes: Note[] = [];
-  const kept = { name: 'oidc-client-id', value: 'kubernetes' };
+  const kept = { name: 'event-ttl', value: '2h' };
   const secrets = [
     { name: 'oidc-client-secret', value: 'hunter2' },
     { name: 'oidc-issuer-url', value: 'https://me:hunter2@idp.example.org' },

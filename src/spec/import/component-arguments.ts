@@ -21,13 +21,23 @@ const riskyPlugins =
   /\b(PodSecurityPolicy|PodPreset|Initializers|SecurityContextDeny|PersistentVolumeLabel|ImagePolicyWebhook|EventRateLimit)\b/;
 
 /** Why an argument is left out; the first reason that fits counts. PLACE stands for its list in the cluster file. */
-const reasons: readonly (readonly [applies: (argument: Argument, all: readonly Argument[]) => boolean, text: string])[] = [
+const reasons: readonly (readonly [applies: (argument: Argument) => boolean, text: string])[] = [
   [({ name }) => removedFlags.includes(name), 'left out: Kubernetes no longer has it'],
   [
+    ({ name }) => name === 'oidc-ca-file',
+    'left out, as they need a file on the hosts: name the provider in spec.oidc, with the text of that file as spec.oidc.certificate',
+  ],
+  [
+    ({ name }) => /^audit-(?!log-(max|compress|format))|^encryption-provider-/.test(name),
+    'left out: at the default level of spec.security, trivet encrypts Secrets and keeps an audit log. For your own files, see examples/audit-and-encryption.yaml',
+  ],
+  [
+    ({ name }) => name === 'admission-control-config-file',
+    'left out: spec.security configures Pod Security. For your own file, name it in spec.kubernetes.files, and the argument in PLACE',
+  ],
+  [
     ({ name, value }) =>
-      value.startsWith('/') ||
-      /^audit-|^encryption-provider-|(-file|(?<!^runtime-)config)$/.test(name) ||
-      (name === 'authorization-mode' && /Webhook|ABAC/.test(value)),
+      value.startsWith('/') || /(-file|(?<!^runtime-)config)$/.test(name) || (name === 'authorization-mode' && /Webhook|ABAC/.test(value)),
     'needs files on the hosts: name them in spec.kubernetes.files, and the arguments in PLACE, as in examples/audit-and-encryption.yaml',
   ],
   [
@@ -57,18 +67,16 @@ const reasons: readonly (readonly [applies: (argument: Argument, all: readonly A
   ],
   [({ name, value }) => name === 'enable-bootstrap-token-auth' && value === 'false', 'left out: nodes join with bootstrap tokens'],
   [({ name }) => name.startsWith('cloud-'), 'left out: trivet sets up no cloud provider'],
-  [
-    // The apiserver does not start with only a part of the OIDC arguments.
-    ({ name, value }, all) => hasPlaceholder(name.startsWith('oidc-') ? all.filter((each) => each.name.startsWith('oidc-')) : value),
-    'left out: replace the placeholders, then add them to PLACE',
-  ],
+  [({ value }) => hasPlaceholder(value), 'left out: replace the placeholders, then add them to PLACE'],
 ];
 
 /** Returns the items ({name, value}) that stay, and adds a note for the others. Secrets go too, as others can read the new file. */
 export function safeArguments(component: string, items: readonly unknown[], notes: Note[]): readonly unknown[] {
   const parts = items.map((item) => ({ name: String(record(item).name).replace(/^--/, ''), value: String(record(item).value ?? '') }));
   const given = parts.filter(({ name, value }) => name !== 'feature-gates' || value !== '');
-  const groups = Map.groupBy(given, (part) => reasons.find(([applies]) => applies(part, given))?.[1]);
+  // With only a part of the OIDC arguments, the apiserver does not start, or trusts other tokens.
+  const together = (part: Argument) => (part.name.startsWith('oidc-') ? given.filter(({ name }) => name.startsWith('oidc-')) : [part]);
+  const groups = Map.groupBy(given, (part) => reasons.find(([applies]) => together(part).some(applies))?.[1]);
   const place = `spec.kubernetes.kubeadm.clusterConfiguration.${component}.extraArgs`;
   for (const [text, group] of groups) {
     if (text !== undefined) notes.push({ settings: group.map(({ name }) => `${component} ${name}`), text: text.replace('PLACE', place) });

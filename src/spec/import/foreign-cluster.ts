@@ -58,7 +58,19 @@ export interface ForeignCluster {
   };
   /** As in the cluster file. */
   readonly kubeadm?: Readonly<Record<string, unknown>>;
+  readonly ownKeys?: readonly OwnKey[];
   readonly notes: readonly Note[];
+}
+
+/** Settings for which the cluster file has a key. */
+export interface OwnKey {
+  /** Their names in the other tool. */
+  readonly settings: readonly string[];
+  /** Below spec, such as `directories.kubelet`. */
+  readonly key: string;
+  readonly value: unknown;
+  /** What differs, or is left to do. */
+  readonly remark?: string | undefined;
 }
 
 /** One file, or one folder of files, of another tool. */

@@ -6,11 +6,13 @@
 import { Failure } from '../../model/failure.ts';
 import type { Role } from '../../model/host.ts';
 import { merged } from '../../model/json.ts';
-import { record } from '../record.ts';
+import { listed } from '../../model/text.ts';
+import { record, valueAt } from '../record.ts';
 import { safeArguments } from './component-arguments.ts';
 import type { ForeignCluster, ForeignHost, Note, Tool } from './foreign-cluster.ts';
 import { foreignEtcd } from './kubeadm.ts';
 import { podNetworkNote } from './kubespray.ts';
+import { directoryKey, onAllHosts, proxyHint, proxyKey, quotaKey } from './own-keys.ts';
 import { dataDirectory, explain, type Hints, isEmpty, isTrue, notNeeded, ofPlugin, type Settings, settings, textOf } from './settings.ts';
 import { isControlPlaneTaint, labelsOf, taintOf } from './taint-text.ts';
 
@@ -30,11 +32,26 @@ export const k0sctl: Tool = {
     const file = settings(cluster);
     const notes: Note[] = [];
     const left = new Set<string>();
-    const hosts = file.list('spec', 'hosts').flatMap((host) => readHost(settings(host), notes, left) ?? []);
+    const found = file.list('spec', 'hosts').flatMap((data) => {
+      const host = readHost(settings(data), notes, left);
+      return host === undefined ? [] : [{ host, data: record(data) }];
+    });
+    const hosts = found.map(({ host }) => host);
     const embedded = file.take('spec', 'k0s', 'config');
     const configs = [embedded, ...documents.filter(isConfig).map((document) => substituted(document, environment, unset))];
-    const k0s = settings(configs.map((config) => record(record(config).spec)).reduce(merged));
+    const k0sSpec = configs.map((config) => record(record(config).spec)).reduce(merged);
+    const k0s = settings(k0sSpec);
     for (const key of ['apiVersion', 'kind']) file.take(key);
+    const quota = 'k0s: storage.etcd.extraArgs.quota-backend-bytes';
+    const ownKeys = [
+      ...proxyKey(onAllHosts(found.map(({ data }) => record(data.environment)))).map((key) => ({
+        ...key,
+        settings: key.settings.map((name) => `environment.${name}`),
+      })),
+      ...directoryKey('kubelet', onAllHosts(found.map(({ data }) => data)), ['kubeletRootDir']),
+      ...quotaKey(() => valueAt(['storage', 'etcd', 'extraArgs', 'quota-backend-bytes'], k0sSpec), quota),
+    ];
+    const taken = new Set(ownKeys.flatMap((key) => key.settings));
     const components = Object.entries({ api: 'apiServer', controllerManager: 'controllerManager', scheduler: 'scheduler' }).flatMap(
       ([key, component]) => {
         const given = Object.entries(record(k0s.take(key, 'extraArgs'))).map(([argument, value]) => ({
@@ -51,7 +68,8 @@ export const k0sctl: Tool = {
       name: name === 'k0s-cluster' || name === 'k0s' ? undefined : name,
       version: file.text('spec', 'k0s', 'version'),
       hosts,
-      ...endpoint(k0s, notes),
+      ownKeys,
+      ...endpoint(k0s, notes, left),
       ...(components.length === 0 ? {} : { kubeadm: { clusterConfiguration: Object.fromEntries(components) } }),
       network: {
         podSubnet: k0s.text('network', 'podCIDR'),
@@ -63,8 +81,12 @@ export const k0sctl: Tool = {
           ? []
           : [{ settings: Array.from(unset, (variable) => `$${variable}`), text: 'is not set in the environment, and was read as empty' }]),
         ...notes,
+        ...interfaceNotes(hosts),
         podNetworkNote('network.provider', k0s.text('network', 'provider') ?? 'kuberouter'),
-        ...explain([...left, ...file.left(), ...k0s.left().map((path) => `k0s: ${path}`)], hints),
+        ...explain(
+          [...left, ...file.left(), ...k0s.left().map((path) => `k0s: ${path}`)].filter((one) => !taken.has(one)),
+          hints,
+        ),
         ...(others.length === 0
           ? []
           : [
@@ -77,6 +99,21 @@ export const k0sctl: Tool = {
     };
   },
 };
+
+/** k0sctl asks each host for the address of that interface, and an import connects to none. */
+function interfaceNotes(hosts: readonly ForeignHost[]): readonly Note[] {
+  const without = hosts.filter((host) => host.interface !== undefined && host.internalAddress === undefined);
+  return Array.from(
+    Map.groupBy(without, (host) => host.interface),
+    ([name, group]) => ({
+      settings: [`privateInterface ${name}`],
+      text: `set internalAddress of ${listed(
+        group.map(({ address }) => address),
+        10,
+      )} to the address of ${name} on each host. Otherwise etcd and the kubelets use the addresses for SSH`,
+    }),
+  );
+}
 
 /** k0sctl replaces $VARIABLE, ${VARIABLE} and ${VARIABLE:-default} in its file. */
 function substituted(value: unknown, environment: Readonly<Record<string, string | undefined>>, unset: Set<string>): unknown {
@@ -166,7 +203,7 @@ function installFlags(items: readonly unknown[]) {
   };
 }
 
-function endpoint(k0s: Settings, notes: Note[]): Pick<ForeignCluster, 'endpoint' | 'scheme' | 'etcd'> {
+function endpoint(k0s: Settings, notes: Note[], left: Set<string>): Pick<ForeignCluster, 'endpoint' | 'scheme' | 'etcd'> {
   const extraSANs = k0s.list('api', 'sans').map(String);
   const port = k0s.port('api', 'port');
   const external = k0s.text('api', 'externalAddress');
@@ -184,9 +221,11 @@ function endpoint(k0s: Settings, notes: Note[]): Pick<ForeignCluster, 'endpoint'
       ...(Number.isInteger(router) ? { virtualRouterId: router } : {}),
     };
     const scheme = Object.keys(options).length === 0 ? 'vip-on-masters' : { kind: 'vip-on-masters', ...options };
+    for (const key of instances.flatMap((instance) => instance.left())) left.add(`k0s: vrrpInstances.${key}`);
     const names = external === undefined || external === vip ? extraSANs : [...extraSANs, external];
     return { endpoint: { address: vip, port, extraSANs: names }, scheme, ...externalEtcd(k0s, notes) };
   }
+  if (vip !== '') notes.push({ settings: [`the virtual IP ${vip}`], text: 'left out: controlPlaneLoadBalancing is not enabled' });
   return {
     endpoint: { address: external, port, extraSANs },
     scheme: external === undefined ? undefined : 'external',
@@ -222,12 +261,17 @@ const hints: Hints = {
   kubeletRootDir: dataDirectory,
   hooks: file,
   files: file,
-  environment: 'trivet does not configure proxies: set them on the hosts, for apt and containerd',
+  '*_PROXY': proxyHint,
+  '*_proxy': proxyHint,
+  environment: 'left out: trivet sets no environment variables on the hosts',
+  'k0s: vrrpInstances.authPass': notNeeded,
+  'k0s: vrrpInstances': 'left out: trivet explain spec.scheme lists the options of the virtual IP',
   'ssh.bastion': proxyJump,
   openSSH: 'trivet uses the options of ~/.ssh/config',
   'installFlags --kubelet-extra-args': 'use spec.kubernetes.kubeadm.kubeletConfiguration',
   'spec.options': notNeeded,
-  'spec.k0s': notNeeded,
+  'spec.k0s.dynamicConfig': notNeeded,
+  'spec.k0s.versionChannel': notNeeded,
   'metadata.user': notNeeded,
   'k0s: api.address': notNeeded,
   'k0s: workerProfiles': 'use spec.kubernetes.kubeadm.kubeletConfiguration, which applies to all nodes',
@@ -242,7 +286,8 @@ const hints: Hints = {
   'k0s: storage.type': 'trivet always uses etcd',
   'k0s: storage.etcd.extraArgs.quota-backend-bytes': 'set spec.etcd.quota',
   'k0s: storage.etcd.extraArgs': 'add it to spec.kubernetes.kubeadm.clusterConfiguration.etcd.local.extraArgs',
-  'k0s: storage.etcd': notNeeded,
+  'k0s: storage.etcd.peerAddress': notNeeded,
+  'k0s: storage.etcd.ca': notNeeded,
   'k0s: network.nodeLocalLoadBalancing': "not needed: trivet's scheme local-care does this on every node",
   'k0s: network.controlPlaneLoadBalancing.keepalived': 'to balance over the control-plane nodes, set scheme: vip-on-masters/haproxy',
   'k0s: network.controlPlaneLoadBalancing': notNeeded,

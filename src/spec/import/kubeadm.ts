@@ -113,6 +113,7 @@ export function kubeadmSettings(documents: readonly unknown[]): KubeadmSettings 
     },
   };
   const left = [cluster, init, join].flatMap((each, index) => each.left().map((path) => `${kinds[index]}.${path}`));
+  left.push(...etcd.left().map((path) => `etcd.external.${path}`));
   return { ...result, first, taints: registration, notes: [...notes, ...explain(left, hints)] };
 }
 
@@ -261,7 +262,7 @@ const hints: Hints = {
   'ClusterConfiguration.imageRepository': 'images come from an offline bundle: trivet bundle create has --mirror and --registry',
   'ClusterConfiguration.certificatesDir': notNeeded,
   'ClusterConfiguration.dns': notNeeded,
-  'ClusterConfiguration.networking': notNeeded,
+  'ClusterConfiguration.networking': 'trivet explain spec.network lists what it has',
   'ClusterConfiguration.apiServer.timeoutForControlPlane': notNeeded,
   'ClusterConfiguration.apiServer.extraVolumes': mounts,
   'ClusterConfiguration.controllerManager.extraVolumes': mounts,

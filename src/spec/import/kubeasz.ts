@@ -22,7 +22,8 @@ import {
 import { type Inventory, readInventory, readVariables } from './ansible-inventory.ts';
 import type { ForeignCluster, ForeignHost, Note, Tool } from './foreign-cluster.ts';
 import { groupNames, podNetworkNote } from './kubespray.ts';
-import { dataDirectory, etcdDirectory, type Hints, itemsOf, notNeeded, ofPlugin, portOf } from './settings.ts';
+import { directoryKey, onAllHosts } from './own-keys.ts';
+import { byDefault, dataDirectory, etcdDirectory, type Hints, itemsOf, notNeeded, ofPlugin, portOf } from './settings.ts';
 
 /** Until version 3 the groups had other names. */
 const masterGroups = ['kube_master', 'kube-master'];
@@ -58,12 +59,18 @@ export const kubeasz: Tool = {
       .filter((name) => !exampleNames.includes(name));
     const range = text('NODE_PORT_RANGE');
     const ports = range === undefined || range === '30000-32767' ? [] : [{ name: 'service-node-port-range', value: range }];
+    const read = onAllHosts(names.map(inventory.variablesOf));
+    const ownKeys = [
+      ...directoryKey('containerd', read, ['CONTAINERD_ROOT_DIR', 'CONTAINERD_STORAGE_DIR']),
+      ...directoryKey('kubelet', read, ['KUBELET_ROOT_DIR']),
+    ];
     return {
       // Every copy of config.yml says cluster1.
       name: text('CLUSTER_NAME') === 'cluster1' ? folderName(source.folder) : text('CLUSTER_NAME'),
       version: version?.startsWith('_') ? undefined : version,
       hosts: [...hosts, ...balancers.hosts],
       etcd,
+      ownKeys,
       endpoint: { ...balancers.endpoint, extraSANs },
       scheme: balancers.scheme,
       network: { podSubnet: text('CLUSTER_CIDR'), serviceSubnet: text('SERVICE_CIDR'), dnsDomain: text('CLUSTER_DNS_DOMAIN') },
@@ -77,7 +84,7 @@ export const kubeasz: Tool = {
         ...computedNotes(inventory, [...names, ...inventory.hostsOf('lb', ...balancerGroups)]),
         ...balancers.notes,
         podNetworkNote('CLUSTER_NETWORK', text('CLUSTER_NETWORK') ?? 'calico'),
-        ...unreadNotes(inventory, names, unread, hints),
+        ...unreadNotes(inventory, names, unread, hints, ownKeys),
         ...otherGroups(inventory),
         ...otherHostNotes(inventory, [...masterGroups, ...workerGroups, ...balancerGroups, 'lb', 'etcd', 'harbor', 'chrony', 'deploy']),
       ],
@@ -184,8 +191,8 @@ const hints: Hints = {
   NODE_CIDR_LEN: 'add node-cidr-mask-size to spec.kubernetes.kubeadm.clusterConfiguration.controllerManager.extraArgs',
   MAX_PODS: 'add spec.kubernetes.kubeadm.kubeletConfiguration: {maxPods: …}',
   KUBE_RESERVED_ENABLED: 'add kubeReserved to spec.kubernetes.kubeadm.kubeletConfiguration',
-  SYS_RESERVED_ENABLED: 'add systemReserved to spec.kubernetes.kubeadm.kubeletConfiguration',
-  ENABLE_CLUSTER_AUDIT: 'examples/audit-and-encryption.yaml shows how to do it',
+  SYS_RESERVED_ENABLED: 'new clusters reserve memory by the size of each node; for another amount, set spec.reservedMemory',
+  ENABLE_CLUSTER_AUDIT: byDefault,
   ENABLE_LOCAL_DNS_CACHE: 'trivet runs no DNS cache on the nodes',
   ENABLE_MIRROR_REGISTRY: registryHint,
   '*_STORAGE_DIR': dataDirectory,

@@ -23,8 +23,22 @@ import {
 } from './ansible-hosts.ts';
 import { readInventory } from './ansible-inventory.ts';
 import type { ForeignCluster, ForeignHost, Note, ParsedFile, Tool } from './foreign-cluster.ts';
+import { kubesprayKeys } from './kubespray-keys.ts';
+import { onAllHosts, proxyHint as proxy } from './own-keys.ts';
 import { isIni } from './parse-file.ts';
-import { dataDirectory, etcdDirectory, type Hints, isOff, isTrue, itemsOf, notNeeded, ofPlugin, portOf, textOf } from './settings.ts';
+import {
+  byDefault,
+  dataDirectory,
+  etcdDirectory,
+  type Hints,
+  isOff,
+  isTrue,
+  itemsOf,
+  notNeeded,
+  ofPlugin,
+  portOf,
+  textOf,
+} from './settings.ts';
 import { taintOf } from './taint-text.ts';
 
 /** Until 2021 the groups had other names. */
@@ -50,6 +64,7 @@ export const kubespray: Tool = {
     const [first = ''] = inventory.hostsOf(...masterGroups);
     const variables = inventory.variablesOf(first);
     const text = (...keys: readonly string[]) => variable(variables, ...keys);
+    const ownKeys = kubesprayKeys(onAllHosts(names.map(inventory.variablesOf)));
     const reached = endpoint(variables);
     return {
       name: folderName(source.folder),
@@ -58,6 +73,7 @@ export const kubespray: Tool = {
       usesOwnUser: true,
       etcd,
       ...reached,
+      ownKeys,
       network: {
         podSubnet: text('kube_pods_subnet'),
         serviceSubnet: text('kube_service_addresses'),
@@ -73,7 +89,7 @@ export const kubespray: Tool = {
         ...groupNotes(inventory.groups),
         ...otherHostNotes(inventory, [...masterGroups, ...workerGroups, 'etcd', 'bastion', 'calico_rr']),
         ...taintNotes(names, (name) => itemsOf(inventory.variablesOf(name).node_taints)),
-        ...unreadNotes(inventory, names, unread, hints),
+        ...unreadNotes(inventory, names, unread, hints, ownKeys),
       ],
     };
   },
@@ -212,15 +228,20 @@ const unread: UnreadOptions = {
 };
 
 const kubeadm = 'raw kubeadm configuration belongs in spec.kubernetes.kubeadm: trivet explain spec.kubernetes.kubeadm';
-const proxy = 'trivet does not configure proxies: set them on the hosts, for apt and containerd';
 const mirror = 'images and programs come from an offline bundle: trivet bundle create has --mirror and --registry';
-const files = 'examples/audit-and-encryption.yaml shows how to do it';
+const files =
+  'spec.security has defaults for the audit log and the key of the Secrets; for your own, see examples/audit-and-encryption.yaml';
+const reserved = 'for memory, set spec.reservedMemory; for the rest, spec.kubernetes.kubeadm.kubeletConfiguration';
 const ipv4 = 'trivet supports IPv4 only';
 const hints: Hints = {
   ...ansibleHints,
   kube_proxy_mode: 'for another mode than nftables, add spec.kubernetes.kubeadm.kubeProxyConfiguration: {mode: …}',
   kube_apiserver_port: 'the apiservers of trivet listen on port 6443',
   kube_apiserver_ip: notNeeded,
+  kubernetes_audit: byDefault,
+  kube_encrypt_secret_data: byDefault,
+  'kube_pod_security_*': 'spec.security warns of pods below baseline, and as strict enforces restricted; the label of a namespace wins',
+  ...Object.fromEntries(['system_reserved*', 'kube_reserved*', '*_reserved'].map((name) => [name, reserved])),
   'kubernetes_audit*': files,
   'audit_*': files,
   'kube_encrypt*': files,
@@ -239,10 +260,12 @@ const hints: Hints = {
   'kubeadm_*': kubeadm,
   'kube_kubeadm_*': kubeadm,
   'kubelet_*': kubeadm,
-  'kube_oidc_*': kubeadm,
+  kube_oidc_ca_file: 'put the text of this file into spec.oidc.certificate',
+  'kube_oidc_*': 'left out: see trivet explain spec.oidc',
   '*_feature_gates': kubeadm,
   kube_apiserver_node_port_range: kubeadm,
   kube_network_node_prefix: kubeadm,
+  https_proxy_cert_file: 'copy this file to your computer, and name it in spec.proxy.caFile',
   http_proxy: proxy,
   https_proxy: proxy,
   no_proxy: proxy,

@@ -21,8 +21,8 @@ const mostRepairs = 100;
 export interface Repaired {
   readonly spec: ClusterSpec;
   readonly notes: readonly Note[];
-  /** The keys of spec that still have a value. */
-  readonly kept: readonly string[];
+  /** After the repairs. */
+  readonly data: unknown;
 }
 
 /** Throws CLUSTER_FILE with what only the user can decide: hosts with the same address, or no control-plane node. */
@@ -34,8 +34,7 @@ export function repaired(data: unknown, context: PathContext): Repaired {
     const { spec, findings, warnings } = validate(current, { ...context, allowEven: true });
     if (spec !== undefined) {
       const notes = repairs.map(({ setting, done, why }) => ({ settings: [setting], text: `${done(spec)}: ${why}` }));
-      const kept = Object.entries(record(record(current).spec)).flatMap(([key, value]) => (value === undefined ? [] : [key]));
-      return { spec, notes: [...notes, ...warnings.map((text) => ({ settings: [], text }))], kept };
+      return { spec, notes: [...notes, ...warnings.map((text) => ({ settings: [], text }))], data: current };
     }
     const fixed = findings
       .map((finding) => ({ finding, next: withoutSetting(current, finding, tried) }))
@@ -69,14 +68,17 @@ function withoutSetting(data: unknown, { path }: Finding, tried: Set<string>): R
   }
   // Only these keys of a host can go.
   if (section === 'hosts' && !['labels', 'taints', 'interface', 'ssh'].includes(String(part))) return undefined;
-  if (section === 'etcd') return withoutPart(data, 'etcd', [['spec', 'etcd']], () => 'etcd is now stacked on the control-plane nodes');
+  if (section === 'etcd' && key !== 'quota')
+    return withoutPart(data, 'etcd', [['spec', 'etcd']], () => 'etcd is now stacked on the control-plane nodes');
   // A scheme cannot do without its address, and the port belongs to both.
   if ((section === 'scheme' && key === undefined) || (section === 'controlPlaneEndpoint' && key === 'address')) {
     const places = [['spec', 'controlPlaneEndpoint', 'address'], ['spec', 'scheme'], ['spec', 'controlPlaneEndpoint', 'port']]; // biome-ignore format: one list
     return withoutPart(data, 'lb', places, ({ schemeOptions }) => `the scheme is now ${schemeOf(schemeOptions).variant}`);
   }
   const isArgument = path[5] === 'extraArgs' && path.length > 6;
-  const place = path.slice(0, section === 'hosts' ? 5 : isArgument ? 7 : 6);
+  // These go as a whole.
+  const isWhole = section === 'oidc' || section === 'directories' || (section === 'proxy' && key !== 'noProxy');
+  const place = path.slice(0, isWhole ? 2 : section === 'hosts' ? 5 : isArgument ? 7 : 6);
   const value = valueAt(place, data);
   if (place.length < 2 || value === undefined) return undefined;
   // The items of a list move up, so an index would name another one in the new file.

@@ -190,7 +190,7 @@ function readConfig3(file: Settings): ForeignCluster {
 }
 
 const hints: Hints = {
-  'spec.env': 'variables for the images of sealos: they have no meaning for trivet',
+  'spec.env': 'variables for the images of sealos: they have no meaning for trivet. For criData, set spec.directories',
   'hosts.env': 'variables for the images of sealos: they have no meaning for trivet',
   'spec.command': 'belongs to the images of sealos',
   'spec.provider': notNeeded,

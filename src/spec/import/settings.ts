@@ -85,6 +85,7 @@ export type Hints = Readonly<Record<string, string>>;
 export const notNeeded = 'not needed: trivet does this by itself';
 export const ofPlugin = 'of the network plugin';
 export const dataDirectory = 'for data on another disk, set spec.directories before trivet up: trivet explain spec.directories';
+export const byDefault = 'not needed: at the default level of spec.security, trivet encrypts Secrets and keeps an audit log';
 export const etcdDirectory = 'before trivet up, mount your disk at /var/lib/etcd; with etcd: external, at /var/lib/trivet-etcd';
 const unknown = 'no counterpart in trivet';
 

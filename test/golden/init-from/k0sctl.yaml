@@ -9,7 +9,8 @@
 # - hooks.apply.before: write them into spec.files and spec.hooks
 # - ssh.bastion.address: trivet connects with OpenSSH: write a ProxyJump for these hosts into ~/.ssh/config
 # - installFlags --profile: no counterpart in trivet
-# - uploadBinary, k0s: network.controlPlaneLoadBalancing: not needed: trivet does this by itself
+# - uploadBinary, k0s: vrrpInstances.authPass, k0s: network.controlPlaneLoadBalancing: not needed: trivet does
+#   this by itself
 # - Namespace: apply it with kubectl once the cluster runs
 #
 # trivet plan shows what would be done, trivet up does it. trivet explain spec lists all settings.

@@ -12,8 +12,8 @@
 #   control-plane nodes
 # - the labels and taints of InitConfiguration.nodeRegistration: kubeadm sets them on the first host only: check
 #   roles, labels and taints of the hosts below
-# - apiServer audit-policy-file: needs files on the hosts: name them in spec.kubernetes.files, and the arguments
-#   in spec.kubernetes.kubeadm.clusterConfiguration.apiServer.extraArgs, as in examples/audit-and-encryption.yaml
+# - apiServer audit-policy-file: left out: at the default level of spec.security, trivet encrypts Secrets and
+#   keeps an audit log. For your own files, see examples/audit-and-encryption.yaml
 # - apiServer feature-gates: check that this version of Kubernetes has them, then add them to
 #   spec.kubernetes.kubeadm.clusterConfiguration.apiServer.extraArgs
 # - KubeletConfiguration.cgroupDriver: not needed: trivet does this by itself

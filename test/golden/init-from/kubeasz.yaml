@@ -8,7 +8,8 @@
 # - metricsserver: add it to spec.addons, by name or as a chart: trivet explain spec.addons
 # - PROXY_MODE: for another mode than nftables, add spec.kubernetes.kubeadm.kubeProxyConfiguration: {mode: …}
 # - MAX_PODS: add spec.kubernetes.kubeadm.kubeletConfiguration: {maxPods: …}
-# - ENABLE_CLUSTER_AUDIT: examples/audit-and-encryption.yaml shows how to do it
+# - ENABLE_CLUSTER_AUDIT: not needed: at the default level of spec.security, trivet encrypts Secrets and keeps an
+#   audit log
 # - bin_dir, base_dir, cluster_dir, CONTEXT_NAME, K8S_NODENAME: not needed: trivet does this by itself
 # - calico_ver: of the network plugin
 # - group chrony (192.0.2.11): trivet leaves the clocks of the hosts to you

@@ -7,13 +7,14 @@
 # - the SSH password: not stored here. Before trivet plan: read -rs TRIVET_PASSWD && export TRIVET_PASSWD
 # - the SSH user: not named for all hosts in src/spec/import/testdata/kubespray, so trivet logs in as root there.
 #   For another one: trivet init --user NAME …
+# - http_proxy: now spec.proxy. Only containerd uses it, to pull images. Its password is not stored here: read -rs
+#   TRIVET_PROXY_PASSWD && export TRIVET_PROXY_PASSWD
 # - host_vars/node2.yml is encrypted with ansible-vault: its settings are missing here
 # - kube_network_plugin cilium: trivet brings its own pod network. To use cilium, add its chart or manifests to
 #   spec.addons, and set spec.network to cni: {addon: NAME}
 # - group bastion: trivet connects with OpenSSH: write a ProxyJump through this host into ~/.ssh/config
 # - node_taints: not all taints of gpu_1.rack1.example are KEY=VALUE:EFFECT: the others are left out
 # - metallb: add it to spec.addons, by name or as a chart: trivet explain spec.addons
-# - http_proxy: trivet does not configure proxies: set them on the hosts, for apt and containerd
 # - kube_proxy_mode: for another mode than nftables, add spec.kubernetes.kubeadm.kubeProxyConfiguration: {mode: …}
 # - kubelet_max_pods: raw kubeadm configuration belongs in spec.kubernetes.kubeadm: trivet explain
 #   spec.kubernetes.kubeadm
@@ -28,6 +29,12 @@ metadata:
 spec:
   kubernetes:
     version: v1.34.4
+  proxy:
+    url: http://proxy.example:3128
+    login:
+      username: ops
+      password:
+        env: TRIVET_PROXY_PASSWD
   ssh:
     user: ops
     password:

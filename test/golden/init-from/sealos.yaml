@@ -14,9 +14,10 @@
 # - image calico: trivet brings its own pod network. To use calico, add its chart or manifests to spec.addons, and
 #   set spec.network to cni: {addon: NAME}
 # - labring/helm:v3.8.2: add it to spec.addons, by name or as a chart: trivet explain spec.addons
-# - apiServer audit-policy-file: needs files on the hosts: name them in spec.kubernetes.files, and the arguments
-#   in spec.kubernetes.kubeadm.clusterConfiguration.apiServer.extraArgs, as in examples/audit-and-encryption.yaml
-# - spec.env: variables for the images of sealos: they have no meaning for trivet
+# - apiServer audit-policy-file: left out: at the default level of spec.security, trivet encrypts Secrets and
+#   keeps an audit log. For your own files, see examples/audit-and-encryption.yaml
+# - spec.env: variables for the images of sealos: they have no meaning for trivet. For criData, set
+#   spec.directories
 # - Config calico: sealos writes it into an image: use it with kubectl or helm once the cluster runs
 #
 # trivet plan shows what would be done, trivet up does it. trivet explain spec lists all settings.
