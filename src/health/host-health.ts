@@ -19,6 +19,8 @@ export interface HostHealth {
   readonly keepalived: string;
   /** HTTP status of the local apiserver's /readyz with etcd; 0 without an answer. */
   readonly apiserver: number;
+  /** When the cluster that the local apiserver has in its caches was created. Absent: unknown. */
+  readonly servesSince?: string;
   /** Whether the local controller manager and scheduler run. Absent: unknown. */
   readonly controllers?: { readonly 'kube-controller-manager': boolean; readonly 'kube-scheduler': boolean };
   readonly holdsVip: boolean;
@@ -45,9 +47,10 @@ export function hostHealth(address: string, endpoint: { readonly address: string
       {
         // A cluster may refuse anonymous clients.
         requests: `pem=/var/lib/kubelet/pki/kubelet-client-current.pem; [ -r $pem ] || pem=
-flags="-sk \${pem:+--cert $pem --key $pem} -o /dev/null"
+client="-sk \${pem:+--cert $pem --key $pem}"; flags="$client -o /dev/null"
 curl $flags --noproxy '*' --max-time 3 -w 'endpoint %{http_code}\\n' "https://$2:$3/readyz?exclude=etcd&exclude=etcd-readiness" \\
-  --next $flags --noproxy '*' --max-time 2 -w 'apiserver %{http_code}\\n' "https://$1:6443/readyz"`,
+  --next $flags --noproxy '*' --max-time 2 -w 'apiserver %{http_code}\\n' "https://$1:6443/readyz" \\
+  --next $client -A trivet --noproxy '*' --max-time 1 "https://$1:6443/api/v1/namespaces/default/services/kubernetes?resourceVersion=0"`,
         // A systemctl takes as long as a request to the apiserver.
         units: `set -- $(systemctl is-active containerd kubelet keepalived ${kernelStateUnit}); kubelet=$2 state=$4; printf '%s\\n' "$1" "$2" "$3"`,
         'kubelet-error': `[ "$kubelet" = active ] || journalctl -u kubelet -n 50 -o cat --no-pager | sed -n 's/.*"command failed" err="\\(.*\\)"$/\\1/p' | tail -n 1`,
@@ -69,6 +72,7 @@ curl $flags --noproxy '*' --max-time 3 -w 'endpoint %{http_code}\\n' "https://$2
       const kubeletError = section('kubelet-error').replace(/^failed to run Kubelet: /, '');
       const cpu = parseCpuTime(section('cpu'));
       const statuses = new Map(lines(section('requests')).map((line) => [line.split(' ')[0], Number(line.split(' ')[1]) || 0]));
+      const [, servesSince] = /"creationTimestamp":"([^"]+)/.exec(section('requests')) ?? [];
       const controllers = section('controllers');
       const absence = absenceOf(section('maintenance'));
       return {
@@ -78,6 +82,7 @@ curl $flags --noproxy '*' --max-time 3 -w 'endpoint %{http_code}\\n' "https://$2
         ...(kubeletError === '' ? {} : { kubeletError }),
         keepalived,
         apiserver: statuses.get('apiserver') ?? 0,
+        ...(servesSince && { servesSince }),
         ...(controllers === ''
           ? {}
           : {
