@@ -25,6 +25,8 @@ export interface Problem {
   readonly settling?: boolean;
   /** It does not end by itself: if it remains at the end of an operation, the operation fails. */
   readonly lasting?: boolean;
+  /** Whether another problem only follows from this one: status and doctor leave that out. */
+  readonly explains?: (other: Problem) => boolean;
   /** What `trivet doctor --fix` does on the host. Absent: it needs a decision. */
   readonly fix?: Fix;
 }

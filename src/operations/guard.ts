@@ -15,16 +15,16 @@ import { isHostFailure } from '../model/failure.ts';
 import type { Decision, Proposal, Site } from './decision.ts';
 import { writeProblems } from './guard/can-finish.ts';
 import { refuseLivingNodes } from './guard/dead-hosts.ts';
-import { warnOfEndedCopies } from './guard/ended-copies.ts';
 import { type FileCheck, fileChecks, fileProblems, refuseOtherCluster } from './guard/file-fits.ts';
-import { refuseAbsentHosts } from './guard/out-of-service.ts';
+import { refuseMissingLines } from './guard/missing-lines.ts';
 import { ownedByNodes } from './guard/owned-by-nodes.ts';
+import { readUnderWay, refuseUnfinished, withRecords } from './guard/unfinished.ts';
 import { withUnlistedAddons } from './guard/unlisted-addons.ts';
 import { refuse, warn } from './preflight/run-preflight.ts';
 import { withSecurity } from './security/change-level.ts';
 
-/** For each check that is left out, the reason. `writes` includes `alarms`. */
-export type Exemptions = Readonly<Partial<Record<FileCheck | 'writes' | 'alarms', string>>>;
+/** For each check that is left out, the reason. `writes` includes `alarms`. `upgrade`, `move`: it may run while one is unfinished. */
+export type Exemptions = Readonly<Partial<Record<FileCheck | 'writes' | 'alarms' | 'upgrade' | 'move', string>>>;
 
 export interface Guarded<Outcome> extends Proposal<Outcome> {
   readonly exempt?: Exemptions;
@@ -32,6 +32,8 @@ export interface Guarded<Outcome> extends Proposal<Outcome> {
   readonly destroys?: readonly string[];
   /** Hosts that leave in the next run of the same command. The operator is asked only once. */
   readonly leavingNext?: readonly LeavingHost[];
+  /** What continues the removal of these hosts, if neither `remove` nor `up` does. */
+  readonly command?: string;
   /** Names. Other add-ons that the cluster file lacks stay. */
   readonly removedAddons?: readonly string[];
 }
@@ -43,6 +45,8 @@ export interface GuardOptions {
   readonly anyTopology?: true;
   /** The operation deals with hosts that are in maintenance, or stopped. */
   readonly duringMaintenance?: true;
+  /** The operation deals with an unfinished restore. */
+  readonly duringRestore?: true;
 }
 
 /** Reads the hosts and decides what to do. Throws a Failure to refuse. `read` shares its facts with the guard. */
@@ -51,11 +55,14 @@ export type Propose<Request, Outcome> = (site: Site, request: Request, read: Rea
 /** Returns the one call of an operation: its own decision, and the guard around it. Changes nothing. */
 export function guarded<Request, Outcome>(
   propose: Propose<Request, Outcome>,
-  { preflight, anyTopology, duringMaintenance }: GuardOptions = {},
+  { preflight, anyTopology, duringMaintenance, duringRestore }: GuardOptions = {},
 ): (site: Site, request: Request) => Promise<Decision<Outcome>> {
   return async (given, request) => {
     const site = { ...given, emit: warningOnce(given.emit) };
     const read = batchingFactReader(site);
+    const during = [...(duringMaintenance ? (['maintenance'] as const) : []), ...(duringRestore ? (['restore'] as const) : [])];
+    // In the first round trip. Only the hosts that the decision has reached are awaited.
+    void readUnderWay(site.cluster, read).catch(() => undefined);
     // Where a wrong file looks for etcd, a healthy cluster has no members and no data.
     if (!preflight) await refuseOtherCluster(site.cluster, read, { anyTopology });
     const {
@@ -63,17 +70,23 @@ export function guarded<Request, Outcome>(
       leavingNext = [],
       destroys = [],
       removedAddons,
+      command,
       ...proposal
     } = await propose(site, request, read).catch(async (error: unknown) => {
-      // A stopped cluster needs no restore.
-      if (!duringMaintenance && isHostFailure(error) && /^(PREFLIGHT|QUORUM|KUBERNETES)/.test(error.code))
-        await refuseAbsentHosts(site.cluster, read);
+      // These refusals may only follow from an unfinished operation: a stopped cluster needs no restore.
+      if (isHostFailure(error) && /^(PREFLIGHT|QUORUM|KUBERNETES|UNSAFE)/.test(error.code)) {
+        // The operation is unknown, and may be the one that finishes these.
+        const own = [...during, 'upgrade', 'move', 'operation', ...(duringMaintenance ? (['restore'] as const) : [])] as const;
+        refuseUnfinished(site, await readUnderWay(site.cluster, read), { name: undefined, cluster: site.cluster, during: own });
+      }
       throw error;
     });
     const { cluster } = proposal;
     const leaving = [...(cluster.leaving ?? []), ...leavingNext];
+    const underWay = await readUnderWay({ ...cluster, leaving }, read);
+    const tolerated = [...during, ...(['upgrade', 'move'] as const).filter((kind) => kind in exempt)];
+    refuseUnfinished(site, underWay, { name: proposal.operation?.name, cluster, during: tolerated });
     // 1. Does the file fit this cluster?
-    if (!duringMaintenance) await refuseAbsentHosts({ ...cluster, leaving }, read);
     if (preflight) await refuseOtherCluster(cluster, read, { anyTopology });
     report(site, await fileProblems(cluster, exempt, read), 'the cluster file does not fit the running cluster');
     // 2. Is what we believe true?
@@ -81,7 +94,7 @@ export function guarded<Request, Outcome>(
     // 3. Will the cluster let us finish? 4. What is destroyed?
     const joinedBefore = leavingNext.length === 0 ? [] : await joiningNodes(cluster, read);
     const needsWrites = !('writes' in exempt) && proposal.operation !== undefined;
-    const [alarms, writes, drain, labels, owned, taints, whole] = await Promise.all([
+    const [alarms, writes, drain, labels, owned, taints, whole, pruned] = await Promise.all([
       // A dry run never reaches etcd.
       needsWrites && !('alarms' in exempt) ? etcdAlarms.run({ cluster, hosts: [], read }) : [],
       needsWrites ? writeProblems(cluster, leaving, read) : [],
@@ -90,23 +103,27 @@ export function guarded<Request, Outcome>(
       ownedByNodes(cluster, leaving, read),
       withEvictions(cluster, proposal.operation, read),
       withUnlistedAddons(cluster, read, site.emit, removedAddons),
-      warnOfEndedCopies(cluster, proposal.operation, read, site.emit),
+      refuseMissingLines(cluster, proposal.operation, read),
       // For withSecurity(), in the same round trip.
       cluster.controlPlaneFiles && keysByHost(cluster, read),
     ]);
     report(site, [...alarms, ...writes, ...drain.problems], 'the cluster would not let this operation finish');
     const secured = await withSecurity(whole, taints.operation, read);
+    const { operation } = secured;
     return {
       ...proposal,
       ...secured,
-      destroys: [...destroys, ...drain.destroys, ...labels, ...owned, ...taints.destroys, ...secured.destroys],
+      operation: operation && (await withRecords({ cluster: secured.cluster, operation, leavingNext, command }, underWay, read)),
+      destroys: [...destroys, ...drain.destroys, ...labels, ...owned, ...pruned, ...taints.destroys, ...secured.destroys],
     };
   };
 }
 
 /** Exempts an operation from all checks but those of the cluster's name and CA. */
 export function everyCheck(reason: string): Exemptions {
-  return Object.fromEntries([...fileChecks.filter((name) => name !== 'authority'), 'writes'].map((name) => [name, reason]));
+  return Object.fromEntries(
+    [...fileChecks.filter((name) => name !== 'authority'), 'writes', 'upgrade', 'move'].map((name) => [name, reason]),
+  );
 }
 
 function report({ emit }: Site, problems: readonly Problem[], summary: string): void {

@@ -7,6 +7,7 @@ import { fencing } from '../components/fencing/fencing.ts';
 import { firstMaster } from '../components/kubeadm/first-master.ts';
 import { kubernetesState } from '../components/kubeadm/kubernetes-state.ts';
 import { podNetwork } from '../components/pod-network/pod-network.ts';
+import { outdatedObjects } from '../components/restored/outdated-objects.ts';
 import { type Operation, parallel } from '../model/operation.ts';
 import type { Phase } from '../model/phase.ts';
 import { up } from './up.ts';
@@ -18,7 +19,9 @@ export function restoreMembers(restore: Restore, lastCheck?: Phase): Operation {
     name: 'restore',
     summary: 'rebuild etcd on all control-plane nodes from one backup',
     needs: 'quorum',
-    stages: [prepare, stop, lastCheck, start, finish, fencing].flatMap((phase) => (phase === undefined ? [] : [parallel(phase)])),
+    stages: [prepare, stop, lastCheck, start, finish, outdatedObjects(restore.hosts), fencing].flatMap((phase) =>
+      phase === undefined ? [] : [parallel(phase)],
+    ),
   };
 }
 

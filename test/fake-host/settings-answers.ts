@@ -7,6 +7,7 @@ import { type FakeCluster, serves } from './fake-cluster.ts';
 import type { Answer, FakeMachine } from './fake-machine.ts';
 import { documentsOf, renderPhase, storeSettings } from './fake-settings.ts';
 import { digest } from './machine-state.ts';
+import { recordAnswers } from './record-answers.ts';
 
 const manifestsMatter = /^\/(etc\/kubernetes\/manifests|var\/lib\/kubelet)\//;
 
@@ -14,6 +15,8 @@ export function settingsAnswers(cluster: FakeCluster): Answer {
   return (argv, machine, stdin) => {
     const [shell, flags, script = '', name = '', ...args] = argv;
     if (shell !== 'sh' || flags !== '-c' || name === 'restart-pods') return undefined;
+    const recorded = recordAnswers(argv, machine, stdin);
+    if (recorded !== undefined) return recorded;
     if (argv.join('\n') === endpointAsBuilt(machine.host.internalAddress).argv.join('\n')) {
       return { stdout: `\n==section certificate\n${machine.files.get('/etc/kubernetes/pki/apiserver.crt')?.content ?? ''}` };
     }

@@ -1,11 +1,11 @@
 /** Implements trivet doctor: every health check, with an explanation of each finding, and the safe fixes. */
 
 import { setTimeout as delay } from 'node:timers/promises';
-import { unexplainedByAbsence } from '../../components/host/maintenance-record.ts';
 import { batchingFactReader } from '../../engine/fact-reader.ts';
 import { doctorChecks, securityChecks } from '../../health/checks.ts';
 import { clusterFacts } from '../../health/cluster-facts.ts';
 import { notCreated } from '../../health/not-created.ts';
+import { causesFirst, unfinished } from '../../health/unfinished.ts';
 import { runChecks } from '../../model/check.ts';
 import { Failure } from '../../model/failure.ts';
 import { decideFix } from '../../operations/fix/decide.ts';
@@ -66,8 +66,8 @@ export async function diagnose(
   const look = async (): Promise<Diagnosis['problems']> => {
     const input = { cluster, hosts: cluster.hosts, read: batchingFactReader({ connect, signal }) };
     const [found, facts] = await Promise.all([runChecks(checks, input), clusterFacts(input)]);
-    const missing = await notCreated(cluster, facts, input.read);
-    return missing === undefined ? unexplainedByAbsence(found) : [missing];
+    const missing = found.some(({ check }) => check === unfinished.name) ? undefined : await notCreated(cluster, facts, input.read);
+    return missing === undefined ? causesFirst(found) : [missing];
   };
   const problems = await lastingAfter(look, (ms) => delay(ms, undefined, { signal }));
   return {

@@ -66,11 +66,11 @@ export function restoreText({ cluster, manifest, decision, unfinished, now, obje
 /** `654 changes made after 2026-12-18T16:50:03Z` */
 export function lossText(
   manifest: BackupManifest,
-  { newestRevision = 0, keepsData, fromDisk }: Pick<RestoreDecision, 'newestRevision' | 'keepsData' | 'fromDisk'>,
+  { newestRevision = 0, keepsData, fromDisk, history }: Pick<RestoreDecision, 'newestRevision' | 'history' | 'keepsData' | 'fromDisk'>,
 ): string {
   if (keepsData) return 'nothing: the external etcd keeps its data';
   if (fromDisk !== undefined) return `only writes that never reached the disk of ${fromDisk}`;
-  const changes = newestRevision <= manifest.revision ? 'all changes' : changesSince(manifest, newestRevision);
+  const changes = newestRevision <= manifest.revision ? 'all changes' : changesSince(manifest, newestRevision, history);
   return `${changes} made after ${manifest.at}`;
 }
 

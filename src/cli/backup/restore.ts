@@ -1,9 +1,13 @@
 /** Implements trivet restore: shows the backup and what is lost, asks, and rebuilds etcd on all control-plane nodes. */
 
 import { existsSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
+import { resolve } from 'node:path';
 import { Failure } from '../../model/failure.ts';
 import type { Decision } from '../../operations/decision.ts';
-import { decideDeleteOldData, decideRestore, type RestoreOutcome } from '../../operations/restore/decide.ts';
+import { decideAbandon } from '../../operations/restore/abandon.ts';
+import { decideDeleteOldData, decideRestore, type RestoreOutcome, type RestoreWish } from '../../operations/restore/decide.ts';
+import { fetchedDirectory } from '../../operations/restore/known-backups.ts';
 import { refuseWithoutStorage, type StorageWish, storageWish } from '../../operations/restore/stored-source.ts';
 import { up } from '../actions/up.ts';
 import { changeCluster, type Report, type RunOptions } from '../change-cluster.ts';
@@ -11,6 +15,7 @@ import { printWarning } from '../print-result.ts';
 import { withRestoredAccess } from '../security/access.ts';
 import { withDecrypted } from './decrypted-copy.ts';
 import { recoverClusterFile } from './recover-cluster-file.ts';
+import { type RestoredObjects, restoredObjects, updateObjects } from './restore-settings.ts';
 import { keptData, lossText, restoreText } from './restore-text.ts';
 import { momentFlag, noStorage, type StorageFlags, specWithStorage, withStorageOr } from './with-storage.ts';
 
@@ -20,10 +25,14 @@ export interface RestoreOptions extends RunOptions, StorageFlags {
   readonly lost?: readonly string[];
   readonly discardChanges?: boolean;
   readonly deleteOldData?: boolean;
+  readonly abandon?: boolean;
 }
 
 /** `name`: of a backup, or the path of its file; undefined: the newest one. New hosts join by `up` afterwards. */
 export async function restore(name: string | undefined, options: RestoreOptions): Promise<void> {
+  if (options.abandon && (name ?? options.at ?? options.deleteOldData ?? options.discardChanges) !== undefined)
+    throw new Failure('USAGE', '--abandon restores nothing, and deletes no old data', { remedy: 'run trivet restore --abandon alone' });
+  if (options.abandon) return abandon(options);
   if (options.deleteOldData) return forgetData(options);
   if (name?.includes('://')) return restore(undefined, { ...options, storage: name });
   if (options.at !== undefined && (name !== undefined || options.withoutStorage)) {
@@ -31,7 +40,9 @@ export async function restore(name: string | undefined, options: RestoreOptions)
       remedy: 'leave out one of them',
     });
   }
-  if (options.withoutStorage || existsSync(name ?? '')) return withDecrypted(name, options, (file) => restoreFrom(file, options));
+  const source = name !== undefined && existsSync(name) ? resolve(name) : undefined;
+  if (options.withoutStorage || source !== undefined)
+    return withDecrypted(name, options, (file) => restoreFrom(file, { ...options, source }));
   if (options.storage !== undefined && (options.file ?? options.master) === undefined && !existsSync('cluster.yaml')) {
     return restore(name, { ...options, file: await recoverClusterFile(options) });
   }
@@ -53,25 +64,47 @@ export async function restore(name: string | undefined, options: RestoreOptions)
   );
 }
 
-async function restoreFrom(name: string | undefined, options: RestoreOptions, storage?: StorageWish): Promise<void> {
-  const { lost = [], discardChanges = false } = options;
-  const { decision } = await changeCluster(options, {
-    command: 'restore',
-    bundle: false,
-    decide: (session) => decideRestore(session, { name, lost, discardChanges, storage }),
-    present: ({ cluster, outcome: { restoring, warning, ...outcome } }) => {
-      const { manifest } = restoring.backup;
-      const { fromDisk } = outcome.decision;
-      return {
-        explanation: `${restoreText({ ...outcome, cluster, manifest, now: Date.now() })}${warning}`,
-        question: `Restore ${cluster.name} ${fromDisk === undefined ? `to its state of ${manifest.at}` : `from the disk of ${fromDisk}`}?`,
-        shows: 'explanation',
-      };
+async function restoreFrom(
+  name: string | undefined,
+  options: RestoreOptions & Pick<RestoreWish, 'source'>,
+  storage?: StorageWish,
+): Promise<void> {
+  const { lost = [], discardChanges = false, source } = options;
+  // A fetched backup has the keys of the cluster. It stays only while a restore is unfinished.
+  let fetched: string | undefined;
+  let isNeeded = false;
+  let objects: RestoredObjects = 'current';
+  const starts = () => {
+    isNeeded = true;
+  };
+  const { decision } = await changeCluster(
+    { ...options, starts },
+    {
+      command: 'restore',
+      bundle: false,
+      decide: (session) => {
+        if (fetched === undefined) isNeeded = existsSync(fetchedDirectory(session.cluster.name));
+        fetched = fetchedDirectory(session.cluster.name);
+        return decideRestore(session, { name, source, lost, discardChanges, storage });
+      },
+      present: ({ cluster, outcome: { restoring, warning, ...outcome } }) => {
+        const { manifest } = restoring.backup;
+        const { fromDisk } = outcome.decision;
+        return {
+          explanation: `${restoreText({ ...outcome, cluster, manifest, now: Date.now() })}${warning}`,
+          question: `Restore ${cluster.name} ${fromDisk === undefined ? `to its state of ${manifest.at}` : `from the disk of ${fromDisk}`}?`,
+          shows: 'explanation',
+        };
+      },
+      report: async (decided, { seconds }, session) => {
+        isNeeded = false;
+        objects = await restoredObjects({ ...session, cluster: decided.cluster });
+        return withRestoredAccess(report(decided, seconds, session.logFile), { ...session, cluster: decided.cluster });
+      },
     },
-    report: (decided, { seconds }, session) =>
-      withRestoredAccess(report(decided, seconds, session.logFile), { ...session, cluster: decided.cluster }),
-  });
+  ).finally(() => (fetched === undefined || isNeeded ? undefined : rm(fetched, { recursive: true, force: true })));
   if (!options.dryRun && decision.onto === 'existing' && decision.joining.length > 0) await up(options);
+  else await updateObjects(objects, options);
 }
 
 function report(
@@ -112,5 +145,21 @@ async function forgetData(options: RestoreOptions): Promise<void> {
       text: `${cluster.name}: ${changed === 0 ? 'there were no old data' : `deleted the old data on ${changed} hosts`}\n`,
       json: { cluster: cluster.name, changed },
     }),
+  });
+}
+
+async function abandon(options: RestoreOptions): Promise<void> {
+  await changeCluster(options, {
+    command: 'restore',
+    bundle: false,
+    decide: (session) => decideAbandon(session, undefined),
+    present: ({ cluster, outcome }) => ({ question: `Give up the restore of ${outcome}, and keep the present data of ${cluster.name}?` }),
+    report: async ({ cluster, outcome }) => {
+      await rm(fetchedDirectory(cluster.name), { recursive: true, force: true });
+      return {
+        text: `${cluster.name}: gave up the restore of ${outcome}; it keeps its present data\n`,
+        json: { cluster: cluster.name, abandoned: outcome },
+      };
+    },
   });
 }

@@ -19,6 +19,7 @@ export const restore: Subcommand = {
       .option('--without-storage', 'do not read the storage, which may hold a newer state')
       .option('--lost <host>', 'control-plane node or etcd host that is gone for good; repeatable', flags.commaList)
       .option('--discard-changes', 'restore a backup although etcd, or the disk of a member, has newer changes')
+      .option('--abandon', 'give up an unfinished restore: keep the present data, and delete what it has left')
       .option('--delete-old-data', 'delete the data that earlier restores have replaced; restore nothing')
       .option('--dry-run', 'show what would be done; change nothing')
       .action(async (name, options) => {

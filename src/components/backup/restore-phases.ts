@@ -10,6 +10,7 @@ import { kubectlAt } from '../kubeadm/kubectl.ts';
 import { restoreDirectory, restoredMarker } from './backup-paths.ts';
 import { limitSeconds } from './backup-program.ts';
 import { dataDirectory, readEtcdManifest } from './restore-program.ts';
+import { stoppedMarker } from './restore-record.ts';
 import {
   bringBackup,
   clean,
@@ -51,7 +52,7 @@ export function restorePhases(restore: Restore): { readonly [Name in 'prepare' |
           phase: 'stop-control-plane',
           verb: 'stop',
           title: 'stop the control plane on this host',
-          marker: `${restoreDirectory}/stopped`,
+          marker: stoppedMarker,
         }),
       ],
     },

@@ -64,6 +64,7 @@ export function restoreArgv(
     members: peers.join(','),
     // The new revision is that time in milliseconds: restoreId() chooses one that is larger than all earlier revisions.
     bump: (timeOf(id) ?? 0) - (backup.manifest.storedRevision ?? backup.manifest.revision),
+    revision: backup.manifest.revision,
     control_plane: masters(cluster).includes(host) ? 'yes' : '',
     unit: hosted ? etcdUnit : '',
     alarms: backup.manifest.alarms ?? '',

@@ -1,27 +1,53 @@
 /** What an unfinished restore has recorded on a host, so that it can continue after an interruption. */
 
+import * as z from 'zod';
 import type { Fact } from '../../model/fact.ts';
-import { parseRecord, storedValue } from '../../model/stored-format.ts';
+import { type RecordDefinition, readRecord } from '../../model/stored-format.ts';
 import { lines, readSections, sections } from '../host/sections.ts';
-import { restoreDirectory, restoredMarker } from './backup-paths.ts';
-import type { Removals } from './keep-fenced.ts';
-import type { LostObjects } from './lost-objects.ts';
+import { backupDirectory, restoreDirectory, restoredMarker, timeOf } from './backup-paths.ts';
 
 export const restoreRecordPath = `${restoreDirectory}/record.json`;
 
-export interface RestoreRecord {
+/** Contains the id of the restore that has stopped the control plane on this host. */
+export const stoppedMarker = `${restoreDirectory}/stopped`;
+
+/** An older restore does not continue: someone has repaired the cluster by hand. */
+export const longestRestoreMs = 24 * 3_600_000;
+
+const names = z.array(z.string()).readonly();
+
+const schema = z.object({
   /** Time stamp of its start. */
-  readonly id: string;
+  id: z.string().regex(/^\d{8}T\d{6}Z$/),
   /** Name of the backup. */
-  readonly backup: string;
+  backup: z.string(),
+  /** The file that the operator has named. Absent: the backup was found by its name. */
+  source: z.string().optional(),
   /** Names of the members of the rebuilt etcd. */
-  readonly members: readonly string[];
+  members: names,
   /** What the restore loses. Absent: recorded by an older trivet. */
-  readonly objects?: LostObjects;
+  objects: z.object({ created: names, changed: names, nodes: names.exactOptional(), incomplete: z.string().exactOptional() }).optional(),
   /** Absent: unknown. */
-  readonly removals?: Removals | undefined;
+  removals: z.object({ records: names, balancers: names }).optional(),
   /** It began without --discard-changes. Absent: unknown. */
-  readonly lossless?: boolean | undefined;
+  lossless: z.boolean().optional(),
+});
+
+export type RestoreRecord = Readonly<z.infer<typeof schema>>;
+
+export const storedRestore: RecordDefinition<RestoreRecord> = {
+  place: restoreRecordPath,
+  purpose: 'a restore that is under way: its backup, its members, and what it loses',
+  version: 1,
+  schema,
+  remedy: 'copy the file from another host of the restore; or delete it, then: trivet restore',
+};
+
+/** A restore makes the revision of etcd jump. */
+export interface PastRestore {
+  /** The revision of its backup; undefined: not recorded. */
+  readonly from: number | undefined;
+  readonly to: number;
 }
 
 export interface RestoreState {
@@ -31,6 +57,7 @@ export interface RestoreState {
   readonly restored: string | undefined;
   /** Directories with the data from before earlier restores. */
   readonly kept: readonly string[];
+  readonly history?: readonly PastRestore[];
 }
 
 /** `data`: etcd's directory on this host. */
@@ -40,16 +67,17 @@ export function restoreState(data: string | undefined): Fact<RestoreState> {
     argv: sections({
       record: `cat ${restoreRecordPath}`,
       restored: `cat ${restoredMarker}`,
+      history: `cat ${backupDirectory}/restores`,
       kept: data === undefined ? 'true' : `ls -d ${data}/before-*`,
     }),
-    parse: ({ stdout }) => {
+    parse: ({ stdout }, host) => {
       const section = readSections(stdout);
-      return { record: recordOf(section('record')), restored: section('restored') || undefined, kept: lines(section('kept')) };
+      const record = readRecord(storedRestore, section('record') || undefined, host?.name);
+      const history = lines(`${section('history')}\n${section('restored')}`).map((line) => ({
+        from: Number(line.split(' ')[1]) || undefined,
+        to: timeOf(line) ?? 0,
+      }));
+      return { record, restored: section('restored') || undefined, kept: lines(section('kept')), history };
     },
   };
-}
-
-/** A damaged record counts as none: the restore then starts from the beginning. */
-function recordOf(text: string): RestoreRecord | undefined {
-  return storedValue(restoreRecordPath, text) === undefined ? undefined : parseRecord(restoreRecordPath, text);
 }

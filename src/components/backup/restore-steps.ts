@@ -22,6 +22,8 @@ export interface Restore {
   /** Time stamp of its start; the same when it continues. */
   readonly id: string;
   readonly backup: LocalBackup;
+  /** As in RestoreRecord. */
+  readonly source?: string | undefined;
   /** The hosts that have the backup already. */
   readonly stored: readonly Host[];
   /** The hosts of the rebuilt etcd. */
@@ -53,7 +55,7 @@ export function restoreStep(cluster: Cluster, host: Host, restore: Restore, what
     argv: restoreArgv(cluster, host, restore, verb, fileOn(restore, host)),
     check: doneIf(restore.id, marker, verb === 'prepare' || verb === 'stop'),
     timeoutSeconds: limitSeconds(600, restore.backup.manifest.bytes),
-    hint: 'fix the cause above, then run the same command again: it continues from here',
+    hint: 'fix the cause above, then run the same command again: it continues from here. trivet status shows whether it can be abandoned',
   });
 }
 
@@ -79,7 +81,8 @@ function fileOn({ backup, stored }: Restore, host: Host): string {
 export function bringBackup(restore: Restore, host: Host, phase: string): readonly Step[] {
   const step = stepOf(host, phase);
   const { id, backup, members, stored, objects, removals, lossless } = restore;
-  const record: RestoreRecord = { id, backup: backup.manifest.name, members: members.map(({ name }) => name), objects, removals, lossless };
+  const names = members.map(({ name }) => name);
+  const record: RestoreRecord = { id, backup: backup.manifest.name, source: restore.source, members: names, objects, removals, lossless };
   const { path: source, sha256, bytes } = backup;
   return [
     step('record', 'record the restore', {

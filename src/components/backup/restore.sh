@@ -6,7 +6,7 @@ set -eu
 : "${id:?of this restore}" "${directory:?of the backups}" "${name:?of this host}"
 : "${data?directory of etcd, or empty}" "${owner?}" "${peer_url?}" "${pki?of etcd}" "${members?name=URL,…}" "${bump:?added to the revision}"
 : "${control_plane?yes, or empty}" "${unit?of an external etcd, or empty}"
-: "${member:?name in etcd}" "${image?of etcd, to take its programs from; or empty}" "${alarms?in the backup}" "${seconds:?limit}"
+: "${member:?name in etcd}" "${image?of etcd, to take its programs from; or empty}" "${alarms?in the backup}" "${seconds:?limit}" "${revision:?of the backup}"
 export LC_ALL=C
 umask 077
 state=$directory/restore
@@ -160,6 +160,13 @@ await_member() {
   done
 }
 
+# The list of all restores tells which revisions were skipped, and so were no changes.
+mark_restored() {
+  { cat "$directory/restored" 2> /dev/null || true; echo "$id $revision"; } >> "$directory/restores"
+  echo "$id" > "$directory/restored"
+  sync "$directory/restores" "$directory/restored" "$directory"
+}
+
 member_ctl() {
   etcdctl --endpoints=https://127.0.0.1:2379 --cacert="$pki/ca.crt" --cert="$pki/healthcheck-client.crt" --key="$pki/healthcheck-client.key" "$@"
 }
@@ -194,7 +201,7 @@ case ${1:-} in
     [ -z "$control_plane" ] || replace_encryption
     sync
     [ -z "$data" ] || refuse_peers
-    echo "$id" > "$directory/restored"
+    mark_restored
     [ -z "$unit" ] || systemctl start "$unit"
     [ -z "$control_plane" ] || systemctl start kubelet.service
     [ -z "$data" ] || await_member
@@ -219,7 +226,7 @@ case ${1:-} in
     (umask 022 && tar -xf "$state/content/files.tar" --exclude='etc/trivet/etcd-client/*' -C /)
     test -s /etc/kubernetes/pki/ca.key || fail "the backup has no key of the cluster's CA: kubeadm cannot create certificates without it"
     sync
-    echo "$id" > "$directory/restored"
+    mark_restored
     ;;
   *) fail "usage: restore prepare FILE | stop | switch | disarm | found FILE" ;;
 esac

@@ -1,10 +1,13 @@
 /** The record of a move on control-plane nodes: as long as it exists, the move can be continued and rolled back, from any computer. */
 
+import * as z from 'zod';
 import { type Cluster, masters } from '../../model/cluster.ts';
-import type { Fact, ReadFact } from '../../model/fact.ts';
+import type { ReadFact } from '../../model/fact.ts';
 import type { Host, Ssh } from '../../model/host.ts';
+import { isRecord } from '../../model/json.ts';
 import type { Phase } from '../../model/phase.ts';
-import { parseRecord, recordText } from '../../model/stored-format.ts';
+import type { SchemeOptions } from '../../model/scheme.ts';
+import { type RecordDefinition, recordFact, recordText } from '../../model/stored-format.ts';
 import { leftEndpointPath, moveRecordPath } from '../host/endpoint-as-built.ts';
 import { type EndpointLayout, type EndpointMove, type RecordedLayout, type Route, reversed } from './endpoint-move.ts';
 
@@ -25,19 +28,44 @@ export interface MoveRecord {
   readonly balancers: readonly (Pick<Host, 'name' | 'address' | 'internalAddress'> & { readonly ssh?: Pick<Ssh, 'user' | 'port'> })[];
 }
 
-/** undefined: no move is under way. */
-export const moveRecord: Fact<MoveRecord | undefined> = {
-  name: 'endpoint-move-record',
-  argv: ['cat', moveRecordPath],
-  parse: ({ code, stdout }) => (code === 0 ? parseRecord(moveRecordPath, stdout) : undefined),
+const layout = z.object({
+  schemeOptions: z.custom<SchemeOptions>((options) => isRecord(options) && typeof options.kind === 'string'),
+  endpoint: z.object({ domain: z.string(), address: z.string(), port: z.number(), extraSans: z.array(z.string()) }),
+  server: z.string(),
+});
+const flag = z.literal(true).exactOptional();
+const ssh = z.object({ user: z.string(), port: z.number() }).exactOptional();
+
+export const storedMove: RecordDefinition<MoveRecord> = {
+  place: moveRecordPath,
+  purpose: 'both endpoints of a move that is under way, or whose former endpoint is kept',
+  version: 1,
+  schema: z.object({
+    former: layout,
+    next: layout,
+    route: z.object({ behind: z.array(layout), ahead: z.array(layout) }).exactOptional(),
+    keepsFormer: flag,
+    back: flag,
+    pending: flag,
+    file: z.string().exactOptional(),
+    balancers: z.array(z.object({ name: z.string(), address: z.string(), internalAddress: z.string(), ssh })),
+  }),
+  remedy: 'copy the file from another control-plane node; then: trivet endpoint move',
 };
 
-/** The endpoint that the last move or rollback has left. undefined: there has been none. */
-export const leftEndpoint: Fact<RecordedLayout | undefined> = {
-  name: 'left-endpoint',
-  argv: ['cat', leftEndpointPath],
-  parse: ({ code, stdout }) => (code === 0 ? parseRecord(leftEndpointPath, stdout) : undefined),
+export const storedLeftEndpoint: RecordDefinition<RecordedLayout> = {
+  place: leftEndpointPath,
+  purpose: 'the endpoint that the last move has left, so that an outdated cluster file does not move it back',
+  version: 1,
+  schema: layout,
+  remedy: 'copy the file from another control-plane node, or delete it',
 };
+
+/** undefined: no move is under way. */
+export const moveRecord = recordFact('endpoint-move-record', storedMove);
+
+/** The endpoint that the last move or rollback has left. undefined: there has been none. */
+export const leftEndpoint = recordFact('left-endpoint', storedLeftEndpoint);
 
 /** The record of the first control-plane node that has one. All must answer. */
 export async function recordedMove(cluster: Cluster, read: ReadFact): Promise<MoveRecord | undefined> {

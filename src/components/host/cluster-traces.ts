@@ -4,7 +4,7 @@ import { type KeyObject, X509Certificate } from 'node:crypto';
 import type { Fact } from '../../model/fact.ts';
 import { clusterNamePath, completedMarker, receiptDirectory, receiptPath } from '../../model/receipt.ts';
 import { leftEndpointPath, moveRecordPath } from './endpoint-as-built.ts';
-import { absenceOf, type MaintenanceRecord, maintenancePath } from './maintenance-record.ts';
+import { maintenancePath } from './maintenance-record.ts';
 import { lines, readSections, sections } from './sections.ts';
 
 /** The configuration of trivet's own pod network. */
@@ -70,8 +70,8 @@ export interface ClusterTraces {
   readonly byHand?: true;
   /** Changes when a move of the endpoint begins or ends. Absent: there has been none. */
   readonly endpoint?: string;
-  /** Absent: the host is in service. */
-  readonly absence?: MaintenanceRecord['state'];
+  /** The record of a host that is out of service. Only compared. */
+  readonly maintenance?: string;
 }
 
 export const clusterTraces: Fact<ClusterTraces> = {
@@ -92,10 +92,9 @@ export const clusterTraces: Fact<ClusterTraces> = {
   }),
   parse: ({ stdout }) => {
     const section = readSections(stdout);
-    const absence = absenceOf(section('maintenance'));
     const caHashes = hashesIn(section('ca'));
     return {
-      ...(absence && { absence }),
+      ...(section('maintenance') === '' ? {} : { maintenance: section('maintenance') }),
       hasReceipt: section('receipt') !== '',
       clusterName: section('cluster') || undefined,
       kubernetes: lines(section('kubernetes')),

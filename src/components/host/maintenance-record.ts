@@ -1,30 +1,41 @@
 /** The record on a host that trivet has taken out of service. maintenance.sh writes it. */
 
+import * as z from 'zod';
 import type { Problem } from '../../model/check.ts';
-import { parseRecord } from '../../model/stored-format.ts';
+import { type RecordDefinition, readRecord } from '../../model/stored-format.ts';
 
 export const maintenancePath = '/var/lib/trivet/maintenance.json';
 
 /** On its node, which tells it while the host is off. `kept`: the owner had cordoned it before. */
 export const maintenanceMark = 'trivet.dev/maintenance';
 
-export interface MaintenanceRecord {
+const schema = z.object({
   /**
    * drained: its turn in a reboot has begun. rebooting: the user's command has succeeded. rebooted: it serves again, and other hosts of the run
    * are still to come. maintenance, stopped: Kubernetes does not start on it, not at boot either.
    */
-  readonly state: 'drained' | 'rebooting' | 'rebooted' | 'maintenance' | 'stopped';
+  state: z.enum(['drained', 'rebooting', 'rebooted', 'maintenance', 'stopped']),
   /** A digest of the reboot's hosts and command. */
-  readonly run: string;
+  run: z.string(),
   /** While rebooting: the id of the boot that must end; empty if none is required. */
-  readonly boot: string;
+  boot: z.string(),
   /** Seconds since 1970. */
-  readonly at: number;
-}
+  at: z.number(),
+});
 
-/** undefined: the host is in service. Throws NEWER_FORMAT. */
+export type MaintenanceRecord = Readonly<z.infer<typeof schema>>;
+
+export const storedMaintenance: RecordDefinition<MaintenanceRecord> = {
+  place: maintenancePath,
+  purpose: 'why the host is out of service: a reboot, maintenance, or a stop of the cluster',
+  version: 1,
+  schema,
+  remedy: 'write {"state":"maintenance","run":"","boot":"","at":0} into the file; then: trivet maintenance end HOST',
+};
+
+/** undefined: the host is in service. Throws as readRecord(). */
 export function absenceOf(text: string): MaintenanceRecord['state'] | undefined {
-  const state = parseRecord<MaintenanceRecord>(maintenancePath, text)?.state;
+  const state = readRecord(storedMaintenance, text || undefined)?.state;
   return state === 'rebooted' ? undefined : state;
 }
 

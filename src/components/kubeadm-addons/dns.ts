@@ -1,8 +1,11 @@
 /** CoreDNS by the cluster file: on which nodes, at most one replica on each, as a Deployment or a DaemonSet. */
 
 import { isDeepStrictEqual } from 'node:util';
+import * as z from 'zod';
 import { type ClusterSpec, type DnsOptions, type Json, type JsonObject, masters, nodes, workers } from '../../model/cluster.ts';
 import type { Host } from '../../model/host.ts';
+import { isObject } from '../../model/json.ts';
+import type { RecordDefinition } from '../../model/stored-format.ts';
 import { asList, asObject } from '../apply-difference.ts';
 import { clientGoTimeouts } from '../kubelet/client-go-timeouts.ts';
 import { isPatched, patchedObject } from './strategic-patch.ts';
@@ -42,6 +45,20 @@ export interface DnsSettings extends DnsOptions {
   /** Only in the record. The user's number stays theirs, also while the cluster file happens to ask for the same. */
   readonly scaledByUser?: true;
 }
+
+export const storedDns: RecordDefinition<DnsSettings> = {
+  place: `the annotation ${dnsRecord} of CoreDNS`,
+  purpose: 'what trivet has applied to CoreDNS last',
+  version: 1,
+  schema: z.object({
+    on: z.enum(['masters', 'workers', 'all']),
+    as: z.enum(['deployment', 'daemonset']),
+    replicas: z.number(),
+    tolerations: z.array(z.custom<JsonObject>(isObject)),
+    scaledByUser: z.literal(true).exactOptional(),
+  }),
+  remedy: `kubectl -n kube-system annotate --overwrite deployment,daemonset -l k8s-app=kube-dns ${dnsRecord}=; then: trivet up`,
+};
 
 export function dnsSettings(cluster: ClusterSpec): DnsSettings {
   const { on, as } = cluster.dns;

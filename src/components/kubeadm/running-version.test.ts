@@ -56,15 +56,10 @@ test('kubernetesVersion: refuses a changed version for a running cluster, and na
   expect(await problems(file.replace('v1.34.4', 'v1.34.2'), running)).toMatchObject([{ remedy: 'set spec.kubernetes.version to v1.34.4' }]);
 });
 
-test('kubernetesVersion: refuses every version while an upgrade is under way', async () => {
+test('kubernetesVersion: leaves the versions of an unfinished upgrade to the guard', async () => {
   const record = '{"from":"v1.34.4","to":"v1.35.12"}\n';
   for (const text of [file, file.replace('v1.34.4', 'v1.35.12')]) {
-    expect(await problems(text, { m1: 'v1.35.12', m2: 'v1.34.4' }, {}, { record })).toMatchObject([
-      {
-        message: 'the upgrade from Kubernetes v1.34.4 to v1.35.12 is under way',
-        remedy: 'complete it: trivet upgrade; or go back: trivet upgrade --rollback',
-      },
-    ]);
+    expect(await problems(text, { m1: 'v1.35.12', m2: 'v1.34.4' }, {}, { record })).toEqual([]);
   }
 });
 

@@ -1,10 +1,12 @@
 /** The settings that the cluster has, as they were given to kubeadm. */
 
+import * as z from 'zod';
 import { type Cluster, type JsonObject, masters, reachableHosts } from '../../model/cluster.ts';
 import { type Fact, parseOnce, type ReadFact } from '../../model/fact.ts';
 import { Failure } from '../../model/failure.ts';
 import type { Host } from '../../model/host.ts';
-import { parseRecord } from '../../model/stored-format.ts';
+import { isObject } from '../../model/json.ts';
+import { type RecordDefinition, readRecord } from '../../model/stored-format.ts';
 import { apiFunction, wholeLines } from '../kubeadm/api-curl.ts';
 import { initConfigPath } from '../kubeadm/first-master.ts';
 import type { ClusterSettings } from '../kubeadm/kubeadm-config.ts';
@@ -14,6 +16,18 @@ import { withoutDefaults } from './kubeadm-defaults.ts';
 
 /** On kubeadm's ConfigMaps, as JSON: what trivet gave to kubeadm last, without kubeadm's defaults. Like kubectl's last-applied-configuration. */
 export const settingsAnnotation = 'trivet.dev/settings';
+
+const object = z.custom<JsonObject>(isObject, 'expected an object');
+
+export const settingsSchema = z.object({ cluster: object, kubelet: object, kubeProxy: object });
+
+export const givenSettings = annotationOf('kubeadm-config', 'the settings that trivet gave to kubeadm last', settingsSchema);
+export const givenProxySettings = annotationOf('kube-proxy', 'the settings that trivet gave to kube-proxy last', object);
+
+function annotationOf<T>(configMap: string, purpose: string, schema: RecordDefinition<T>['schema']): RecordDefinition<T> {
+  const remedy = `kubectl -n kube-system annotate configmap ${configMap} ${settingsAnnotation}-; then: trivet up`;
+  return { place: `the annotation ${settingsAnnotation} of the ConfigMap ${configMap}`, purpose, version: 1, schema, remedy };
+}
 
 export interface StoredSettings {
   /** From the annotation; undefined: not recorded yet. */
@@ -81,13 +95,13 @@ export function parseStoredSettings(stdout: string): StoredSettings {
   const givenProxy = annotation('kube-proxy');
   const config = find('kube-proxy')?.data?.['config.conf'];
   return {
-    given: parseRecord(`${settingsAnnotation} of kubeadm-config`, given),
+    given: readRecord(givenSettings, given || undefined),
     complete: withoutDefaults({
       cluster: document('kubeadm-config', 'ClusterConfiguration'),
       kubelet: document('kubelet-config', 'kubelet'),
       kubeProxy: document('kube-proxy', 'config.conf'),
     }),
-    kubeProxy: config === undefined ? undefined : { config, given: parseRecord(`${settingsAnnotation} of kube-proxy`, givenProxy) },
+    kubeProxy: config === undefined ? undefined : { config, given: readRecord(givenProxySettings, givenProxy || undefined) },
   };
 }
 

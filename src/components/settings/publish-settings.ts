@@ -20,7 +20,6 @@ import { shellProgram } from '../shell-program.ts';
 import { currentSettings, type StoredKubeProxy, settingsAnnotation, storedSettings } from './cluster-settings.ts';
 import { describeDifference } from './describe-difference.ts';
 import { renderedSettings } from './rendered-settings.ts';
-import { endpointSteps, versionSteps } from './restored-objects.ts';
 import { sameSettings, wantedSettings } from './settings.ts';
 
 /**
@@ -41,10 +40,7 @@ export const publishSettings: Phase = {
     const before = await currentSettings(cluster, master, read);
     const after = wantedSettings(cluster, before);
     const { kubeProxy, given, complete: live } = await read(master, storedSettings);
-    const proxy = [
-      ...(await endpointSteps({ cluster, host, read }, before, after)),
-      ...(kubeProxy === undefined ? [] : await kubeProxySteps({ cluster, host, read }, kubeProxy, before, after)),
-    ];
+    const proxy = kubeProxy === undefined ? [] : await kubeProxySteps({ cluster, host, read }, kubeProxy, before, after);
     if (reachableHosts(cluster, nodes(cluster)).length < nodes(cluster).length) return proxy;
     if (sameSettings({ ...before }, { ...after }))
       return given === undefined && !isAdopted(cluster) ? [...proxy, recordStep(master, before)] : proxy;
@@ -53,7 +49,7 @@ export const publishSettings: Phase = {
       cluster: withoutLockedGates(withEdits(live.cluster, before.cluster, after.cluster), cluster.kubernetes.version),
       kubelet: withEdits(live.kubelet, before.kubelet, after.kubelet),
     };
-    return [...proxy, ...(await versionSteps({ cluster, host, read }, before)), publishStep(master, after, uploaded)];
+    return [...proxy, publishStep(master, after, uploaded)];
   },
 };
 

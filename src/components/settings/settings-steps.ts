@@ -7,14 +7,14 @@ import type { Fact } from '../../model/fact.ts';
 import type { Host } from '../../model/host.ts';
 import type { PlanInput } from '../../model/phase.ts';
 import type { Step } from '../../model/step.ts';
-import { parseRecord } from '../../model/stored-format.ts';
+import { type RecordDefinition, readRecord } from '../../model/stored-format.ts';
 import { applyDifference } from '../apply-difference.ts';
 import { readSections, sections } from '../host/sections.ts';
 import { completedMaster } from '../kubeadm/joining.ts';
 import type { ClusterSettings } from '../kubeadm/kubeadm-config.ts';
 import { kubernetesState } from '../kubeadm/kubernetes-state.ts';
 import { readDocument, writeDocument } from '../kubeadm/yaml-documents.ts';
-import { currentSettings } from './cluster-settings.ts';
+import { currentSettings, settingsSchema } from './cluster-settings.ts';
 import { describeDifference } from './describe-difference.ts';
 import { renderedSettings } from './rendered-settings.ts';
 import { refuseCopies, replaceFileStep } from './replace-file.ts';
@@ -74,6 +74,14 @@ export async function settingsSteps({ cluster, host, read }: PlanInput, part: Se
   ];
 }
 
+export const appliedSettings: RecordDefinition<readonly ClusterSettings[]> = {
+  place: '/var/lib/trivet/settings/*.json',
+  purpose: 'the settings that a component of the host has; several while they change',
+  version: 1,
+  schema: settingsSchema.array(),
+  remedy: 'copy the file from a host with the same role, or delete it; then: trivet up',
+};
+
 interface SettingsOnHost {
   /** Settings that the host may have; several after an interrupted change. None: those of the cluster. */
   readonly recorded: readonly ClusterSettings[];
@@ -87,15 +95,16 @@ export function settingsOnHost(part: Pick<SettingsPart, 'name' | 'files'>): Fact
     name: `settings-on-host ${part.name}`,
     argv: sections({ record: `cat ${recordPath(part)}`, ...files }),
     secret: true,
-    parse: ({ stdout }) => {
+    parse: ({ stdout }, host) => {
       const section = readSections(stdout);
-      return { recorded: parseRecord<SettingsOnHost['recorded']>(recordPath(part), section('record')) ?? [], files: section };
+      const recorded = readRecord({ ...appliedSettings, place: recordPath(part) }, section('record') || undefined, host?.name);
+      return { recorded: recorded ?? [], files: section };
     },
   };
 }
 
 function recordPath({ name }: Pick<SettingsPart, 'name'>): string {
-  return `/var/lib/trivet/settings/${name}.json`;
+  return appliedSettings.place.replace('*', name);
 }
 
 function recordStep(host: Host, part: SettingsPart, id: string, title: string, settings: readonly ClusterSettings[]): Step {

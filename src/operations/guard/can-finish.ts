@@ -16,14 +16,20 @@ export async function writeProblems(cluster: Cluster, leaving: readonly LeavingH
   const living = await livingCluster(cluster, read);
   if (living === undefined) return [];
   const { master, nodes } = living;
-  const before = await unlessUnreadable(currentSettings(cluster, master, read));
   const changes = {
     joining: await joiningNodes(cluster, read),
     leaving,
-    settings: before !== undefined && !sameSettings({ ...before }, { ...wantedSettings(cluster, before) }),
+    settings: await changesSettings(cluster, read),
     rollout: cluster.upgradesFrom !== undefined || cluster.movesEndpoint === true,
     drains: cluster.upgradesFrom !== undefined || leaving.some(({ state, drainSeconds }) => state === 'serving' && drainSeconds > 0),
   };
   const awaited = nodes.filter(({ annotations }) => annotations[awaitFinalizers] === 'true').map(({ name }) => name);
   return refusedWrites(master, writesOf(changes, master.name), new Set(awaited), read);
+}
+
+/** False for a new cluster, and while the API does not answer. */
+export async function changesSettings(cluster: Cluster, read: ReadFact): Promise<boolean> {
+  const living = await livingCluster(cluster, read);
+  const before = living && (await unlessUnreadable(currentSettings(cluster, living.master, read)));
+  return before !== undefined && !sameSettings({ ...before }, { ...wantedSettings(cluster, before) });
 }

@@ -3,25 +3,22 @@
 import { clusterTraces } from '../../components/host/cluster-traces.ts';
 import { endpointAsBuilt } from '../../components/host/endpoint-as-built.ts';
 import { apiserverVersion, kubernetesVersion } from '../../components/kubeadm/running-version.ts';
-import { upgradeRecord } from '../../components/kubeadm/upgrade-record.ts';
 import { clusterMembers } from '../../components/nodes/cluster-members.ts';
 import { fixedSettings } from '../../components/settings/fixed-settings.ts';
 import { settingsChecks } from '../../health/checks.ts';
 import { etcdTopology } from '../../health/preflight/checks/etcd-topology.ts';
-import { endpointIsMoving, schemeChange } from '../../health/preflight/checks/scheme-change.ts';
+import { schemeChange } from '../../health/preflight/checks/scheme-change.ts';
 import { type CheckInput, type Problem, runChecks } from '../../model/check.ts';
 import { type Cluster, masters, reachableHosts } from '../../model/cluster.ts';
-import type { Fact, ReadFact } from '../../model/fact.ts';
+import type { ReadFact } from '../../model/fact.ts';
 import { Failure } from '../../model/failure.ts';
 import { refuse } from '../preflight/run-preflight.ts';
 import { otherAuthorities, withTraces } from './other-authorities.ts';
 
 const checks = {
   authority: otherAuthorities,
-  move: async (input) => (!input.cluster.movesEndpoint && (await isMoving(input)) ? [endpointIsMoving] : []),
   endpoint: async (input) => ((await isMoving(input)) ? [] : endpointDifferences(input.cluster, input.read)),
-  upgrade: async (input) => ((await isUpgrading(input)) ? kubernetesVersion.run(input) : []),
-  version: async (input) => ((await isUpgrading(input)) || (await runsVersion(input)) ? [] : kubernetesVersion.run(input)),
+  version: async (input) => ((await runsVersion(input)) ? [] : kubernetesVersion.run(input)),
   members: clusterMembers.run,
   // The others compare files on this computer, which only operations that apply settings have read.
   settings: (input) => runChecks(input.cluster.controlPlaneFiles === undefined ? [fixedSettings] : settingsChecks, input),
@@ -74,17 +71,8 @@ async function isMoving({ cluster, read }: CheckInput): Promise<boolean> {
   return (await Promise.all(control.map((host) => read(host, endpointAsBuilt(host.internalAddress))))).some(({ moving }) => moving);
 }
 
-async function isUpgrading(input: CheckInput): Promise<boolean> {
-  return (await onControlPlane(input, upgradeRecord)).length > 0;
-}
-
 /** One apiserver is enough: the owner of an adopted cluster may be upgrading it by hand. */
-async function runsVersion(input: CheckInput): Promise<boolean> {
-  const running = await onControlPlane(input, apiserverVersion);
-  return running.length === 0 || running.includes(input.cluster.kubernetes.version);
-}
-
-async function onControlPlane<T>({ cluster, read }: CheckInput, fact: Fact<T | undefined>): Promise<readonly T[]> {
-  const found = await Promise.all(reachableHosts(cluster, masters(cluster)).map((host) => read(host, fact)));
-  return found.filter((one) => one !== undefined);
+async function runsVersion({ cluster, read }: CheckInput): Promise<boolean> {
+  const found = await Promise.all(reachableHosts(cluster, masters(cluster)).map((host) => read(host, apiserverVersion)));
+  return found.every((version) => version === undefined) || found.includes(cluster.kubernetes.version);
 }

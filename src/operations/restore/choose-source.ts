@@ -11,7 +11,7 @@ import { hashesOf } from '../../components/host/cluster-traces.ts';
 import { masters } from '../../model/cluster.ts';
 import type { Host } from '../../model/host.ts';
 import type { Site } from '../decision.ts';
-import { chooseBackup, knownBackups, localBackupDirectory, newestBackup } from './known-backups.ts';
+import { chooseBackup, fetchedDirectory, knownBackups, localBackupDirectory, newestBackup } from './known-backups.ts';
 import type { Offer, Source } from './restore-request.ts';
 import { saveDisk } from './save-disk.ts';
 import { type StorageWish, storedSource } from './stored-source.ts';
@@ -28,7 +28,7 @@ export async function chooseSource(
 ): Promise<Source> {
   const onHosts = new Map([...hosts].flatMap(([host, facts]) => (facts === undefined ? [] : [[host, facts.backups] as const])));
   const authorities = new Set([...hosts.values()].flatMap((facts) => hashesOf(facts?.traces)));
-  const known = await knownBackups(onHosts, localBackupDirectory(cluster.name));
+  const known = await knownBackups(onHosts, localBackupDirectory(cluster.name), fetchedDirectory(cluster.name));
   const named = wholeBackups(wish?.archive.files ?? []).findLast(({ label }) => label === name);
   const files = wish && (name === undefined || wish.at !== undefined) ? filesOfCluster(wish.archive.files, [...authorities], wish.at) : [];
   const [copy, end] = [wholeBackups(files).at(-1), files.findLast((file) => isSegment(file) && file.isWhole)];
@@ -87,7 +87,7 @@ export async function chooseSource(
 
 async function fetched({ cluster, connect, signal, emit }: Site, name: string, stored: readonly Host[], local: string | undefined) {
   const [from] = stored;
-  const path = local ?? join(localBackupDirectory(cluster.name), `${name}${backupSuffix}`);
+  const path = local ?? join(fetchedDirectory(cluster.name), `${name}${backupSuffix}`);
   if (local === undefined && from !== undefined) {
     emit({ kind: 'progress', task: 'download', message: `downloading ${name} from ${from.name}`, usualSeconds: 2 });
     await (await connect(from, signal)).download(`${snapshotDirectory}/${name}${backupSuffix}`, path, { signal });

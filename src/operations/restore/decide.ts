@@ -30,6 +30,8 @@ import { refuseFormerKeys, unreadableSecrets } from './unreadable-secrets.ts';
 export interface RestoreWish {
   /** Of a backup, or the path of its file; undefined: the newest state, in a backup or on a disk. */
   readonly name: string | undefined;
+  /** The file that the operator has named, of which `name` may be a decrypted copy. */
+  readonly source?: string | undefined;
   /** Names of the hosts that are gone for good. */
   readonly lost: readonly string[];
   readonly discardChanges: boolean;
@@ -47,37 +49,50 @@ export interface RestoreOutcome {
   readonly warning: string;
 }
 
-export const decideRestore = guarded(async (site, wish: RestoreWish, read): Promise<Guarded<RestoreOutcome>> => {
-  const { agreedState, ...choice } = await choose(site, wish);
-  const { restoring, decision, unfinished } = choice;
-  // On existing hosts a restore needs none of these files, and must work without them.
-  const controlPlaneFiles = await site.files.controlPlaneFiles(site.cluster).catch(() => []);
-  // A disk is restored with the present encryption configuration.
-  const secrets = restoring.backup.path === '' ? '' : unreadableSecrets({ ...site.cluster, controlPlaneFiles }, restoring.backup, decision);
-  const outcome = { ...choice, warning: secrets + (decision.diskWarnings ?? []).map((line) => `warning: ${line}\n`).join('') };
-  if (decision.onto === 'existing') {
-    const { unreachable } = decision;
-    const cluster: Cluster = unreachable.length === 0 ? site.cluster : { ...site.cluster, skipped: unreachable };
-    const lockOn = masters(cluster).filter((host) => !wish.lost.includes(host.name));
-    const lastCheck = site.agreed && restoring.lossless && unfinished === undefined ? compareDisks(restoring, site.emit) : undefined;
-    return { operation: restoreMembers(restoring, lastCheck), cluster, lockOn, agreedState, outcome, exempt: ontoExisting };
-  }
-  // New hosts need the bundle, which a restore onto existing ones does not wait for.
-  const bound = { ...(await site.files.bind(await site.files.spec())), hosts: site.cluster.hosts };
-  const cluster = keeping(bound, securityIn(restoring.backup.files.join()));
-  if (decision.keepsData) await refuseFormerKeys(cluster, restoring.backup, read);
-  const operation = restoreOntoNewHosts(restoring);
-  if (unfinished === undefined) await runPreflight({ ...site, cluster }, operation);
-  return { operation, cluster, agreedState, outcome, exempt: { ...everyCheck('the hosts are new'), authority } };
-});
+export const decideRestore = guarded(
+  async (site, wish: RestoreWish, read): Promise<Guarded<RestoreOutcome>> => {
+    const { agreedState, ...choice } = await choose(site, wish);
+    const { decision, unfinished } = choice;
+    const restoring = { ...choice.restoring, source: wish.source };
+    // On existing hosts a restore needs none of these files, and must work without them.
+    const controlPlaneFiles = await site.files.controlPlaneFiles(site.cluster).catch(() => []);
+    // A disk is restored with the present encryption configuration.
+    const secrets =
+      restoring.backup.path === '' ? '' : unreadableSecrets({ ...site.cluster, controlPlaneFiles }, restoring.backup, decision);
+    const outcome = { ...choice, warning: secrets + (decision.diskWarnings ?? []).map((line) => `warning: ${line}\n`).join('') };
+    if (decision.onto === 'existing') {
+      const { unreachable } = decision;
+      const cluster: Cluster = unreachable.length === 0 ? site.cluster : { ...site.cluster, skipped: unreachable };
+      const lockOn = masters(cluster).filter((host) => !wish.lost.includes(host.name));
+      const lastCheck = site.agreed && restoring.lossless && unfinished === undefined ? compareDisks(restoring, site.emit) : undefined;
+      return { operation: restoreMembers(restoring, lastCheck), cluster, lockOn, agreedState, outcome, exempt: ontoExisting };
+    }
+    // New hosts need the bundle, which a restore onto existing ones does not wait for.
+    const bound = { ...(await site.files.bind(await site.files.spec())), hosts: site.cluster.hosts };
+    const cluster = keeping(bound, securityIn(restoring.backup.files.join()));
+    if (decision.keepsData) await refuseFormerKeys(cluster, restoring.backup, read);
+    const operation = restoreOntoNewHosts(restoring);
+    if (unfinished === undefined) await runPreflight({ ...site, cluster }, operation);
+    return { operation, cluster, agreedState, outcome, exempt: { ...everyCheck('the hosts are new'), authority } };
+  },
+  { duringRestore: true },
+);
 
-export const decideDeleteOldData = guarded(async (site, _: undefined, read): Promise<Guarded<undefined>> => {
-  const members = site.cluster.hosts.filter((host) => dataDirectory(site.cluster, host) !== undefined);
-  const states = await Promise.all(members.map((host) => stateOf(host, read)));
-  // A restore with dead hosts may need the space.
-  const cluster = { ...site.cluster, skipped: members.filter((_, index) => states[index] === 'unreachable') };
-  return { operation: deleteOldData, cluster, outcome: undefined, exempt: everyCheck('only directories of earlier restores are deleted') };
-});
+export const decideDeleteOldData = guarded(
+  async (site, _: undefined, read): Promise<Guarded<undefined>> => {
+    const members = site.cluster.hosts.filter((host) => dataDirectory(site.cluster, host) !== undefined);
+    const states = await Promise.all(members.map((host) => stateOf(host, read)));
+    // A restore with dead hosts may need the space.
+    const cluster = { ...site.cluster, skipped: members.filter((_, index) => states[index] === 'unreachable') };
+    return {
+      operation: deleteOldData,
+      cluster,
+      outcome: undefined,
+      exempt: everyCheck('only directories of earlier restores are deleted'),
+    };
+  },
+  { duringRestore: true },
+);
 
 const authority = 'judgeRestore() compares the CA of each host with that of the backup';
 

@@ -3,7 +3,7 @@
 import type { BackupManifest } from '../../components/backup/backup-manifest.ts';
 import { timeOf, timeStamp } from '../../components/backup/backup-paths.ts';
 import type { StaticMembers } from '../../components/backup/restore-program.ts';
-import type { RestoreRecord } from '../../components/backup/restore-record.ts';
+import { longestRestoreMs, type PastRestore, type RestoreRecord } from '../../components/backup/restore-record.ts';
 import { type Cluster, masters, nodes } from '../../model/cluster.ts';
 import type { Host } from '../../model/host.ts';
 import { majority } from '../../model/quorum.ts';
@@ -21,7 +21,7 @@ import {
   refuseWithoutMember,
 } from './refuse-hosts.ts';
 import type { RestoreRequest } from './restore-request.ts';
-import type { HostFacts, RestoreSurvey } from './survey-restore.ts';
+import { type HostFacts, historyOf, type RestoreSurvey } from './survey-restore.ts';
 import { newestDisk, sameDisk } from './surviving-disks.ts';
 
 export interface RestoreDecision {
@@ -41,11 +41,11 @@ export interface RestoreDecision {
   readonly joining: readonly string[];
   /** The newest revision that a host knows. */
   readonly newestRevision: number | undefined;
+  /** As in RestoreState, of all hosts. */
+  readonly history?: readonly PastRestore[];
   /** The host whose disk holds exactly the state that is restored, while no other one holds a newer state. */
   readonly fromDisk?: string | undefined;
 }
-
-const longestRestoreMs = 24 * 3_600_000;
 
 /** Throws a Failure with the way out if the restore must not start. */
 export function judgeRestore(request: RestoreRequest): RestoreDecision {
@@ -96,6 +96,7 @@ export function judgeRestore(request: RestoreRequest): RestoreDecision {
     joining: names((facts, host) => (isNode(host) && facts?.kubernetes.completed === false) || lacksMember(cluster, host, facts)),
     // The restored data of an interrupted run are no lost changes.
     newestRevision: unfinished && (newestRevision ?? 0) >= (timeOf(unfinished.id) ?? 0) ? undefined : newestRevision,
+    history: historyOf(survey),
     fromDisk: (newestRevision ?? 0) <= request.backup.revision ? sameDisk(request.disks, request.backup) : undefined,
   };
 }
@@ -168,7 +169,7 @@ function membersOf(request: RestoreRequest, installed: readonly Host[]): readonl
   return installed;
 }
 
-function staticMembersOf({ hosts }: RestoreSurvey): StaticMembers {
+export function staticMembersOf({ hosts }: RestoreSurvey): StaticMembers {
   return new Map([...hosts].flatMap(([{ name }, facts]) => (facts?.manifest?.kind === 'member' ? [[name, facts.manifest.member]] : [])));
 }
 

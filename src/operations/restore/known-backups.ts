@@ -26,10 +26,15 @@ export function localBackupDirectory(cluster: string): string {
   return join(stateDirectory(), 'backups', cluster);
 }
 
+/** Where a restore keeps the backup that it has fetched, until it is complete: the host or the storage that has it may be lost meanwhile. */
+export function fetchedDirectory(cluster: string): string {
+  return join(localBackupDirectory(cluster), '.restore');
+}
+
 /** Oldest state first: by revision, which never decreases, even if a clock was wrong or a restore went back in time. */
 export async function knownBackups(
   onHosts: ReadonlyMap<Host, readonly StoredBackup[]>,
-  directory: string,
+  ...directories: readonly string[]
 ): Promise<readonly KnownBackup[]> {
   const found = new Map<string, KnownBackup>();
   const add = ({ name, fileBytes, manifest }: StoredBackup, host: Host | undefined, path: string | undefined) => {
@@ -43,9 +48,10 @@ export async function knownBackups(
     });
   };
   for (const [host, backups] of onHosts) for (const backup of backups) add(backup, host, undefined);
-  for (const file of await readdir(directory).catch(() => [])) {
+  const listed = await Promise.all(directories.map((directory) => readdir(directory, { withFileTypes: true }).catch(() => [])));
+  for (const { name: file, parentPath } of listed.flat()) {
     if (!file.endsWith(backupSuffix) || file.startsWith('.')) continue;
-    const path = join(directory, file);
+    const path = join(parentPath, file);
     const manifest = await describeBackup(path);
     add({ name: file.slice(0, -backupSuffix.length), fileBytes: (await stat(path)).size, manifest }, undefined, manifest && path);
   }

@@ -2,13 +2,14 @@
 
 import type { BackupManifest } from '../../components/backup/backup-manifest.ts';
 import { dataDirectory } from '../../components/backup/restore-program.ts';
+import type { PastRestore } from '../../components/backup/restore-record.ts';
 import { masters, nodes } from '../../model/cluster.ts';
 import { Failure } from '../../model/failure.ts';
 import type { Host } from '../../model/host.ts';
 import { majority } from '../../model/quorum.ts';
 import { isUnpackedByHalf } from './refuse-backup.ts';
 import { list, type RestoreRequest, refused } from './restore-request.ts';
-import type { HostFacts } from './survey-restore.ts';
+import { type HostFacts, historyOf } from './survey-restore.ts';
 import { newestDisk, unreadDisk } from './surviving-disks.ts';
 
 export function refuseUnknownLosses({ survey: { cluster, hosts, unlistedMajority = [] }, lost }: RestoreRequest): void {
@@ -128,12 +129,12 @@ export function refuseLoss({ survey, backup, disks, lost, discardChanges }: Rest
   const newer = newestDisk(disks, backup);
   if (newer !== undefined && newer.state.revision === newestRevision) {
     throw refused(
-      `${backup.name} lacks ${changesSince(backup, newer.state.revision)} since ${backup.at}, which the disk of ${newer.host.name} still has`,
+      `${backup.name} lacks ${changesSince(backup, newer.state.revision, historyOf(survey))} since ${backup.at}, which the disk of ${newer.host.name} still has`,
       `to keep them: ${['trivet restore', ...lostFlags(lost)].join(' ')}. To lose them, ${discard}`,
     );
   }
   if (newestRevision === undefined || newestRevision <= backup.revision) return;
-  const loss = `a restore of ${backup.name} would lose ${changesSince(backup, newestRevision)} since ${backup.at}`;
+  const loss = `a restore of ${backup.name} would lose ${changesSince(backup, newestRevision, historyOf(survey))} since ${backup.at}`;
   if (!survey.hasQuorum) {
     const holders = [...survey.hosts].flatMap(([host, facts]) => (facts?.etcd.revision === newestRevision ? [host] : []));
     throw refused(`${loss}, which ${list(holders)} reports`, `try to save them: trivet backup now. To lose them, ${discard}`);
@@ -144,8 +145,18 @@ export function refuseLoss({ survey, backup, disks, lost, discardChanges }: Rest
   throw refused(`etcd works, and ${loss}`, `${complete}to lose the changes, ${discard}`);
 }
 
-/** `654 changes`. After an earlier restore, revisions begin at a much larger number. */
-export function changesSince({ revision }: BackupManifest, newestRevision: number): string {
-  const count = newestRevision - revision;
+/** `654 changes`, without the revisions that earlier restores have skipped. `history`: the latest first. */
+export function changesSince(
+  { revision }: Pick<BackupManifest, 'revision'>,
+  newestRevision: number,
+  history: readonly PastRestore[] = [],
+): string {
+  let [count, end] = [0, newestRevision];
+  for (const { from, to } of history) {
+    if (to > end || to <= revision) continue;
+    if (from === undefined) return 'all changes';
+    [count, end] = [count + end - to, from];
+  }
+  count += Math.max(0, end - revision);
   return count > 1e9 || count < 1 ? 'all changes' : `${count} ${count === 1 ? 'change' : 'changes'}`;
 }

@@ -13,7 +13,7 @@ import { timeStamp } from '../../components/backup/backup-paths.ts';
 import { type LocalBackup, readBackup } from '../../components/backup/read-backup.ts';
 import { Failure } from '../../model/failure.ts';
 import type { Site } from '../decision.ts';
-import { localBackupDirectory } from './known-backups.ts';
+import { fetchedDirectory } from './known-backups.ts';
 import type { Source } from './restore-request.ts';
 import { refused } from './restore-request.ts';
 
@@ -57,8 +57,8 @@ export async function storedSource(
   const backup = fetched.get(name) ?? (await readBackup(await (file ? fetchBackup(archive, file) : rebuildBackup(archive, at, name))));
   fetched.set(name, backup);
   const save = async (): Promise<Source> => {
-    const path = join(localBackupDirectory(cluster.name), basename(backup.path));
-    await mkdir(localBackupDirectory(cluster.name), { recursive: true, mode: 0o700 });
+    const path = join(fetchedDirectory(cluster.name), basename(backup.path));
+    await mkdir(fetchedDirectory(cluster.name), { recursive: true, mode: 0o700 });
     await copyFile(backup.path, `${path}.new`);
     await rename(`${path}.new`, path);
     return { backup: { ...backup, path }, stored: [] };

@@ -5,7 +5,7 @@ import type { EtcdManifest } from '../../components/backup/etcd-manifest.ts';
 import { type EtcdRevision, etcdRevision } from '../../components/backup/etcd-revision.ts';
 import { otherRuntime } from '../../components/backup/other-runtime.ts';
 import { dataDirectory, readEtcdManifest } from '../../components/backup/restore-program.ts';
-import { type RestoreState, restoreState } from '../../components/backup/restore-record.ts';
+import { type PastRestore, type RestoreState, restoreState } from '../../components/backup/restore-record.ts';
 import { type StoredBackup, storedBackups } from '../../components/backup/stored-backups.ts';
 import { formerFile } from '../../components/cluster-file/former-file.ts';
 import { etcdConfigPath } from '../../components/etcd/etcd-paths.ts';
@@ -74,6 +74,12 @@ export async function surveyRestore(cluster: Cluster, read: ReadFact): Promise<R
   const complete = masters(cluster).filter((host) => hosts.get(host)?.kubernetes.completed === true);
   if (holds) return { cluster, hosts, hasQuorum: true, unlisted: await unlistedMasters(cluster, complete, read) };
   return { cluster, hosts, hasQuorum: false, unlisted: [], unlistedMajority: await unlistedMajority(cluster, complete, read) };
+}
+
+/** The earlier restores that any host knows, the latest first. */
+export function historyOf({ hosts }: RestoreSurvey): readonly PastRestore[] {
+  const all = [...hosts.values()].flatMap((facts) => facts?.restore.history ?? []);
+  return all.toSorted((one, other) => other.to - one.to || (other.from ?? 0) - (one.from ?? 0));
 }
 
 async function unlistedMajority(cluster: Cluster, complete: readonly Host[], read: ReadFact): Promise<readonly string[]> {

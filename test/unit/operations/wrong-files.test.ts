@@ -6,6 +6,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { apiObject } from '../../../src/archive/past/resources.ts';
+import { timeStamp } from '../../../src/components/backup/backup-paths.ts';
+import { restoreRecordPath } from '../../../src/components/backup/restore-record.ts';
 import { storedBackups } from '../../../src/components/backup/stored-backups.ts';
 import { clusterFilePath } from '../../../src/components/cluster-file/cluster-file.ts';
 import { moveRecordPath } from '../../../src/components/host/endpoint-as-built.ts';
@@ -26,6 +28,7 @@ import { decideRemove } from '../../../src/operations/members/decide-remove.ts';
 import { decideReplace } from '../../../src/operations/members/decide-replace.ts';
 import { decidePastRestore } from '../../../src/operations/past/decide.ts';
 import { decideReset } from '../../../src/operations/reset/decide.ts';
+import { decideAbandon } from '../../../src/operations/restore/abandon.ts';
 import { decideDeleteOldData, decideRestore } from '../../../src/operations/restore/decide.ts';
 import { decideRevoke } from '../../../src/operations/security/access.ts';
 import { decideRotation } from '../../../src/operations/security/secrets.ts';
@@ -44,6 +47,7 @@ const drainSeconds = 60;
 
 /** What only a move, a renewal and a restore read. The disk of m1 has the newest state. */
 const answers: Answer = ([program, , script = '', name, ...args], { host }) => {
+  if (name === 'record-files') return undefined;
   if (script === foundCluster.argv[2]) return sections({ file: right });
   if (script.includes(' reach; {')) return sections({ reach: 'open' });
   if (script.includes('apiserver-loopback-client')) return sections({ now: String(Date.now()), served: certificate });
@@ -89,6 +93,7 @@ const commands: Record<string, (site: Site) => Promise<unknown>> = {
   'endpoint move': (site) => decideMove(site, {}),
   restore: (site) => decideRestore(site, { name: undefined, lost: [], discardChanges: false }),
   'restore --delete-old-data': (site) => decideDeleteOldData(site, undefined),
+  'restore --abandon': (site) => withRecord(restoring, () => decideAbandon(site, undefined)),
   'certs renew': (site) => decideRenewal(site, undefined),
   'doctor --fix': (site) => decideFix(site, fixes(site)),
   reboot: (site) => decideReboot(site, { ...leave, hosts: [], command: new Secret(''), ifRequired: false }),
@@ -125,6 +130,7 @@ const layout = (text: string) => {
   return { schemeOptions, endpoint, server: `${endpoint.domain}:${endpoint.port}` };
 };
 const upgrading = { path: upgradeRecordPath, record: { from: running, to: newer } };
+const restoring = { path: restoreRecordPath, record: { id: timeStamp(new Date()), backup: 'b', members: ['m1', 'm2', 'm3'] } };
 const moving = { path: moveRecordPath, record: { former: layout(files['another address']), next: layout(right), balancers: [] } };
 
 async function withRecord<T>({ path, record }: { path: string; record: object }, work: () => Promise<T>): Promise<T> {
@@ -169,6 +175,7 @@ test('every changing command with every kind of wrong cluster file', async () =>
     for (const [what, file] of Object.entries(files)) add(what, await verdict(decide, file));
     add('a host with another CA', await withOtherCa('worker-4', () => verdict(decide, right)));
     add('during an upgrade', await withRecord(upgrading, () => verdict(decide, right)));
+    add('during a restore', await withRecord(restoring, () => verdict(decide, right)));
     add('during a move', await withRecord(moving, () => verdict(decide, right)));
   }
   expect(changes()).toEqual(before);

@@ -40,7 +40,7 @@ export const schemeChange: Judge<Built> = ({ cluster, hosts }) => {
 };
 
 /** Other changes would treat one of the two endpoints as a leftover. */
-export const endpointIsMoving: Problem = {
+const endpointIsMoving: Problem = {
   severity: 'error',
   check: 'scheme-change',
   message: 'the endpoint of this cluster is being moved, or its former endpoint is kept',

@@ -1,0 +1,163 @@
+/** What status and the guard make of operations that were left half done, on fake hosts. */
+
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
+import { restoredMarker, timeStamp } from '../../../src/components/backup/backup-paths.ts';
+import { restoreRecordPath, stoppedMarker } from '../../../src/components/backup/restore-record.ts';
+import { moveRecordPath } from '../../../src/components/host/endpoint-as-built.ts';
+import { maintenancePath } from '../../../src/components/host/maintenance-record.ts';
+import { upgradeRecordPath } from '../../../src/components/kubeadm/upgrade-record.ts';
+import { batchingFactReader } from '../../../src/engine/fact-reader.ts';
+import { causesFirst, unfinished } from '../../../src/health/unfinished.ts';
+import type { Decision, Site } from '../../../src/operations/decision.ts';
+import { decideRemove } from '../../../src/operations/members/decide-remove.ts';
+import { decideRotation } from '../../../src/operations/security/secrets.ts';
+import { decideUp } from '../../../src/operations/up/decide.ts';
+import { defaultKubernetesVersion } from '../../../src/versions/versions.ts';
+import { carryOut, largeBundle, largeCluster, largeClusterFile } from '../../fake-host/large-cluster.ts';
+import { specOf } from '../../fake-host/rehearsal.ts';
+
+const file = largeClusterFile(5);
+const drainSeconds = 60;
+const controlPlane = ['m1', 'm2', 'm3'];
+let directory = '';
+let living: ReturnType<typeof largeCluster>;
+
+async function up(text = file) {
+  const site = living.siteOfFile(text);
+  return { ...(await carryOut(site, await decideUp(site, { drainSeconds }))), warnings: site.warnings };
+}
+
+beforeAll(async () => {
+  directory = await mkdtemp(join(tmpdir(), 'trivet-unfinished-'));
+  living = largeCluster([await largeBundle(directory, defaultKubernetesVersion)]);
+  await up();
+});
+afterAll(() => rm(directory, { recursive: true }));
+
+const given: (() => void)[] = [];
+afterEach(() => {
+  for (const remove of given.splice(0)) remove();
+});
+
+function put(hosts: readonly string[], path: string, value: object | string): void {
+  for (const machine of hosts.map((name) => living.fake.machines.get(name))) {
+    machine?.put(path, { content: typeof value === 'string' ? value : JSON.stringify(value) });
+    given.push(() => machine?.files.delete(path));
+  }
+}
+
+function problems() {
+  const site = living.siteOfFile(file);
+  return unfinished.run({ cluster: site.cluster, hosts: site.cluster.hosts, read: batchingFactReader(site) });
+}
+
+const lines = async () => (await problems()).map(({ message, remedy }) => `${message}; ${remedy}`);
+
+/** Runs the stages before that of this phase. */
+async function interrupted(site: Site, decision: Decision<unknown>, phase: string): Promise<void> {
+  const operation = decision.operation ?? expect.fail();
+  const end = operation.stages.findIndex(({ phases }) => phases.some(({ name }) => name === phase));
+  expect(end).toBeGreaterThan(0);
+  await carryOut(site, { ...decision, operation: { ...operation, stages: operation.stages.slice(0, end) } });
+}
+
+const id = timeStamp(new Date());
+const restore = { id, backup: 'b-m1', members: controlPlane, lossless: false };
+const refusal = (text: string) => ({ code: 'PREFLIGHT', findings: [expect.stringContaining(text)] });
+
+test('a restore that has replaced nothing: up names both ways on, and takes neither', async () => {
+  put(controlPlane, restoreRecordPath, restore);
+  put(['m1'], stoppedMarker, id);
+  const both = 'finish it: trivet restore b-m1 --discard-changes; or keep the present data: trivet restore --abandon';
+  await expect(up()).rejects.toMatchObject(refusal(both));
+});
+
+test('a restore that a node has missed comes first, and hides what follows from it', async () => {
+  put(controlPlane, restoreRecordPath, restore);
+  put(['m2', 'm3'], restoredMarker, id);
+  const other = (check: string) => ({ severity: 'error', check, message: check, remedy: '' }) as const;
+  expect(causesFirst([other('etcd'), other('reachable'), ...(await problems())])).toEqual([
+    {
+      ...other('unfinished'),
+      message: 'a restore of b-m1 is unfinished: the restored data are on m2, m3, and the former ones on m1',
+      remedy: 'finish it: trivet restore b-m1 --discard-changes',
+    },
+    other('reachable'),
+  ]);
+  const remove = () => decideRemove(living.siteOfFile(file), { names: ['worker-5'], drainSeconds });
+  await expect(remove()).rejects.toMatchObject(refusal('a restore of b-m1'));
+  // Repairs run once no host has the former data.
+  put(['m1'], restoredMarker, id);
+  await expect(remove()).resolves.toBeDefined();
+  await expect(up()).rejects.toMatchObject(refusal('the data are restored'));
+});
+
+test('a restore that is too old to continue can only be abandoned, and one before a later restore is forgotten', async () => {
+  const old = '20200101T000000Z';
+  put(['m1'], restoreRecordPath, { ...restore, id: old });
+  put(['m1'], restoredMarker, old);
+  expect(await lines()).toEqual([expect.stringMatching(/too old to continue.*--abandon$/)]);
+  put(['m2'], restoredMarker, id);
+  expect(await lines()).toEqual([]);
+});
+
+test.each([
+  [restoreRecordPath, '{"id":"2026', 'it is not JSON'],
+  [upgradeRecordPath, '{"from":"v1.35.1"}', 'to: '],
+  [moveRecordPath, '', 'it is not JSON'],
+  [maintenancePath, '{"state":"away"}', 'state: '],
+])('a damaged %s is an error with a remedy', async (path, text, why) => {
+  put(['m2'], path, text);
+  const message = expect.stringContaining(`${path} is damaged (${why}`);
+  expect(await problems()).toMatchObject([{ severity: 'error', host: 'm2', message, remedy: expect.stringContaining('the file') }]);
+  await expect(up()).rejects.toMatchObject({ code: 'DAMAGED_RECORD', host: 'm2', message });
+});
+
+test('a former endpoint that is kept is one warning', async () => {
+  const { schemeOptions, endpoint } = specOf(file);
+  const layout = { schemeOptions, endpoint, server: 'a:1' };
+  put(controlPlane, moveRecordPath, { former: layout, next: layout, balancers: [], keepsFormer: true });
+  expect(await problems()).toMatchObject([{ severity: 'warning', remedy: expect.stringContaining('trivet endpoint retire') }]);
+});
+
+test('a change of settings is unfinished until an up has run to its end, and an idle up records nothing', async () => {
+  const changed = file.replace('kubernetes: {', 'kubernetes: { kubeadm: { kubeletConfiguration: { maxPods: 99 } },');
+  const site = living.siteOfFile(changed);
+  await interrupted(site, await decideUp(site, { drainSeconds }), 'worker-settings');
+  expect(await lines()).toEqual(['a change of settings is unfinished; finish it: trivet up']);
+  await up();
+  expect([await lines(), (await up()).changed]).toEqual([[], 0]);
+});
+
+test('a rotation is unfinished until it has run again', async () => {
+  const site = living.siteOfFile(file);
+  await interrupted(site, await decideRotation(site, undefined), 'share-key');
+  expect(await lines()).toEqual(['a change of the key of the Secrets is unfinished; finish it: trivet secrets rotate']);
+  await carryOut(site, await decideRotation(site, undefined));
+  expect(await lines()).toEqual([]);
+});
+
+test('a removal is unfinished until it has run again, or up has kept the host', async () => {
+  const site = living.siteOfFile(file);
+  await interrupted(site, await decideRemove(site, { names: ['worker-5'], drainSeconds }), 'cordon');
+  const line = expect.stringContaining('the removal of worker-5 is unfinished; finish it: trivet remove worker-5;');
+  expect(await lines()).toEqual([line]);
+  expect((await up()).warnings).toContainEqual(line);
+  expect(await lines()).toEqual([]);
+});
+
+test('a record on a host that has missed the end of its operation does not count, and up deletes it', async () => {
+  const path = '/var/lib/trivet/unfinished-removal-w9.json';
+  put(['m3'], path, { kind: 'removal', host: 'w9', command: 'trivet remove w9', on: controlPlane });
+  expect(await lines()).toEqual([]);
+  await up();
+  expect(living.fake.machines.get('m3')?.files.has(path)).toBe(false);
+});
+
+test('up refuses hosts that are half reset', async () => {
+  put(['worker-4'], '/var/lib/trivet/unfinished-reset.json', { kind: 'reset', command: 'trivet reset', on: ['worker-4'] });
+  await expect(up()).rejects.toMatchObject(refusal('the reset of worker-4 is unfinished'));
+});
