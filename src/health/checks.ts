@@ -64,6 +64,7 @@ import { backedUp, backupRoom } from './recent-backup.ts';
 import { benchmark } from './security/benchmark.ts';
 import { dormantPolicies, enforcedPolicies } from './security/network-policies.ts';
 import { starved } from './starved.ts';
+import { unfinished } from './unfinished.ts';
 import { webhooks } from './webhooks.ts';
 
 /** Check a running cluster: for status, the gates between hosts and the drills. */
@@ -85,6 +86,7 @@ export const settledChecks: readonly Check[] = clusterChecks.filter(({ name }) =
 
 /** All checks of a running cluster, including one that was set up by hand: for doctor. */
 export const doctorChecks: readonly Check[] = [
+  unfinished,
   ...clusterChecks,
   backedUp,
   webhooks,

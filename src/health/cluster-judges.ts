@@ -131,8 +131,8 @@ export const clusterJudges: Readonly<Record<string, Judge<Observed>>> = {
     ];
   },
 
-  endpoint: ({ cluster, hosts }) => [
-    ...healthOf(nodes(cluster), hosts).flatMap(({ host, health }) =>
+  endpoint: ({ cluster, hosts }) =>
+    healthOf(nodes(cluster), hosts).flatMap(({ host, health }) =>
       serves(health.endpoint)
         ? []
         : [
@@ -144,8 +144,6 @@ export const clusterJudges: Readonly<Record<string, Judge<Observed>>> = {
             ),
           ],
     ),
-    ...(!cluster.movesEndpoint && healthOf(masters(cluster), hosts).some(({ health }) => health.moving) ? [unfinishedMove] : []),
-  ],
 
   balancers: ({ cluster, hosts, balancers }) => {
     const controlPlane = masters(cluster).map(({ name }) => name);
@@ -227,13 +225,6 @@ export const clusterJudges: Readonly<Record<string, Judge<Observed>>> = {
         message: `no ${of} is the leader: its lease has expired`,
         remedy: `kubectl -n kube-system get pods -l component=${of}`,
       })),
-};
-
-const unfinishedMove: Problem = {
-  severity: 'warning',
-  check: 'endpoint',
-  message: 'the endpoint is being moved, or its former endpoint is kept: hosts cannot join or leave meanwhile',
-  remedy: 'complete the move: trivet endpoint retire; or go back: trivet endpoint rollback',
 };
 
 function kernelProblems(host: Host, { kernel }: HostHealth): readonly Problem[] {

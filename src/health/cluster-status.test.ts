@@ -171,11 +171,6 @@ describe('clusterStatus', () => {
     expect(clusterStatus({ ...vip, hosts }, gathered({ w1: old })).findings).toEqual([]);
   });
 
-  test('a former endpoint that is kept is one warning', () => {
-    const status = clusterStatus(vip, gathered({ m1: { moving: true }, m2: { moving: true } }));
-    expect(status).toMatchObject({ healthy: true, findings: [{ remedy: expect.stringContaining('trivet endpoint retire') }] });
-  });
-
   test('a holder that was not to be checked is not missed: the gate before it leaves it out', () => {
     const seen = gathered();
     const others = new Map([...seen.hosts].filter(([name]) => name !== 'm1'));

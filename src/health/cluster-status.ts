@@ -2,7 +2,6 @@
 
 import type { BalancerBackend } from '../components/balancer/balancer-health.ts';
 import type { EtcdMember } from '../components/etcd/etcd-members.ts';
-import { unexplainedByAbsence } from '../components/host/maintenance-record.ts';
 import type { Problem } from '../model/check.ts';
 import { type Cluster, nodes } from '../model/cluster.ts';
 import type { Host, Role } from '../model/host.ts';
@@ -14,6 +13,7 @@ import { clusterJudges, healthOf } from './cluster-judges.ts';
 import { cpuTimeProblems } from './cpu-time.ts';
 import type { HostHealth } from './host-health.ts';
 import type { LeaderLease } from './leader-leases.ts';
+import { causesFirst } from './unfinished.ts';
 
 export interface HostStatus {
   readonly name: string;
@@ -73,7 +73,7 @@ export interface ClusterStatus extends AddonStatus {
 
 /** `more`: what checks with facts of their own have found. */
 export function clusterStatus(cluster: Cluster, facts: ClusterFacts, more: readonly Problem[] = []): ClusterStatus {
-  const findings = unexplainedByAbsence([...Object.values(clusterJudges).flatMap((judge) => judge({ ...facts, cluster })), ...more]);
+  const findings = causesFirst([...Object.values(clusterJudges).flatMap((judge) => judge({ ...facts, cluster })), ...more]);
   const problems = findings.filter(({ severity }) => severity === 'error').map(problemLine);
   return {
     cluster: cluster.name,

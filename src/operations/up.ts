@@ -37,6 +37,7 @@ import { firstPatches } from '../components/priority/first-patches.ts';
 import { listLimit } from '../components/priority/list-limit.ts';
 import { liveness } from '../components/priority/liveness.ts';
 import { priority } from '../components/priority/priority.ts';
+import { restoredObjects } from '../components/restored/restored-objects.ts';
 import { clusterId } from '../components/security/cluster-id.ts';
 import { fileModes, kubeletCertificates } from '../components/security/phases.ts';
 import { clearAlarm, etcdQuota } from '../components/settings/clear-alarm.ts';
@@ -57,6 +58,7 @@ export const settings: readonly Stage[] = [
   rolling([controlPlaneSettings, liveness, kubeletSettings, reservedMemory], joinedServe),
   rolling([etcdSettings], [etcdRedundancy, ...joinedServe]),
   { ...rolling([workerSettings, workersMemory], []), atOnce: tenthOfWorkers },
+  parallel(restoredObjects),
   parallel(publishSettings, standardFailover),
 ];
 

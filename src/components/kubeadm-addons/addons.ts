@@ -5,7 +5,7 @@ import { isAdopted, masters, reachableHosts } from '../../model/cluster.ts';
 import type { Host } from '../../model/host.ts';
 import type { Phase, PlanInput } from '../../model/phase.ts';
 import type { Step } from '../../model/step.ts';
-import { parseRecord } from '../../model/stored-format.ts';
+import { readRecord } from '../../model/stored-format.ts';
 import { formerFile } from '../cluster-file/former-file.ts';
 import { resolvConfPath } from '../host/name-servers.ts';
 import { founder } from '../kubeadm/first-master.ts';
@@ -24,6 +24,7 @@ import {
   dnsSettings,
   kubeProxyPatch,
   recordPatch,
+  storedDns,
 } from './dns.ts';
 import { isPatched } from './strategic-patch.ts';
 
@@ -58,7 +59,7 @@ async function formerSettings({ cluster, host, read }: PlanInput, have: DnsWorkl
   const { wanted, other, otherKind } = kinds(cluster, have);
   const workload = wanted ?? other;
   const recorded = workload?.annotations[dnsRecord];
-  if (recorded !== undefined) return parseRecord<DnsSettings>(`${dnsRecord} of CoreDNS`, recorded);
+  if (recorded !== undefined) return readRecord(storedDns, recorded || undefined);
   const file = await formerFile(cluster, host, read);
   if (file !== undefined) return dnsSettings(file);
   // The first releases kept no cluster file.

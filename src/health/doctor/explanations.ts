@@ -16,6 +16,10 @@ const ofStatus: Readonly<Record<string, Explanation>> = {
     see: 'trivet addon list',
   },
   alerts: { means: 'Prometheus has sent this to the receivers of the cluster file.', see: 'trivet dashboard' },
+  unfinished: {
+    means: 'A command was interrupted, or has failed. The hosts may differ from one another until it is finished.',
+    see: 'ls /var/lib/trivet/*.json /var/lib/trivet-backup/restore',
+  },
   maintenance: {
     means: 'trivet has taken this host out of service: it accepts no pods, and may serve no clients.',
     see: 'cat /var/lib/trivet/maintenance.json',
