@@ -1,8 +1,18 @@
 /** A step: one change on one host, with a check whether it is done, and a way to undo it. */
 
+import type { Host } from './host.ts';
 import type { Secret } from './secret.ts';
 
-export type Action = FileAction | BlockAction | LinkAction | UploadAction | ServiceAction | CommandAction | WaitAction | RemoveAction;
+export type Action =
+  | FileAction
+  | BlockAction
+  | LinkAction
+  | UploadAction
+  | TransferAction
+  | ServiceAction
+  | CommandAction
+  | WaitAction
+  | RemoveAction;
 
 /** Writes a file. An existing file that trivet did not write is copied first, and restored by reset. */
 export interface FileAction {
@@ -43,6 +53,18 @@ export interface UploadAction {
   readonly temporary?: true;
 }
 
+/** Copies a file from another host, for root alone. It is in no receipt. */
+export interface TransferAction {
+  readonly kind: 'transfer';
+  readonly from: Host;
+  readonly source: string;
+  readonly path: string;
+  /** The time that the copy gets, in seconds since 1970. */
+  readonly modified: number;
+  /** Exits 0 if the copy is there. */
+  readonly check: readonly string[];
+}
+
 export interface ServiceAction {
   readonly kind: 'service';
   readonly unit: string;
@@ -67,8 +89,8 @@ export interface CommandAction {
   readonly once?: true;
   /** Takes much CPU time or disk bandwidth. As with uploads, serving control-plane nodes take turns. */
   readonly heavy?: true;
-  /** The cluster works without it: a failure is a warning, and the next run tries again. */
-  readonly optional?: true;
+  /** The cluster works without it: a failure is a warning, and the next run tries again. A text says what happens instead. */
+  readonly optional?: true | string;
   /** Remedy for a failure: the likely cause, and the next command to try. */
   readonly hint?: string;
 }

@@ -25,8 +25,9 @@ export async function runCommand(session: HostSession, step: Step, action: Comma
     return attempt > 0 ? 'changed' : outcome;
   });
   return running.catch((error: unknown) => {
-    if (!action.optional || !(error instanceof Failure) || error.code !== 'STEP_FAILED') throw error;
-    const message = `could not ${step.title} (${error.findings.at(-1) ?? error.message}); the next trivet up tries again`;
+    if (!action.optional || !(error instanceof Failure) || !/^(STEP_FAILED|DISK_FULL)$/.test(error.code)) throw error;
+    const next = action.optional === true ? 'the next trivet up tries again' : action.optional;
+    const message = `could not ${step.title} (${error.findings.at(-1) ?? error.message}); ${next}`;
     session.emit({ kind: 'warning', host: step.host, message });
     return 'unchanged';
   });
