@@ -345,12 +345,9 @@ test('an account that may write but not delete is reported at once', async () =>
   await until('status reports it', 20, async () => (await status()).includes('but not delete there')).finally(() => sshd('rm'));
 });
 
-test('without the keys, the nodes forget the credentials; reset leaves nothing', async () => {
-  set('backup', {});
-  expect(await trivet(['up', '-f', file, '-y'])).toMatchObject({
-    code: 0,
-    stderr: expect.stringContaining('nothing is copied to the storage'),
-  });
+test('with copies: none, the nodes forget the credentials; reset leaves nothing', async () => {
+  set('backup', { copies: 'none' });
+  await run('up');
   expect(await onAll('ls /var/lib/trivet/recorder /run/trivet-recorder 2> /dev/null || true')).toEqual(['', '', '']);
   await run('reset');
   expect(await onAll('ls /usr/local/lib/trivet /opt/trivet 2> /dev/null || true')).toEqual(['', '', '']);
