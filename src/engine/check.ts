@@ -67,6 +67,7 @@ function isDone({ action }: Step, { seen, units, remaining, answer, restarting }
       return withBlock(text, action.name, action.content) === text;
     }
     case 'command':
+    case 'transfer':
     case 'wait':
       return answer?.code === 0;
   }
@@ -121,7 +122,7 @@ function checkCommands(steps: readonly Step[]) {
     else if (action.kind === 'remove') removals.push(action.path);
     else {
       alone.push(step);
-      own.push(action.kind === 'block' ? ['cat', '--', action.path] : action.kind === 'command' ? action.check : action.argv);
+      own.push(action.kind === 'block' ? ['cat', '--', action.path] : action.kind === 'wait' ? action.argv : action.check);
     }
   }
   const anyFile = hashed.length + plain.length + units.size > 0;

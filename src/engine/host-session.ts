@@ -1,6 +1,6 @@
 /** What steps need to change a host: its connection, its receipt, and the context of the run. */
 
-import type { Connection } from '../model/connection.ts';
+import type { Connect, Connection } from '../model/connection.ts';
 import type { Emit } from '../model/event.ts';
 import type { Clock } from './clock.ts';
 import type { Receipt } from './record.ts';
@@ -15,6 +15,8 @@ export interface HostSession {
   readonly operator: string;
   /** As in Run. Absent: no other host is changed. */
   readonly heavy?: <T>(work: () => Promise<T>) => Promise<T>;
+  /** Reaches the other hosts of the run. */
+  readonly connect?: Connect;
   /** As in Run. */
   readonly toReload?: Set<Connection>;
   /** Whether systemd needs a daemon-reload: true after any change. */

@@ -171,6 +171,6 @@ function reportStart(run: Run, phase: Phase): (ok: boolean, ownSeconds?: number)
 
 async function sessionOf(run: Run, host: Host, component: string): Promise<HostSession> {
   const [connection, receipt] = await Promise.all([run.connect(host, run.signal), run.receipt(host)]);
-  const { emit, signal, clock, operator, heavy, toReload } = run;
-  return { connection, receipt: receipt.of(component), emit, signal, clock, operator, heavy, toReload, units: { stale: true } };
+  const { emit, signal, clock, operator, heavy, toReload, connect } = run;
+  return { connection, receipt: receipt.of(component), emit, signal, clock, operator, heavy, toReload, connect, units: { stale: true } };
 }

@@ -9,6 +9,7 @@ import { writeFile, writeFiles } from './file.ts';
 import { makeLinks } from './link.ts';
 import { removePath } from './remove.ts';
 import { setService } from './service.ts';
+import { transferFile } from './transfer.ts';
 import { uploadFile } from './upload.ts';
 import { waitUntil } from './wait.ts';
 
@@ -39,6 +40,9 @@ export async function executeStep(session: HostSession, step: Step): Promise<'ch
     case 'upload':
       session.units.stale = true;
       await inTurn(session, () => uploadFile(session, action));
+      return 'changed';
+    case 'transfer':
+      await inTurn(session, () => transferFile(session, action));
       return 'changed';
     case 'remove':
       session.units.stale = true;
