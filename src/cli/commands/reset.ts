@@ -10,7 +10,7 @@ export const reset: Subcommand = {
     flags
       .run(flags.cluster(command))
       .option('--dry-run', 'show what would be removed; remove nothing')
-      .option('--delete-backups', 'also delete the backups on the control-plane nodes')
+      .option('--delete-backups', 'make no last backup, and delete those on the control-plane nodes')
       .action(async (options) => {
         const actions = await import('../actions/reset.ts');
         await actions.reset(options);

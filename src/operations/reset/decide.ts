@@ -9,6 +9,7 @@ import { parallel } from '../../model/operation.ts';
 import { everyCheck, type Guarded, guarded } from '../guard.ts';
 import { resetWith } from '../reset.ts';
 import { refuseAdopted } from './adopted-cluster.ts';
+import { lastBackup } from './last-backup.ts';
 import { reportKept } from './phases.ts';
 import { hasMoreHosts, unlistedHosts } from './unlisted-hosts.ts';
 
@@ -24,7 +25,8 @@ export interface ResetRequest {
 }
 
 export const decideReset = guarded(
-  async ({ cluster, emit }, { deleteBackups, onlyWhole }: ResetRequest, read): Promise<Guarded<ResetOutcome>> => {
+  async (site, { deleteBackups, onlyWhole }: ResetRequest, read): Promise<Guarded<ResetOutcome>> => {
+    const { cluster, emit } = site;
     if (onlyWhole && (await hasMoreHosts(cluster, read))) throw onlySomeHosts(cluster.hosts.map(({ name }) => name));
     const { moving, balancers, warnings } = await unlistedHosts(cluster, read);
     const manifests = isAdopted(cluster) ? [...(await apiserverManifests(cluster, read)).values()].join() : '';
@@ -32,8 +34,10 @@ export const decideReset = guarded(
     for (const message of warnings) emit({ kind: 'warning', message });
     await reportKept({ cluster, emit }, cluster.hosts, read);
     const operation = resetWith(balancers);
+    const { stages: first = [], destroys = [] } = deleteBackups ? {} : await lastBackup(site, read);
     return {
-      operation: deleteBackups ? { ...operation, stages: [...operation.stages, parallel(deletedBackups)] } : operation,
+      operation: { ...operation, stages: [...first, ...operation.stages, ...(deleteBackups ? [parallel(deletedBackups)] : [])] },
+      destroys,
       cluster,
       outcome: { hosts: [...cluster.hosts, ...balancers] },
       exempt: everyCheck('the receipts say what to undo, and a cluster that no longer works can be reset too'),
