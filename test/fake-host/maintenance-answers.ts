@@ -42,6 +42,7 @@ export function maintenanceAnswers(cluster: () => FakeCluster, acts: string[]): 
       release: () => [act(), resume(), files.delete(maintenancePath)],
       rm: () => files.delete(maintenancePath),
     };
+    if (verb === 'cri') return { stdout: '{"containers":[]}' };
     if (verb === 'survey') return { stdout: `${boot}\n0\ncrictl\n${text ?? ''}\n` };
     if (verb in checks) return { code: checks[verb] ? 0 : 1 };
     changes[verb]?.();

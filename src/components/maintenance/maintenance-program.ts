@@ -1,7 +1,7 @@
 /** Steps and facts from the verbs of maintenance.sh. */
 
 import { type Cluster, etcdHosts, hasHostedMember, masters, nodes } from '../../model/cluster.ts';
-import type { Fact } from '../../model/fact.ts';
+import type { Fact, ReadFact } from '../../model/fact.ts';
 import type { Host } from '../../model/host.ts';
 import type { Phase } from '../../model/phase.ts';
 import type { CommandAction, Step } from '../../model/step.ts';
@@ -10,6 +10,7 @@ import { memberAccess } from '../etcd/etcd-paths.ts';
 import { type MaintenanceRecord, maintenancePath } from '../host/maintenance-record.ts';
 import { subnetAddress } from '../host/subnet.ts';
 import { shellProgram } from '../shell-program.ts';
+import { stopHooks } from './stop-hooks.ts';
 
 /** They would fail on a host that is out of service. */
 const timed = ['trivet-backup', 'trivet-renew-control-plane-certificates', 'trivet-renew-etcd-certificates'];
@@ -74,6 +75,11 @@ export function maintenanceProgram(cluster: Cluster, host: Host, run = ''): Prog
       action: { kind: 'wait', argv: argv(...check), attempt: argv(...attempt), reconnects: true, everySeconds: 2, deadlineSeconds, hint },
     }),
   };
+}
+
+/** For a step that stops containers. */
+export async function withHooks(cluster: Cluster, host: Host, read: ReadFact): Promise<Pick<CommandAction, 'stdin'>> {
+  return { stdin: await read(host, stopHooks(maintenanceProgram(cluster, host).argv('cri', 'ps', '-o', 'json'))) };
 }
 
 export interface MaintenanceState {

@@ -88,13 +88,30 @@ applications() {
   done
 }
 
-# stop_containers LISTING...: all at once, each within its grace period, or ten minutes.
+# stop_containers LISTING...: all at once, each within its grace period, or ten minutes. Standard input defines their preStop hooks.
 stop_containers() {
-  for container in $("$@"); do
-    grace=$(cri inspect "$container" | sed -n 's/.*"io.kubernetes.pod.terminationGracePeriod": "\([0-9]*\).*/\1/p' | head -n 1)
-    cri stop --timeout $((${grace:=30} > 600 ? 600 : grace)) "$container" &
-  done
+  eval "$(cat)"
+  for container in $("$@"); do stop_container "$container" & done
   wait
+}
+
+# As the kubelet: the hook uses up the grace period, a failure of it is only logged, and the process gets at least 2 s.
+stop_container() {
+  grace=$(cri inspect "$1" | sed -n 's/.*"io.kubernetes.pod.terminationGracePeriod": "\([0-9]*\).*/\1/p' | head -n 1)
+  grace=$((${grace:=30} > 600 ? 600 : grace)) began=$(date +%s)
+  if [ $grace -gt 0 ] && command -v "hook_$1" > /dev/null; then
+    "hook_$1" $grace > /dev/null 2>&1 || echo "the preStop hook of the container $1 failed with exit status $?"
+    grace=$((grace + began - $(date +%s)))
+  fi
+  cri stop --timeout $((grace < 2 ? 2 : grace)) "$1"
+}
+
+# request_pod SECONDS POD SCHEME HOST PORT/PATH [FLAG...]: without a HOST, to the pod's address.
+request_pod() {
+  seconds=$1 ip=${4:-$(cri inspectp -o go-template --template '{{.status.network.ip}}' "$2")}
+  url=$3://${ip:-$address}:$5
+  shift 5
+  curl -sgk --noproxy '*' --max-time "$seconds" "$@" --url "$url"
 }
 none() { [ -z "$("$@" 2> /dev/null)" ]; }
 
