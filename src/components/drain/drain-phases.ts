@@ -118,7 +118,8 @@ export async function notedWorkloads(input: PlanInput, halted: boolean): Promise
   const api = await apiFor(input);
   const node = await nodeNamed(api, host.name);
   const note = node && noteOn(node);
-  return note && { check: workloadsReturn(api, host.name, note, halted), steadySeconds: 0, seconds };
+  const isOpen = halted || !(node?.spec?.unschedulable || host.taints.some(({ effect }) => effect === 'NoExecute'));
+  return note && { check: workloadsReturn(api, host.name, note, halted, isOpen), steadySeconds: 0, seconds };
 }
 
 /** What cannot be taken back comes late: pods without a controller after the others. Webhooks come last, as they admit the others' successors. */

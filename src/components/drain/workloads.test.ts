@@ -90,10 +90,13 @@ test.each(['x', 'null', '{}', '{"ready":null}'])('the note %s counts as none', (
   expect(noteOn({ metadata: { name: 'w1', annotations: { [noteKey]: text } } })).toBeUndefined();
 });
 
-test('an operator that makes no new pod is waited for only a while', async () => {
+test.each([
+  ['for a while if its node has left', false, 15],
+  ['until the timeout if its node is back', true, 400],
+])('an operator that makes no new pod is waited for %s', async (_, isBack, expected) => {
   const api = apiOf({});
-  const check = workloadsReturn(api, 'w1', { ...note, ready: { 'InstanceManager.longhorn.io shop/a': 1 } }, false);
+  const check = workloadsReturn(api, 'w1', { ...note, ready: { 'InstanceManager.longhorn.io shop/a': 1 } }, isBack);
   let rounds = 0;
-  while (rounds < 99 && (await check.run({ cluster, hosts: [], read: api.read })).length > 0) rounds++;
-  expect(rounds).toBe(15);
+  while (rounds < 400 && (await check.run({ cluster, hosts: [], read: api.read })).length > 0) rounds++;
+  expect(rounds).toBe(expected);
 });

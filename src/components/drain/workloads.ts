@@ -65,11 +65,14 @@ export async function openNotes(api: Api): Promise<readonly Note[]> {
 
 /** A kubelet reports within 10 s, and a round takes two. Until then, a pod that was stopped still looks ready. */
 const doubtfulRounds = 6;
-/** What an operator wants is known only by the pods that it makes within this time. Some make one for each node. */
+/** Some operators make a pod for each node. Without that node, what they want is known only by the pods that they make within this time. */
 const operatorRounds = 15;
 
-/** For one wait: it remembers what has returned. `halted`: the node's pods may have been stopped without Kubernetes. */
-export function workloadsReturn(api: Api, node: string, note: Note, halted: boolean): Check {
+/**
+ * For one wait: it remembers what has returned. `halted`: the node's pods may have been stopped without Kubernetes. `isOpen`: the node
+ * accepts its pods again, so an operator has no reason to make fewer.
+ */
+export function workloadsReturn(api: Api, node: string, note: Note, halted: boolean, isOpen = halted): Check {
   let awaited = Object.keys(note.ready);
   let rounds = 0;
   const run: Check['run'] = async ({ cluster, read }) => {
@@ -87,7 +90,7 @@ export function workloadsReturn(api: Api, node: string, note: Note, halted: bool
           before: note.ready[name] ?? 0,
           ready: pods.filter(isBack).length,
           missing,
-          isEarly: rounds <= operatorRounds,
+          isEarly: rounds <= operatorRounds || (isOpen && !name.startsWith('DaemonSet ')),
         });
       }),
     );
