@@ -5,8 +5,9 @@ import { type BackupState, backupState, isRecent, timedHosts, timedReadiness } f
 import { capacityWith } from '../components/host/capacity.ts';
 import { clusterTraces } from '../components/host/cluster-traces.ts';
 import type { Check, CheckInput, Problem } from '../model/check.ts';
-import { masters } from '../model/cluster.ts';
+import { type Cluster, masters } from '../model/cluster.ts';
 import { namesFullDisk } from '../model/disk-full.ts';
+import type { ReadFact } from '../model/fact.ts';
 import { unlessUnreadable } from '../model/failure.ts';
 import type { Host } from '../model/host.ts';
 import { evictionBytes } from './preflight/checks/capacity.ts';
@@ -83,13 +84,20 @@ const [backupBytes, reserveBytes] = [150 * MB, 512 * MB];
 const installed = { '/opt': 500 * MB, '/var/lib/containerd': 700 * MB, '/var/lib/etcd': 150 * MB };
 
 /** The backup program cannot tell yet: the host has neither its images nor the kubelet's thresholds. */
-async function shortageWhenInstalled({ cluster, read }: CheckInput, { host, mount, freeBytes }: HostState): Promise<string | undefined> {
-  if (freeBytes === undefined) return undefined;
+async function shortageWhenInstalled({ cluster, read }: CheckInput, state: HostState): Promise<string | undefined> {
+  const { host, mount, freeBytes = 0 } = state;
+  const lacking = backupBytes - (await spareBytes(cluster, host, state, read));
+  const shown = (bytes: number) => `${Math.round(bytes / MB)} MB`;
+  return lacking <= 0 ? undefined : `${mount} on ${host.name} has ${shown(freeBytes)} free, and needs ${shown(freeBytes + lacking)}`;
+}
+
+/** What backups may take of the host's disk, once it is installed. Infinite if that is unknown. */
+export async function spareBytes(cluster: Cluster, host: Host, { mount, freeBytes }: BackupState, read: ReadFact): Promise<number> {
+  if (freeBytes === undefined) return Number.POSITIVE_INFINITY;
   const [{ disks }, { hasReceipt }] = await Promise.all([read(host, capacityWith(cluster.directories)), read(host, clusterTraces)]);
   const disk = disks.find((one) => one.mount === mount);
-  const isThere = (path: string) => disk?.paths.includes(disks.some(({ paths }) => paths.includes(path)) ? path : '/var/lib');
-  const coming = Object.entries(installed).reduce((sum, [path, bytes]) => sum + (!hasReceipt && isThere(path) ? bytes : 0), 0);
-  const needed = backupBytes + coming + (disk === undefined ? 0 : reserveBytes + evictionBytes(cluster, disk, disks));
-  const shown = (bytes: number) => `${Math.round(bytes / MB)} MB`;
-  return freeBytes >= needed ? undefined : `${mount} on ${host.name} has ${shown(freeBytes)} free, and needs ${shown(needed)}`;
+  if (disk === undefined) return freeBytes;
+  const isThere = (path: string) => disk.paths.includes(disks.some(({ paths }) => paths.includes(path)) ? path : '/var/lib');
+  const coming = Object.entries(hasReceipt || host.adopted ? {} : installed).filter(([path]) => isThere(path));
+  return freeBytes - coming.reduce((sum, [, bytes]) => sum + bytes, reserveBytes + evictionBytes(cluster, disk, disks));
 }

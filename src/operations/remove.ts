@@ -4,6 +4,7 @@ import { approver } from '../addons/metrics-server/approver.ts';
 import { metrics, monitoringNodes } from '../addons/monitoring/phases.ts';
 import { offSite } from '../archive/recorder/phase.ts';
 import { backups } from '../components/backup/backups.ts';
+import { recentBackup } from '../components/backup/recent-backup.ts';
 import { binaries } from '../components/binaries/binaries.ts';
 import { certificateRenewal } from '../components/certificates/certificate-renewal.ts';
 import { clusterFile } from '../components/cluster-file/cluster-file.ts';
@@ -38,6 +39,7 @@ import { type Operation, parallel, rolling, type Stage, tenthOfWorkers } from '.
 import type { Phase } from '../model/phase.ts';
 import { endpoint } from '../schemes/endpoint.ts';
 import { backupFirst } from './backup.ts';
+import { copyKeptFiles, copyLastFiles, deleteKeptFiles } from './members/kept-files.ts';
 import { undoEverything } from './reset/phases.ts';
 import { settings, up } from './up.ts';
 
@@ -47,6 +49,7 @@ const { undo, proveGone } = undoEverything(({ leaving = [] }) =>
 
 /** The cluster's `leaving` hosts leave it. Each stage does nothing for a host that has passed it. */
 const leave: readonly Stage[] = [
+  parallel(copyKeptFiles),
   rolling([leavingHooks], []),
   parallel(cordon),
   { ...rolling([drain, detachVolumes, awaitWorkloads], []), atOnce: tenthOfWorkers },
@@ -56,7 +59,9 @@ const leave: readonly Stage[] = [
   parallel(stopServing),
   parallel(leaveEtcd),
   parallel(kubeadmReset),
+  parallel(copyLastFiles),
   parallel(undo),
+  parallel(deleteKeptFiles),
   parallel(proveGone, barWorkers),
 ];
 
@@ -80,7 +85,7 @@ export const remove: Operation = {
     ...settings,
     parallel(podNetwork, fencing, certificateRenewal, backups),
     parallel(restoredKernelState, fencedBalancers),
-    parallel(finishRemoval, clusterFile, monitoringNodes, offSite),
+    parallel(finishRemoval, clusterFile, monitoringNodes, offSite, recentBackup),
     parallel(metrics),
   ],
 };
@@ -125,4 +130,4 @@ export function withBackup(operation: Operation, leaving: readonly Host[], joini
 }
 
 /** By stage: beside the backup, and then those of `leave`. The stages of `up` find them done. */
-const preparation: readonly (readonly Phase[])[] = [[packages, binaries], [], [runtime, kernelState], [], [], [], [], [images]];
+const preparation: readonly (readonly Phase[])[] = [[packages, binaries], [], [], [runtime, kernelState], [], [], [], [], [images]];

@@ -1,6 +1,7 @@
 /** A strict in-memory fake of a host: it supports the engine's scripts and the answers of the test, and throws for any other command. */
 
-import { readFile, writeFile } from 'node:fs/promises';
+import { mkdir, readFile, writeFile } from 'node:fs/promises';
+import { dirname } from 'node:path';
 import { forLoginShell, rootCommandLine } from '../../src/connection/remote-script.ts';
 import { BATCH, COMMAND, script } from '../../src/engine/host-scripts.ts';
 import type { Connect, Connection, RunResult } from '../../src/model/connection.ts';
@@ -75,6 +76,7 @@ export function fakeMachine(input: FakeMachineInput = {}): FakeMachine {
       state.calls.push(`download ${path}`);
       const content = state.files.get(path)?.content;
       if (content === undefined) throw new Failure('STEP_FAILED', `there is no file ${path} on ${machine.host.name}`);
+      await mkdir(dirname(target), { recursive: true });
       await writeFile(target, content, { mode });
       return digest(content);
     },

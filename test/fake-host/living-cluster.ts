@@ -1,6 +1,7 @@
 /** A running fake cluster whose hosts can be switched off, reinstalled and removed. */
 
 import { createHash } from 'node:crypto';
+import { backupDirectory } from '../../src/components/backup/backup-paths.ts';
 import { etcdUnit } from '../../src/components/etcd/etcd-paths.ts';
 import { etcdRedundancy } from '../../src/components/etcd/etcd-redundancy.ts';
 import { clusterTraces } from '../../src/components/host/cluster-traces.ts';
@@ -20,6 +21,7 @@ import { up } from '../../src/operations/up.ts';
 import { copyCluster, type FakeCluster, fakeCluster, memberData, memberLog } from './fake-cluster.ts';
 import { type Answer, batchCommands, type FakeMachine } from './fake-machine.ts';
 import { kubernetesMachine } from './kubernetes-answers.ts';
+import { pathsUnder } from './machine-state.ts';
 import { bind, rehearse, specOf, visible } from './rehearsal.ts';
 import { inSandbox } from './sandbox.ts';
 
@@ -143,7 +145,8 @@ function cleaning({ machine, before, cleaned, hasMember }: Cleaning): Connection
     }
     if (argv[2] === COMMAND && hasMember()) return { code: 0, stdout: 'done\n', stderr: '' };
     if (argv[2] === COMMAND) {
-      for (const path of [...machine.files.keys()]) if (!/^\/(var\/lib\/trivet|proc\/net)\//.test(path)) machine.files.delete(path);
+      for (const path of [...machine.files.keys()])
+        if (!/^\/(var\/lib\/trivet(-backup)?|proc\/net)\//.test(path)) machine.files.delete(path);
       for (const [path, file] of Object.entries(before?.files ?? {})) machine.put(path, file);
       machine.packages.clear();
       for (const name of before?.packages ?? []) machine.packages.add(name);
@@ -168,8 +171,10 @@ function cleaning({ machine, before, cleaned, hasMember }: Cleaning): Connection
 }
 
 /** The paths of a removal that still exist. */
-function leftOf({ files }: FakeMachine, command: string): string {
-  return command.includes(REMAINING.trim().slice(0, 20)) && files.has(receiptPath) ? receiptDirectory : '';
+function leftOf(machine: FakeMachine, command: string): string {
+  if (!command.includes(REMAINING.trim().slice(0, 20))) return '';
+  const backups = pathsUnder(machine, backupDirectory).length > 0 ? [backupDirectory] : [];
+  return [...(machine.files.has(receiptPath) ? [receiptDirectory] : []), ...backups].join('\n');
 }
 
 function unreachable(machine: FakeMachine): Connection {

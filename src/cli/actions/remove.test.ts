@@ -1,19 +1,13 @@
 import { expect, test } from 'vitest';
 import { bind, clusterFile, specOf } from '../../../test/fake-host/rehearsal.ts';
-import { backupsNote, linesNote, returnNote } from './remove.ts';
+import { linesNote, returnNote } from './remove.ts';
 
-const { hosts, etcd } = bind(specOf(clusterFile({ masters: 3, workers: 1 })), undefined);
+const { hosts } = bind(specOf(clusterFile({ masters: 3, workers: 1 })), undefined);
 const leaving = (...names: readonly string[]) => hosts.filter(({ name }) => names.includes(name)).map((host) => ({ host }));
 
 test('returnNote: the command that adds the hosts again', () => {
   expect(returnNote(leaving('m3'))).toEqual(['to add it again: trivet join --master m3=192.0.2.13']);
   expect(returnNote(leaving('m3', 'w1'))).toEqual(['to add them again: trivet join --master m3=192.0.2.13 --worker w1=192.0.2.21']);
-});
-
-test('backupsNote: only control-plane nodes have backups', () => {
-  const note = (name: string) =>
-    backupsNote({ etcd, leaving: leaving(name).map(({ host }) => ({ host, state: 'serving', drainSeconds: 0 })) });
-  expect([note('m3'), note('w1')]).toEqual([[expect.stringMatching(/^backups on m3 stay.*rm -r \/var\/lib\/trivet-backup$/)], []]);
 });
 
 test('linesNote: one host has one line', () => {

@@ -1,10 +1,10 @@
 /** Implements trivet remove: shows what it means for the quorum, asks, removes the hosts, and deletes their lines from the cluster file. */
 
-import { backupDirectory } from '../../components/backup/backup-paths.ts';
 import type { Cluster, LeavingHost } from '../../model/cluster.ts';
 import type { Host } from '../../model/host.ts';
 import { planFileChange, writeFileChange } from '../../operations/local-files/edit-cluster-file.ts';
 import { decideRemove } from '../../operations/members/decide-remove.ts';
+import { refuseOnlyCopies } from '../../operations/members/only-copies.ts';
 import { withoutHosts } from '../../spec/edit-hosts.ts';
 import { changeCluster, type RunOptions } from '../change-cluster.ts';
 import { clusterFileOf } from '../cluster-options.ts';
@@ -14,6 +14,7 @@ import { keepRemainingHosts, kubectlNote } from '../remaining-hosts.ts';
 export interface RemoveOptions extends RunOptions {
   /** Seconds; 0: pods are not evicted. */
   readonly drainTimeout: number;
+  readonly discardVolumes?: boolean;
 }
 
 export async function remove(hosts: readonly string[], options: RemoveOptions): Promise<void> {
@@ -24,6 +25,7 @@ export async function remove(hosts: readonly string[], options: RemoveOptions): 
     bundle: true,
     decide: async (session) => {
       const decision = await decideRemove(session, { names, drainSeconds: options.drainTimeout });
+      refuseOnlyCopies(decision.outcome.volumes, options, session.emit);
       const change =
         file === undefined ? undefined : await planFileChange(file, `without ${names.join(' and ')}`, (text) => withoutHosts(text, names));
       return { ...decision, outcome: { ...decision.outcome, change } };
@@ -41,7 +43,6 @@ export async function remove(hosts: readonly string[], options: RemoveOptions): 
         ...linesNote(names, file, edited),
         ...(off.length === 0 ? [] : [`${off.join(', ')} could not be cleaned: it keeps the cluster's credentials until you reinstall it`]),
         ...(edited ? returnNote(cluster.leaving ?? []) : []),
-        ...backupsNote(cluster),
         ...kubectlNote(cluster),
         ...(moving ? ['the endpoint is still being moved: go on with trivet endpoint move, retire or rollback'] : []),
         ...(skipped.length === 0 ? [] : [`skipped: ${skipped.join(', ')} cannot be reached; run trivet up when it is back`]),
@@ -64,13 +65,6 @@ export function linesNote(names: readonly string[], file: string | undefined, ed
   return [edited ? `${whose} ${were} deleted from ${file}` : `now delete ${whose} from ${file ?? 'your command line'}`];
 }
 
-/** They are not deleted: if the other control-plane nodes are new, no host has older ones. */
-export function backupsNote({ leaving = [], etcd }: Pick<Cluster, 'leaving' | 'etcd'>): readonly string[] {
-  const names = leaving.flatMap(({ host, state }) => (state === 'serving' && host.roles.includes('master') ? [host.name] : []));
-  if (names.length === 0 || etcd.name === 'foreign') return [];
-  return [`backups on ${names.join(', ')} stay, with the cluster's keys; before you give a host away: rm -r ${backupDirectory}`];
-}
-
 /** Only nodes join by flags; other hosts need their lines in the cluster file. */
 export function returnNote(leaving: readonly Pick<LeavingHost, 'host'>[]): readonly string[] {
   const flags = leaving.flatMap(({ host: { name, roles, address } }) =>
@@ -83,7 +77,7 @@ export function leavingLine({ host, state }: Pick<LeavingHost, 'host' | 'state'>
   const kinds = { master: 'control-plane node', worker: 'worker', etcd: 'etcd member', lb: 'load balancer' };
   const isNode = host.roles.includes('master') || host.roles.includes('worker');
   const then = {
-    serving: `${isNode ? 'its pods move to other nodes, and ' : ''}${host.adopted ? 'kubeadm reset removes Kubernetes from it; its packages stay' : 'everything that trivet installed on it is removed'}`,
+    serving: `${isNode ? 'its pods move to other nodes, and ' : ''}${host.adopted ? 'kubeadm reset removes Kubernetes from it; its packages stay' : 'everything that trivet installed on it is removed'}${host.roles.includes('master') ? '; another control-plane node keeps its backups and its audit log' : ''}`,
     unreachable:
       isNode && !host.roles.includes('master')
         ? 'it cannot be reached; if it boots again, the cluster refuses it'

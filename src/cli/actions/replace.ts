@@ -4,6 +4,7 @@ import type { Cluster } from '../../model/cluster.ts';
 import type { Decision } from '../../operations/decision.ts';
 import { type FileChange, planFileChange, writeFileChange } from '../../operations/local-files/edit-cluster-file.ts';
 import { decideReplace, type ReplaceOutcome } from '../../operations/members/decide-replace.ts';
+import { refuseOnlyCopies } from '../../operations/members/only-copies.ts';
 import { refuseWithoutLine } from '../../operations/members/replacing-host.ts';
 import { withCopiedHost, withHeir, withoutAdopted, withoutFormer, withoutHosts, withReplacedHost } from '../../spec/edit-hosts.ts';
 import { changeCluster, type Presentation } from '../change-cluster.ts';
@@ -20,6 +21,7 @@ export async function replace(old: string, by: string | undefined, options: Remo
     bundle: true,
     decide: async (session) => {
       const decision = await decideReplace(session, { old, by, drainSeconds: options.drainTimeout, dryRun: options.dryRun });
+      refuseOnlyCopies(decision.outcome.volumes, options, session.emit);
       return { ...decision, outcome: { ...decision.outcome, change: await fileChange(file, session.cluster, old, decision.outcome) } };
     },
     present: (decision) => present(old, decision),

@@ -16,6 +16,7 @@ export const replace: Subcommand = {
             'NAME=ADDRESS, an address that gets the old name, or the name of a host in the cluster file (default: the same host is cleaned, and joins again)',
           ),
       )
+      .option('--discard-volumes', 'go on although the host has the only copy of a volume')
       .action(async (old, by, options) => {
         const actions = await import('../actions/replace.ts');
         await actions.replace(old, by, options);

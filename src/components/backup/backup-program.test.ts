@@ -189,6 +189,14 @@ describe('backup take', () => {
     expect(run(['take', stamp(3), 'timer']).status).toBe(0);
   });
 
+  test('deletes the backups of removed hosts by age alone', () => {
+    const inherited = [1, 2].map((day) => stamp(day).replace('m1', 'm9'));
+    for (const name of inherited) run(['take', name, 'timer']);
+    utimesSync(fileOf(inherited[0] ?? ''), 0, 0);
+    run(['take', stamp(3), 'timer'], { keep: 1 });
+    expect(names()).toEqual([inherited[1], stamp(3)]);
+  });
+
   test('never deletes the backups of a former cluster on this host, by number, by age or for space', () => {
     for (const day of [1, 2]) run(['take', stamp(day), 'timer']);
     for (const name of names()) utimesSync(fileOf(name), 0, 0);

@@ -94,3 +94,9 @@ prune() {
     count=$((count - 1))
   done
 }
+
+# Deletes backups that have moved here from removed hosts, by age alone.
+prune_inherited() {
+  # shellcheck disable=SC2046
+  own_backups $(find "$directory/snapshots" -name '*Z-*.tar.gz' ! -name "*Z-$host.tar.gz" -mtime "+$keep_days" | sort) | head -n 2 | xargs rm -f --
+}

@@ -183,6 +183,7 @@ store() {
   mv -f -- "$work/backup" "$directory/snapshots/$1.tar.gz"
   sync "$directory/snapshots"
   prune "$directory/snapshots" "$1"
+  prune_inherited
   echo "$1: revision $revision, $keys keys"
   copy "$1"
 }

@@ -4,7 +4,8 @@ import { bind, clusterFile, specOf } from '../../../test/fake-host/rehearsal.ts'
 import type { Problem } from '../../model/check.ts';
 import { type LeavingHost, workers } from '../../model/cluster.ts';
 import type { ReadFact } from '../../model/fact.ts';
-import { removalEffects, turnEffects } from './drain-effects.ts';
+import { onlyCopies, refuseOnlyCopies } from '../../operations/members/only-copies.ts';
+import { interruptedTasks, removalEffects, turnEffects } from './drain-effects.ts';
 import { milli } from './objects.ts';
 
 const cluster = bind(specOf(clusterFile({ masters: 1, workers: 2 })), undefined);
@@ -77,14 +78,33 @@ describe('what is destroyed', () => {
     'access to the PersistentVolume loose of the claim shop/loose: its data exist only on w1, in /srv',
   ];
 
+  test.each(['serving', 'unreachable'] as const)('refuseOnlyCopies: -y is not enough for the volumes of a %s node', async (state) => {
+    const volumes = await onlyCopies(cluster, leaving({ state }), reading(objects));
+    expect([volumes, await onlyCopies(cluster, leaving({ state: 'reinstalled' }), reading(objects))]).toEqual([lines.slice(2), []]);
+    const warnings: unknown[] = [];
+    const emit = (event: unknown) => void warnings.push(event);
+    expect(() => refuseOnlyCopies(volumes, {}, emit)).toThrow('nothing was changed');
+    for (const consent of [{ discardVolumes: true }, { dryRun: true }]) refuseOnlyCopies(volumes, consent, emit);
+    expect(warnings).toMatchObject([{ message: expect.stringContaining('--discard-volumes') }]);
+  });
+
+  test('interruptedTasks names the pods that a start does not continue', async () => {
+    const pods = [fakePod('web', 'w1'), fakePod('task', 'w1', { spec: { restartPolicy: 'Never' } })];
+    expect(await interruptedTasks({ master: Object(cluster.hosts[0]), read: reading({ pods }) })).toEqual(one(/the pod shop\/task on w1/));
+  });
+
   test('removalEffects names bare pods, emptyDir data and local volumes, also of a node that is dead or deleted', async () => {
-    expect(await removal(objects)).toEqual({ destroys: lines, problems: [expect.objectContaining({ check: 'drain-workloads' })] });
+    expect(await removal(objects)).toEqual({
+      destroys: lines,
+      volumes: lines.slice(2),
+      problems: [expect.objectContaining({ check: 'drain-workloads' })],
+    });
     for (const nodes of [
       [m1, node('w1', {}, 'Unknown'), node('w2')],
       [m1, node('w2')],
     ]) {
       const blocking = { ...objects, nodes, poddisruptionbudgets: [budget('web', [1, 1, 1])] };
-      expect(await removal(blocking, { state: 'unreachable', drainSeconds: 0 })).toEqual({ destroys: lines, problems: [] });
+      expect(await removal(blocking, { state: 'unreachable', drainSeconds: 0 })).toEqual({ destroys: lines, volumes: lines.slice(2), problems: [] });
     }
   });
 

@@ -5,13 +5,13 @@ import { type Cluster, type LeavingHost, nodes } from '../../model/cluster.ts';
 import type { ReadFact } from '../../model/fact.ts';
 import type { Host } from '../../model/host.ts';
 import { covers } from './budget-problems.ts';
-import { apiFor } from './cluster-objects.ts';
+import { type Api, apiFor } from './cluster-objects.ts';
 import { deletion, drainProblems, most, warning } from './drain-problems.ts';
 import { interruptions } from './interruptions.ts';
 import { hasRefuge } from './node-turns.ts';
 import { claimOf, hasCondition, type KubeNode, selectsNode, type Volume } from './objects.ts';
 import { ignoresCordon } from './placement.ts';
-import { isEvicted, type Pod } from './pods.ts';
+import { allPods, isEvicted, type Pod } from './pods.ts';
 import { successorProblems } from './successors.ts';
 import { nodesOf, type Survey, survey } from './survey.ts';
 
@@ -21,16 +21,16 @@ export interface DrainEffects {
   readonly problems: readonly Problem[];
 }
 
-/** For hosts that leave together, alive or dead. `joinedBefore`: hosts that become nodes before the drain. */
+/** For hosts that leave together, alive or dead. `joinedBefore`: hosts that become nodes before the drain. `volumes`: among `destroys`. */
 export async function removalEffects(
   cluster: Cluster,
   leaving: readonly LeavingHost[],
   read: ReadFact,
   joinedBefore: readonly Host[] = [],
-): Promise<DrainEffects> {
+): Promise<DrainEffects & { readonly volumes: readonly string[] }> {
   const hosts = nodes({ ...cluster, hosts: leaving.map(({ host }) => host) });
   const [host] = hosts;
-  if (host === undefined) return { destroys: [], problems: [] };
+  if (host === undefined) return { destroys: [], problems: [], volumes: [] };
   const names = new Set(hosts.map(({ name }) => name));
   const seen = await survey(await apiFor({ cluster: { ...cluster, leaving }, host, read }), [...names], joinedBefore);
   const ready = new Set(seen.nodes.filter((node) => hasCondition(node, 'Ready')).map(({ metadata }) => metadata.name));
@@ -42,10 +42,11 @@ export async function removalEffects(
   const seconds = Math.max(0, ...live.map(({ drainSeconds }) => drainSeconds));
   const rejoins = cluster.leaving?.filter((one) => one.state === 'serving' && cluster.hosts.some(({ name }) => name === one.host.name));
   const returning = nodesOf(rejoins?.map((one) => one.host) ?? [], seen.nodes);
+  const volumes = localVolumes({ ...seen, volumes: seen.volumes.filter((volume) => !staysWith(returning, volume)) }, hosts);
   const destroys = [
     doomed.flatMap((pod) => (pod.controller === undefined ? [`the pod ${pod.id} on ${pod.node}: no controller starts it again`] : [])),
     emptyDirs(seen.pods.filter(({ ended, isStatic }) => !ended && !isStatic)),
-    localVolumes({ ...seen, volumes: seen.volumes.filter((volume) => !staysWith(returning, volume)) }, hosts),
+    volumes,
     [...new Set(unasked.flatMap((pod) => seen.budgets.get(pod.namespace)?.filter((budget) => covers(budget, pod)) ?? []))].map(
       ({ metadata }) => `the protection of the disruption budget ${metadata.namespace}/${metadata.name}: its pods stop without an eviction`,
     ),
@@ -58,7 +59,7 @@ export async function removalEffects(
     ...homeless.map(([pod, why]) => warning(pod, 'drain-workloads', `stays down: ${why}`, 'to avoid that, add a node that can run it')),
     ...(await interruptions(seen.api, evicted, seen.everywhere)),
   ];
-  return { destroys: destroys.flatMap(bounded), problems };
+  return { destroys: destroys.flatMap(bounded), problems, volumes: bounded(volumes) };
 }
 
 /** For the nodes that are drained in turn and return, as in nodeTurns(). */
@@ -132,6 +133,12 @@ export async function haltEffects(
     problems: [...problems, ...[...waiting, ...tolerant].slice(0, most)],
     daemons: new Set(seen.pods.flatMap((pod) => (pod.ready && pod.controller?.kind === 'DaemonSet' ? [pod.uid] : []))),
   };
+}
+
+/** For a stop of the whole cluster. */
+export async function interruptedTasks(api: Api): Promise<readonly string[]> {
+  const tasks = (await allPods(api)).filter(({ lasts, ended, node }) => !lasts && !ended && node !== '');
+  return bounded(tasks.map(({ id, node }) => `the unfinished work of the pod ${id} on ${node}`));
 }
 
 async function evictionEffects(seen: Survey, present: readonly Pod[], seconds: number): Promise<DrainEffects> {

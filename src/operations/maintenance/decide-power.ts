@@ -2,6 +2,7 @@
 
 import { timeOf } from '../../components/certificates/judge-certificates.ts';
 import { apiFor } from '../../components/drain/cluster-objects.ts';
+import { interruptedTasks } from '../../components/drain/drain-effects.ts';
 import { apiserverView } from '../../health/apiserver-view.ts';
 import type { Problem } from '../../model/check.ts';
 import { chosenHost } from '../../model/chosen-hosts.ts';
@@ -60,7 +61,17 @@ export const decideStop = guarded(async (site, { days, powerOff }: StopRequest, 
   const { move: _, upgrade: __, members: ___, ...checked } = returning;
   const exempt = begun ? returning : checked;
   const backup = begun ? undefined : { at: new Date(), reason: 'before stopping the cluster' };
-  return { cluster, operation: stop(cluster, backup, powerOff), outcome: first, exempt, lockOn: lockable(cluster, states), reboots: true };
+  // A power cut does not wait for an API that is too busy to list them.
+  const destroys = (api && !begun && (await unlessUnreadable(interruptedTasks(api)))) || [];
+  return {
+    cluster,
+    operation: stop(cluster, backup, powerOff),
+    outcome: first,
+    exempt,
+    destroys,
+    lockOn: lockable(cluster, states),
+    reboots: true,
+  };
 }, options);
 
 export interface StartRequest {

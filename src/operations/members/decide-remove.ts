@@ -11,6 +11,7 @@ import { planRemoval } from '../plan-removal.ts';
 import { tracesOf } from '../preflight/run-preflight.ts';
 import { remove, removeWhileMoving, withBackup } from '../remove.ts';
 import { reportKept } from '../reset/phases.ts';
+import { onlyCopies } from './only-copies.ts';
 
 export interface RemoveRequest {
   readonly names: readonly string[];
@@ -25,6 +26,8 @@ export interface RemoveOutcome {
   readonly moving: boolean;
   /** The hosts of the cluster file afterwards, also those that have not joined yet. */
   readonly remaining: readonly Host[];
+  /** For refuseOnlyCopies(). */
+  readonly volumes: readonly string[];
 }
 
 export const decideRemove = guarded(proposeRemove);
@@ -44,7 +47,7 @@ export async function proposeRemove(site: Site, request: RemoveRequest, read: Re
     operation: withBackup(moving ? removeWhileMoving : remove, hosts),
     cluster: keepingHosts(cluster, remaining),
     traces: await tracesOf(cluster, site, read),
-    outcome: { quorum, moving, remaining },
+    outcome: { quorum, moving, remaining, volumes: await onlyCopies(cluster, leaving, read) },
     exempt: {
       upgrade: needed,
       move: needed,

@@ -10,6 +10,7 @@ import { Failure } from '../../model/failure.ts';
 import type { Host } from '../../model/host.ts';
 import { withInheritance } from '../../model/host-extras.ts';
 import type { MembershipChange } from '../../model/membership.ts';
+import { quote } from '../../model/quote.ts';
 import type { Site } from '../decision.ts';
 import { type Guarded, guarded } from '../guard.ts';
 import { planRemoval } from '../plan-removal.ts';
@@ -19,6 +20,7 @@ import { reportKept } from '../reset/phases.ts';
 import { stateOf } from '../skipped-hosts.ts';
 import { up } from '../up.ts';
 import { keepingHosts, proposeRemove } from './decide-remove.ts';
+import { onlyCopies } from './only-copies.ts';
 import { type ReplacingHost, replacingHost } from './replacing-host.ts';
 
 export interface ReplaceRequest {
@@ -37,6 +39,8 @@ export interface ReplaceOutcome extends ReplacingHost {
    */
   readonly order: 'leaves-first' | 'joins-first' | 'has-joined';
   readonly quorum: MembershipChange | undefined;
+  /** For refuseOnlyCopies(). */
+  readonly volumes: readonly string[];
 }
 
 export const decideReplace = guarded(proposeReplace);
@@ -63,7 +67,7 @@ async function joinFirst(site: Site, request: ReplaceRequest, joining: Replacing
   const order = (await works(site.cluster, host.name, read)) ? 'has-joined' : 'joins-first';
   if (order === 'has-joined' && dryRun) {
     const removal = await proposeRemove(site, { names: [old], drainSeconds }, read);
-    return { ...removal, outcome: { ...joining, order, quorum: removal.outcome.quorum } };
+    return { ...removal, outcome: { ...joining, order, quorum: removal.outcome.quorum, volumes: removal.outcome.volumes } };
   }
   const cluster = address === undefined ? site.cluster : { ...site.cluster, hosts: [...site.cluster.hosts, host] };
   const { quorum, leaving } = await planRemoval(cluster, { names: [old], drainSeconds, joining: [host], joinsFirst: true }, read);
@@ -74,7 +78,8 @@ async function joinFirst(site: Site, request: ReplaceRequest, joining: Replacing
     cluster: keepingHosts(checked.cluster, cluster.hosts),
     operation: up,
     leavingNext: leaving,
-    outcome: { ...joining, order, quorum },
+    command: commandOf(request),
+    outcome: { ...joining, order, quorum, volumes: await onlyCopies(site.cluster, leaving, read) },
   };
 }
 
@@ -100,12 +105,19 @@ async function leaveFirst(site: Site, request: ReplaceRequest, joining: Replacin
     read,
   );
   const gone = leaving.map((each) => each.host);
+  const isSameMachine = leaving.every((one) => one.state === 'serving' && one.host.address === host.address);
+  const volumes = isSameMachine ? [] : await onlyCopies(site.cluster, leaving, read);
   return {
     ...checked,
     cluster: keepingHosts(checked.cluster, target),
     operation: withBackup(replace, gone, [host]),
-    outcome: { ...joining, order: 'leaves-first', quorum },
+    command: commandOf(request),
+    outcome: { ...joining, order: 'leaves-first', quorum, volumes },
   };
+}
+
+function commandOf({ old, by }: ReplaceRequest): string {
+  return quote(['trivet', 'replace', old, ...(by === undefined ? [] : [by])]);
 }
 
 /** Refuses a new address of the old host: the same host would be cleaned and set up at once. Its /etc/hosts has the old host, but not the new address. */

@@ -165,7 +165,7 @@ export function memberCase(name: string, variant: Variant): void {
       'a dead worker is removed, is refused when it boots, and joins again',
       async () => {
         await off('w1');
-        await run('remove', 'w1');
+        await run('remove', 'w1', '--discard-volumes');
         await expectNothingToChange(file);
         await powerOn({ lab: name, machine: 'w1', emit });
         const refused = "journalctl -b -u kubelet | grep -q 'the cluster has removed w1'";

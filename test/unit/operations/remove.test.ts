@@ -64,6 +64,24 @@ describe('remove', () => {
     },
   );
 
+  test('the backups and the audit log move to a node that stays, again if that leaves; a node that joins again keeps its backups', async () => {
+    const { fake, cluster, plan, run } = await living();
+    const found = (content: string) =>
+      [...fake.machines].flatMap(([name, { files }]) =>
+        [...files].flatMap(([path, file]) => (file.content === content ? `${name} ${path}` : [])),
+      );
+    const backup = '/var/lib/trivet-backup/snapshots/20260101T000000Z-m3.tar.gz';
+    fake.machines.get('m3')?.put(backup, { content: 'an old backup' });
+    fake.machines.get('m3')?.put('/var/log/trivet-audit/audit.log', { content: 'who did what', modified: 60 });
+    const log = '/var/log/trivet-audit/removed/m3/audit-19700101T000100Z.log';
+    expect((await run(replace, { ...cluster, leaving: (await plan(['m3'])).leaving })).error).toBeUndefined();
+    expect([found('an old backup'), found('who did what')]).toEqual([[`m3 ${backup}`], [`m1 ${log}`]]);
+    expect((await run(remove, (await plan(['m3'])).cluster)).error).toBeUndefined();
+    expect((await run(remove, (await plan(['m1'], without(cluster, 'm3'))).cluster)).error).toBeUndefined();
+    expect([found('an old backup'), found('who did what')]).toEqual([[`m2 ${backup}`], [`m2 ${log}`]]);
+    expect([...(fake.machines.get('m3')?.files.keys() ?? [])].filter((path) => /trivet-(backup|audit)/.test(path))).toEqual([]);
+  });
+
   test.each(['m1', 'm3'])('%s, which is off: a record remains by which it notices its removal', async (name) => {
     const { fake, cluster, plan, run, powerOff } = await living();
     powerOff(name);
@@ -393,11 +411,12 @@ describe('withBackup', () => {
 
   test('nothing leaves etcd before the backup is made, and a new host is prepared in the meantime', () => {
     const stages = phasesOf(withBackup(replace, [m1], [m4]));
-    expect(stages.slice(0, 11)).toEqual([
+    expect(stages.slice(0, 12)).toEqual([
       'own-files,before-join',
       'machine',
       'directories',
       'backup,packages,binaries',
+      'copy-backups',
       'before-drain',
       'cordon,runtime,kernel-state',
       'drain,detach-volumes,await-workloads',
