@@ -9,6 +9,7 @@ import { outOfSupport } from '../health/out-of-support.ts';
 import { backedUp } from '../health/recent-backup.ts';
 import { dormantPolicies } from '../health/security/network-policies.ts';
 import { starved } from '../health/starved.ts';
+import { unfinished } from '../health/unfinished.ts';
 import { webhooks } from '../health/webhooks.ts';
 import type { Cluster } from '../model/cluster.ts';
 import type { Connect } from '../model/connection.ts';
@@ -16,16 +17,17 @@ import type { Connect } from '../model/connection.ts';
 export async function readStatus(cluster: Cluster, connect: Connect, signal = new AbortController().signal): Promise<ClusterStatus> {
   const read = batchingFactReader({ connect, signal });
   const input = { cluster, hosts: cluster.hosts, read };
-  const [facts, refusing, busy, dormant, backups, { problems, ...addons }] = await Promise.all([
+  const [facts, begun, refusing, busy, dormant, backups, { problems, ...addons }] = await Promise.all([
     clusterFacts(input),
+    unfinished.run(input),
     webhooks.run(input),
     starved.run(input),
     dormantPolicies.run(input),
     backedUp.run(input),
     addonStatus(input),
   ]);
-  const status = { ...clusterStatus(cluster, facts, [...refusing, ...busy, ...dormant, ...backups, ...problems]), ...addons };
-  const missing = await notCreated(cluster, facts, read);
+  const status = { ...clusterStatus(cluster, facts, [...begun, ...refusing, ...busy, ...dormant, ...backups, ...problems]), ...addons };
+  const missing = begun.length > 0 ? undefined : await notCreated(cluster, facts, read);
   if (missing !== undefined) return { ...status, problems: [missing.message], findings: [missing] };
   return { ...status, findings: [...(status.findings ?? []), ...outOfSupport(cluster.kubernetes.version, Date.now())] };
 }

@@ -7,7 +7,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { setFlagsFromString } from 'node:v8';
 import { hashesCommand, hashesIn } from '../../components/host/cluster-traces.ts';
 import { messageOf } from '../../model/failure.ts';
-import { parseRecord } from '../../model/stored-format.ts';
+import { storedValue } from '../../model/stored-format.ts';
 import { etcdClient } from '../etcd-client.ts';
 import { parseSeal } from '../storage/keys.ts';
 import { withRclone } from '../storage/rclone.ts';
@@ -50,8 +50,9 @@ export async function recorderMain([verb]: readonly string[]): Promise<number> {
 
 function recorderContext(): RecorderContext {
   const path = `${recorderDirectory}/settings.json`;
-  const settings = parseRecord<RecorderSettings>(path, readFileSync(path, 'utf8'));
-  if (settings === undefined) throw new Error(`${path} is empty: run trivet up`);
+  const value = storedValue(path, readFileSync(path, 'utf8'));
+  if (value === undefined) throw new Error(`${path} is damaged: run trivet up`);
+  const settings: RecorderSettings = Object(value);
   const { access, cluster, etcd } = settings;
   const lines = new Map<string, string | undefined>();
   return {

@@ -5,9 +5,9 @@ import type { Fact, ReadFact } from '../../model/fact.ts';
 import type { Host } from '../../model/host.ts';
 import type { Phase } from '../../model/phase.ts';
 import type { CommandAction, Step } from '../../model/step.ts';
-import { parseRecord } from '../../model/stored-format.ts';
+import { readRecord } from '../../model/stored-format.ts';
 import { memberAccess } from '../etcd/etcd-paths.ts';
-import { type MaintenanceRecord, maintenancePath } from '../host/maintenance-record.ts';
+import { type MaintenanceRecord, maintenancePath, storedMaintenance } from '../host/maintenance-record.ts';
 import { subnetAddress } from '../host/subnet.ts';
 import { shellProgram } from '../shell-program.ts';
 import { stopHooks } from './stop-hooks.ts';
@@ -97,7 +97,7 @@ export function maintenanceState(cluster: Cluster, host: Host): Fact<Maintenance
     argv: maintenanceProgram(cluster, host).argv('survey'),
     parse: ({ stdout }) => {
       const [boot = '', now, crictl, record] = stdout.split('\n');
-      return { boot, now: Number(now), hasCrictl: crictl === 'crictl', record: parseRecord(maintenancePath, record) };
+      return { boot, now: Number(now), hasCrictl: crictl === 'crictl', record: readRecord(storedMaintenance, record || undefined) };
     },
   };
 }
