@@ -23,8 +23,8 @@ import { renderedSettings } from './rendered-settings.ts';
 import { sameSettings, wantedSettings } from './settings.ts';
 
 /**
- * A node without a record of its own has what the cluster stores. So nothing is stored while a node is off: the next run must still be able
- * to tell what that node lacks.
+ * A node without a record of its own has what the cluster stores. So only the endpoint is stored while a node is off: the next run must still
+ * be able to tell what that node lacks.
  */
 export const publishSettings: Phase = {
   name: 'publish-settings',
@@ -38,12 +38,13 @@ export const publishSettings: Phase = {
     // A dry run of a cluster that does not exist yet.
     if (master === undefined) return [recordStep(host, clusterSettings(cluster, await read(host, hostEnvironment)))];
     const before = await currentSettings(cluster, master, read);
-    const after = wantedSettings(cluster, before);
+    const wanted = wantedSettings(cluster, before);
     const { kubeProxy, given, complete: live } = await read(master, storedSettings);
-    const proxy = kubeProxy === undefined ? [] : await kubeProxySteps({ cluster, host, read }, kubeProxy, before, after);
-    if (reachableHosts(cluster, nodes(cluster)).length < nodes(cluster).length) return proxy;
+    const proxy = kubeProxy === undefined ? [] : await kubeProxySteps({ cluster, host, read }, kubeProxy, before, wanted);
+    const isOff = reachableHosts(cluster, nodes(cluster)).length < nodes(cluster).length;
+    const after = isOff ? withEndpointOf(wanted, before) : wanted;
     if (sameSettings({ ...before }, { ...after }))
-      return given === undefined && !isAdopted(cluster) ? [...proxy, recordStep(master, before)] : proxy;
+      return given === undefined && !isAdopted(cluster) && !isOff ? [...proxy, recordStep(master, before)] : proxy;
     const uploaded = {
       ...after,
       cluster: withoutLockedGates(withEdits(live.cluster, before.cluster, after.cluster), cluster.kubernetes.version),
@@ -52,6 +53,14 @@ export const publishSettings: Phase = {
     return [...proxy, publishStep(master, after, uploaded)];
   },
 };
+
+/** Only nodes that join read these, as do the successors of lost ones after a restore. kubeadm stores no settings of an earlier version. */
+function withEndpointOf({ cluster }: ClusterSettings, before: ClusterSettings): ClusterSettings {
+  if (cluster.kubernetesVersion !== before.cluster.kubernetesVersion) return before;
+  const { controlPlaneEndpoint = null } = cluster;
+  const apiServer = { ...asObject(before.cluster.apiServer), certSANs: asObject(cluster.apiServer).certSANs ?? null };
+  return { ...before, cluster: { ...before.cluster, controlPlaneEndpoint, apiServer } };
+}
 
 /** `live` lacks kubeadm's defaults. A changed value that nobody has edited is taken whole, so a list keeps its order. */
 function withEdits(live: JsonObject, before: JsonObject, after: JsonObject): JsonObject {

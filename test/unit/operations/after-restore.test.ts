@@ -23,6 +23,8 @@ afterAll(() => rm(directory, { recursive: true }));
 const [older, version] = ['v1.34.4', versionsToBuild('1.35').kubernetes];
 const file = clusterFile({ masters: 3, workers: 1, version });
 
+const verbose = '{ scheduler: { extraArgs: [{ name: vmodule, value: a=1 }] } }';
+
 /** `change`: turns the text of a present object into that of the backup. */
 async function restored(change: (text: string) => string) {
   const living = await livingCluster(file, await fakeBundle(directory, version));
@@ -40,6 +42,16 @@ test("up stores the endpoint's address again, for the certificates of nodes that
   const { converge, stored } = await restored((text) => text.replaceAll('192.0.2.100', '10.103.97.2'));
   await converge();
   expect(stored()).toContain('192.0.2.100');
+});
+
+test('up stores the endpoint while a node is off, but none of the settings that it lacks', async () => {
+  const { run, stored, cluster } = await restored((text) => text.replaceAll('192.0.2.100', '10.103.97.2'));
+  const changed = bind(
+    specOf(file.replace('kubernetes: {', `kubernetes: { kubeadm: { clusterConfiguration: ${verbose} },`)),
+    cluster.openBundle,
+  );
+  expect((await run(up, { ...changed, skipped: changed.hosts.slice(-1) })).error).toBeUndefined();
+  expect([stored()?.includes('192.0.2.100'), stored()?.includes('vmodule')]).toEqual([true, false]);
 });
 
 test('up leads kube-proxy and cluster-info back to the port of the endpoint', async () => {

@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import { restoredMarker, timeStamp } from '../../../src/components/backup/backup-paths.ts';
 import { restoreRecordPath, stoppedMarker } from '../../../src/components/backup/restore-record.ts';
+import { storedBackups } from '../../../src/components/backup/stored-backups.ts';
 import { moveRecordPath } from '../../../src/components/host/endpoint-as-built.ts';
 import { maintenancePath } from '../../../src/components/host/maintenance-record.ts';
 import { upgradeRecordPath } from '../../../src/components/kubeadm/upgrade-record.ts';
@@ -13,9 +14,11 @@ import { batchingFactReader } from '../../../src/engine/fact-reader.ts';
 import { causesFirst, unfinished } from '../../../src/health/unfinished.ts';
 import type { Decision, Site } from '../../../src/operations/decision.ts';
 import { decideRemove } from '../../../src/operations/members/decide-remove.ts';
+import { decideAbandon } from '../../../src/operations/restore/abandon.ts';
 import { decideRotation } from '../../../src/operations/security/secrets.ts';
 import { decideUp } from '../../../src/operations/up/decide.ts';
 import { defaultKubernetesVersion } from '../../../src/versions/versions.ts';
+import type { Answer } from '../../fake-host/fake-machine.ts';
 import { carryOut, largeBundle, largeCluster, largeClusterFile } from '../../fake-host/large-cluster.ts';
 import { specOf } from '../../fake-host/rehearsal.ts';
 
@@ -25,6 +28,16 @@ const controlPlane = ['m1', 'm2', 'm3'];
 let directory = '';
 let living: ReturnType<typeof largeCluster>;
 
+/** What only a restore reads, and the start of what it has stopped. */
+const survey: Answer = ([, , script = '', name], machine) => {
+  if (name === 'abandon-restore') {
+    if (script.includes('systemctl start')) started.push(machine.host.name);
+    return { code: started.includes(machine.host.name) ? 0 : 1 };
+  }
+  return name === 'free-space' || script === storedBackups.argv[2] || script.startsWith('answers=') ? {} : undefined;
+};
+const started: string[] = [];
+
 async function up(text = file) {
   const site = living.siteOfFile(text);
   return { ...(await carryOut(site, await decideUp(site, { drainSeconds }))), warnings: site.warnings };
@@ -32,7 +45,7 @@ async function up(text = file) {
 
 beforeAll(async () => {
   directory = await mkdtemp(join(tmpdir(), 'trivet-unfinished-'));
-  living = largeCluster([await largeBundle(directory, defaultKubernetesVersion)]);
+  living = largeCluster([await largeBundle(directory, defaultKubernetesVersion)], undefined, [survey]);
   await up();
 });
 afterAll(() => rm(directory, { recursive: true }));
@@ -73,6 +86,19 @@ test('a restore that has replaced nothing: up names both ways on, and takes neit
   put(['m1'], stoppedMarker, id);
   const both = 'finish it: trivet restore b-m1 --discard-changes; or keep the present data: trivet restore --abandon';
   await expect(up()).rejects.toMatchObject(refusal(both));
+});
+
+test('restore --abandon starts the control plane and leaves nothing, unless data were replaced', async () => {
+  const site = living.siteOfFile(file);
+  await expect(decideAbandon(site, undefined)).rejects.toMatchObject({ code: 'USAGE' });
+  put(controlPlane, restoreRecordPath, restore);
+  put(controlPlane, '/var/lib/etcd/trivet-restore/member/snap/db', 'a copy');
+  put(['m2'], restoredMarker, id);
+  await expect(decideAbandon(site, undefined)).rejects.toMatchObject({ code: 'RESTORE_REFUSED' });
+  living.fake.machines.get('m2')?.files.delete(restoredMarker);
+  await carryOut(site, await decideAbandon(site, undefined));
+  const left = [...living.fake.machines.values()].flatMap(({ files }) => [...files.keys()].filter((path) => /[-/]restore\//.test(path)));
+  expect([started.toSorted(), left, await lines()]).toEqual([controlPlane, [], []]);
 });
 
 test('a restore that a node has missed comes first, and hides what follows from it', async () => {
