@@ -26,6 +26,8 @@ export interface NamedAddon {
   readonly ports?: readonly number[];
   /** Checks the cluster before it is applied. */
   readonly problems?: (addon: Addon, input: AddonInput) => Promise<readonly Problem[]>;
+  /** Checks a node before it is applied, and a node that joins later. */
+  readonly hostProblems?: (addon: Addon, input: AddonInput, host: Host) => Promise<readonly Problem[]>;
   /** Returns what its removal destroys beside its objects. */
   readonly destroys?: (input: AddonInput) => Promise<readonly string[]>;
   /** Removes what `up` has put on the hosts for it. */
@@ -42,11 +44,12 @@ export interface NamedImage {
 }
 
 /**
- * `path`: of the program in the image. `go`: PACKAGE@VERSION, or a folder of the module `fork`. `firewall`: with iptables and ipset.
+ * `path`: of the program in the image. `go`: PACKAGE@VERSION. `firewall`: MODULE@VERSION of kube-router.
  * `debian`: a package, of which the image gets `program` and `files`. `conda`: a package of conda-forge for amd64.
  */
 export type ImageSource = { readonly path: string } & (
-  | { readonly go: string; readonly fork?: string; readonly firewall?: true }
+  | { readonly go: string }
+  | { readonly firewall: string }
   | { readonly conda: string; readonly sha256: string }
   | { readonly debian: string; readonly program: string; readonly files?: string }
 );

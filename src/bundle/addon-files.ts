@@ -3,6 +3,7 @@
 import { existsSync } from 'node:fs';
 import { findHelm, runnable } from '../addons/helm.ts';
 import { definitionOf } from '../addons/named-addons.ts';
+import { networkPolicy } from '../addons/network-policy/network-policy.ts';
 import { openAddon, unlistedImages } from '../addons/open-addon.ts';
 import { runsHere } from '../local/platform.ts';
 import { type Addon, fullImageName, imagePattern } from '../model/addon.ts';
@@ -29,8 +30,9 @@ export interface AddonContents extends Pick<ImageOrigin, 'registries'> {
   readonly helm: boolean;
 }
 
+/** Without the images that every bundle has, whose names begin with `addon--`. */
 export function isOfAddons(file: BundleFile): boolean {
-  return isHelm(file) || /(^|\/)images\/(.*\/)?addon-/.test(file.path);
+  return isHelm(file) || /(^|\/)images\/(.*\/)?addon-[^-]/.test(file.path);
 }
 
 interface Base {
@@ -41,12 +43,14 @@ interface Base {
   /** The bundle has another architecture too, for which alone an image may exist. */
   readonly mixed: boolean;
   readonly files: readonly SourceFile[];
+  /** Every bundle gets these files anew. Those of add-ons are carried over from the bundle that is replaced. */
+  readonly byDefault?: true;
 }
 
 /** Returns the files of the base, and those that it lacks. An image in an archive replaces one of the same name. */
 export async function withAddonFiles(
   context: BuildContext,
-  { sources, kubernetesVersion, architecture, mixed, files: given }: Base,
+  { sources, kubernetesVersion, architecture, mixed, files: given, byDefault }: Base,
   contents: AddonContents,
 ): Promise<readonly SourceFile[]> {
   const unlessLacking = (error: unknown): readonly never[] => {
@@ -84,10 +88,10 @@ export async function withAddonFiles(
       });
     if ([...files.values()].some(({ file }) => file.images?.includes(reference))) continue;
     const recipe = sources === undefined ? named.find((one) => one.reference === reference)?.source : undefined;
-    const name = fileName(reference);
+    const name = fileName(reference, byDefault ? 'addon-' : 'addon');
     if (recipe !== undefined) add(await imageFile(context, architecture, name, [await builtImage(context, reference, recipe)]));
     else
-      await registryImage(context, reference, { ...contents, sources, architecture }).then(
+      await registryImage(context, reference, { ...contents, sources, architecture, byDefault }).then(
         async (image) => add(await copiedFile(context, architecture, name, [image])),
         unlessLacking,
       );
@@ -95,8 +99,20 @@ export async function withAddonFiles(
   return [...files.values()];
 }
 
-function fileName(reference: string): string {
-  return `addon-${reference
+/** Adds the images of what `up` installs by default. A bundle without them still makes a cluster. */
+export async function withDefaultFiles(context: BuildContext, base: Base, contents?: AddonContents): Promise<readonly SourceFile[]> {
+  const { name } = networkPolicy;
+  const defaults = { addons: [{ name }], images: [], helm: false, registries: contents?.registries ?? [] };
+  return withAddonFiles(context, { ...base, byDefault: true }, defaults).catch((error: unknown) => {
+    if (!(error instanceof Failure) || !/^(BUNDLE_BUILD|TOOL_MISSING)$/.test(error.code)) throw error;
+    const message = `clusters from this bundle will not enforce NetworkPolicies: ${error.message}; to try again: trivet bundle create --addon ${name}`;
+    context.emit({ kind: 'warning', message });
+    return base.files;
+  });
+}
+
+function fileName(reference: string, prefix: string = 'addon'): string {
+  return `${prefix}-${reference
     .replace(/.*\//, '')
     .replace(/[:@].*/, '')
     .slice(0, 40)}-${sha256(reference).slice(0, 8)}`;

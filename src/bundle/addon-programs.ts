@@ -1,45 +1,59 @@
 /** Builds Helm and the images of named add-ons without a registry: from Go modules, or from packages. */
 
 import { existsSync, globSync, readFileSync, statSync } from 'node:fs';
-import { mkdir, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { appendFile, mkdir, rm, writeFile } from 'node:fs/promises';
+import { basename, join } from 'node:path';
 import type { ImageSource } from '../addons/named-addon.ts';
+import { packageRoot } from '../local/package-root.ts';
 import { Failure } from '../model/failure.ts';
 import { defaultKubernetesVersion, versionsToBuild } from '../versions/versions.ts';
 import { type BuildContext, runBuildTool } from './build-context.ts';
 import { defaultRelease, hostArchitecture } from './bundle-paths.ts';
 import { cachedPart, type Part } from './cached-part.ts';
 import { unpackConda } from './conda-package.ts';
-import { goVersion, runGo } from './go-programs.ts';
+import { goVersion, kubernetesModule, runGo } from './go-programs.ts';
 import type { Image } from './image-archive.ts';
 import { type ProgramRoot, place, withProgramRoot, writeImageRoot } from './program-root.ts';
 import { proxyRoot } from './proxy-root.ts';
 import type { TarEntry } from './write-tar.ts';
 
-/** `program`: PACKAGE@VERSION, or a folder of `fork`, whose go.mod has the name of its origin. */
-export async function goProgram(context: BuildContext, program: string, linkerFlags = '', fork?: string): Promise<Part> {
+/** `program`: PACKAGE@VERSION. */
+export async function goProgram(context: BuildContext, program: string, linkerFlags = ''): Promise<Part> {
   const name = program.replace(/.*\/|@.*/g, '');
   const argv = ['install', '-v', '-trimpath', '-ldflags', `-s -w${linkerFlags}`, program];
-  return cachedPart(
-    context.parts,
-    name,
-    [await goVersion(context, versionsToBuild(defaultKubernetesVersion)), argv, ...(fork ? [fork] : [])],
-    async (directory) => {
-      const found =
-        fork && (await runBuildTool(context, ['go', 'mod', 'download', '-json', fork], { cwd: directory, remedy: 'see the log' }));
-      await runGo(context, { name, cwd: found ? JSON.parse(found).Dir : directory, usualSeconds: 180, argv, env: { GOBIN: directory } });
-    },
+  return cachedPart(context.parts, name, [await goVersion(context, versionsToBuild(defaultKubernetesVersion)), argv], (directory) =>
+    runGo(context, { name, cwd: directory, usualSeconds: 180, argv, env: { GOBIN: directory } }),
   );
+}
+
+/** Built in a copy of the module of Kubernetes, whose client is in the build cache by then. */
+async function firewallProgram(context: BuildContext, fork: string): Promise<Part> {
+  const [name, origin, versions] = ['kube-router', 'github.com/cloudnativelabs/kube-router/v2', versionsToBuild(defaultKubernetesVersion)];
+  const main = join(packageRoot(), 'src/bundle/modules', name, 'main.go');
+  const sources = [main, ...['go.mod', 'go.sum'].map((file) => join(kubernetesModule(versions), file))];
+  const inputs = [await goVersion(context, versions), fork, sources.map((path) => readFileSync(path, 'utf8'))];
+  return cachedPart(context.parts, name, inputs, async (directory) => {
+    const cwd = join(directory, 'module');
+    await mkdir(cwd);
+    for (const path of sources) await writeFile(join(cwd, basename(path)), readFileSync(path));
+    await appendFile(join(cwd, 'go.mod'), `require ${origin} v2.0.0\nreplace ${origin} => ${fork.replace('@', ' ')}\n`);
+    const argv = ['build', '-v', '-mod=mod', '-trimpath', '-ldflags', '-s -w', '-o', join(directory, name)];
+    await runGo(context, { name, cwd, usualSeconds: 20, argv });
+    await rm(cwd, { recursive: true });
+  });
 }
 
 export async function builtImage(context: BuildContext, reference: string, source: ImageSource): Promise<Image> {
   const part = await ('go' in source
-    ? goProgram(context, source.go, '', source.fork)
-    : 'conda' in source
-      ? condaRoot(context, source)
-      : debianRoot(context, source));
+    ? goProgram(context, source.go)
+    : 'firewall' in source
+      ? firewallProgram(context, source.firewall)
+      : 'conda' in source
+        ? condaRoot(context, source)
+        : debianRoot(context, source));
+  const isProgram = 'go' in source || 'firewall' in source;
   const entries = Object.keys(part.files).map(
-    (path): TarEntry => ({ kind: 'file', path: 'go' in source ? source.path : path, source: join(part.directory, path), mode: 0o755 }),
+    (path): TarEntry => ({ kind: 'file', path: isProgram ? source.path : path, source: join(part.directory, path), mode: 0o755 }),
   );
   if ('firewall' in source) {
     const { files, directory } = await proxyRoot(context, hostArchitecture(), '', ['ipset']);

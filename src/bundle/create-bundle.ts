@@ -9,7 +9,7 @@ import { Failure } from '../model/failure.ts';
 import type { Versions } from '../versions/minor-versions.ts';
 import { isOlder } from '../versions/upgrade-path.ts';
 import { defaultKubernetesVersion, versionsToBuild } from '../versions/versions.ts';
-import { type AddonContents, isOfAddons, withAddonFiles } from './addon-files.ts';
+import { type AddonContents, isOfAddons, withAddonFiles, withDefaultFiles } from './addon-files.ts';
 import type { BuildContext } from './build-context.ts';
 import { withBuildLock } from './build-lock.ts';
 import { pauseImage } from './bundle-images.ts';
@@ -53,10 +53,10 @@ export interface CreateOptions extends OriginChoice {
    * would have to be compiled without a C compiler.
    */
   readonly containerd?: boolean;
-  /** Absent: nothing for add-ons. */
+  /** Absent: only the images of network-policy. */
   readonly contents?: AddonContents;
   readonly base?: Base;
-  /** The programs and images of the only version, from neither its release nor its source. */
+  /** The programs and images of the only version, from neither its release nor its source. Nothing is added by default. */
   readonly supply?: (context: BuildContext) => Promise<readonly SourceFile[]>;
   readonly emit: Emit;
   readonly signal?: AbortSignal;
@@ -94,7 +94,8 @@ export async function createBundle(options: CreateOptions): Promise<VerifiedDire
       const carried = own.at(-1)?.files.filter(({ file }) => isOfAddons(file)) ?? [];
       for (const { manifest, files } of base?.whole ? own : await clusterFiles(context, versions, sources, { ...options, architecture })) {
         const given = { ...manifest, sources, mixed: architectures.length > 1, files: [...files, ...carried] };
-        parts.push({ manifest, files: contents === undefined ? given.files : await withAddonFiles(context, given, contents) });
+        const asked = contents === undefined ? given.files : await withAddonFiles(context, given, contents);
+        parts.push({ manifest, files: options.supply ? asked : await withDefaultFiles(context, { ...given, files: asked }, contents) });
       }
     }
     return writeBundle(context, output, combineVersions(parts));

@@ -2,6 +2,7 @@
 
 import { type Alert, firingAlerts } from '../addons/monitoring/queries.ts';
 import { addonProblem } from '../addons/named-addon.ts';
+import { isTurnedOff, networkPolicy } from '../addons/network-policy/network-policy.ts';
 import { isWorkload, type KubeObject, titleOf } from '../addons/objects.ts';
 import { type AddonRecord, addonRecords } from '../addons/records.ts';
 import { apiFunction, jsonLines } from '../components/kubeadm/api-curl.ts';
@@ -77,7 +78,7 @@ export async function addonStates(input: CheckInput): Promise<readonly AddonStat
     const lack = found === undefined ? 'is missing' : lackOf(found);
     return lack === undefined ? [] : [`${titleOf(object)} ${lack}`];
   };
-  const listed = (input.cluster.addons ?? []).map((addon) => ({ name: addon.name, kind: kindOf(addon) }));
+  const listed = (input.cluster.addons ?? []).flatMap((addon) => (isTurnedOff(addon) ? [] : { name: addon.name, kind: kindOf(addon) }));
   return [...listed, ...(records ?? []).filter(({ name }) => !listed.some((one) => one.name === name))].map(({ name, kind }, index) => {
     const record = records?.find((one) => one.name === name);
     const common = { name, kind, inFile: index < listed.length, details: [] };
@@ -103,7 +104,8 @@ export function lackOf({ spec, status }: Item): string | undefined {
 
 function problemsOf({ name, namespace, state, inFile, details }: AddonState, unreachable: readonly string[]): readonly Problem[] {
   const warning = (message: string, remedy: string) => [addonProblem('warning', name, message, remedy)];
-  if (!inFile) return warning('installed, but not in the cluster file', `list it in spec.addons again, or: trivet addon remove ${name}`);
+  if (!inFile && name !== networkPolicy.name)
+    return warning('installed, but not in the cluster file', `list it in spec.addons again, or: trivet addon remove ${name}`);
   if (state === 'not installed') return warning('not installed yet', 'trivet up');
   if (state === 'incomplete') return warning('its last change has not completed', 'trivet up');
   if (state !== 'not ready') return [];

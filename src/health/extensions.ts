@@ -9,7 +9,7 @@ const signs = { webhooks: '"failurePolicy":"Fail"', policies: '"policyTypes"' };
 const urls = [
   'admissionregistration.k8s.io/v1/validatingwebhookconfigurations',
   'admissionregistration.k8s.io/v1/mutatingwebhookconfigurations',
-  'networking.k8s.io/v1/networkpolicies?limit=1',
+  'networking.k8s.io/v1/networkpolicies?limit=1&fieldSelector=metadata.namespace!%3Dtrivet-network-policy',
 ].map((path) => `'${ownApiserver}/apis/${path}'`);
 
 /** False if that is not known. */

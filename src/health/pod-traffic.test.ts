@@ -16,6 +16,7 @@ async function problems(silent: readonly string[], { fdb = '', hosts = cluster.h
     if (name === 'tunnel-peers') return answer(fdb);
     if (name.startsWith('as-pod'))
       return answer([onMaster, onWorker, service].map((one) => `${one}:53 ${silent.includes(one) ? 'silent' : 'open'}\n`).join(''));
+    if (name.includes('networkpolicies')) return { kind: 'listed', items: [] };
     return { kind: 'listed', items: [argv.join().includes('endpointslices') ? { endpoints } : { spec: { clusterIP: service } }] };
   }) as ReadFact;
   const found = await podTraffic.run({ cluster, hosts, read });

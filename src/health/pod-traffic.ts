@@ -1,11 +1,11 @@
 /** Check: on every node of the built-in pod network, a pod reaches the DNS pods of other nodes, and their Service. */
 
+import { isTurnedOff } from '../addons/network-policy/network-policy.ts';
 import { cniPath } from '../components/host/cluster-traces.ts';
 import { type Reach, reachable } from '../components/host/reachable.ts';
 import { apiList } from '../components/kubeadm/api-list.ts';
 import { onVmware, tunnelDevice, tunnelPeers, tunnelPort } from '../components/pod-network/tunnel.ts';
 import { shellProgram } from '../components/shell-program.ts';
-import { hasAddon } from '../model/addon.ts';
 import type { Check, CheckInput, Problem } from '../model/check.ts';
 import { isAdopted, masters, nodes } from '../model/cluster.ts';
 import type { Fact, ReadFact } from '../model/fact.ts';
@@ -78,7 +78,7 @@ async function dnsOf({ cluster, hosts, read }: CheckInput): Promise<{ pods: read
   const [slices, services, policies] = await Promise.all([
     list<Slice>('/apis/discovery.k8s.io/v1/namespaces/kube-system/endpointslices?labelSelector=kubernetes.io/service-name%3Dkube-dns'),
     list<{ spec: { clusterIP: string } }>('/api/v1/namespaces/kube-system/services?fieldSelector=metadata.name%3Dkube-dns'),
-    hasAddon(cluster, 'network-policy') ? list('/apis/networking.k8s.io/v1/namespaces/kube-system/networkpolicies') : [],
+    cluster.addons?.some(isTurnedOff) ? [] : list('/apis/networking.k8s.io/v1/namespaces/kube-system/networkpolicies'),
   ]);
   // They may admit only real pods.
   if (policies.length > 0) return { pods: [], service: [] };

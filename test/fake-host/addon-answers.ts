@@ -23,6 +23,8 @@ export function addonAnswers(cluster: FakeCluster): Answer {
   return (argv, machine, stdin) => {
     const isFact = argv.join('\n') === addonWorkloads.argv.join('\n');
     const [, , script = '', marker, target = '', argument = ''] = argv;
+    if (marker === 'api-list' && /addon-record|networkpolicies|v1\/daemonsets$|trivet-network-policy/.test(target))
+      return { stdout: serves(cluster) ? '==list listed\n' : '==list silent connection refused\n' };
     const isNetwork = marker === 'apply-manifest' || (marker === 'api-list' && target.endsWith('trivet-pod-network'));
     if (!isFact && !isNetwork && marker !== 'restart-pods' && (marker !== 'addons' || !script.includes('k() { kubectl '))) return undefined;
     if (!machine.files.has('/etc/kubernetes/admin.conf') || !serves(cluster)) return { code: 1, stderr: 'connection refused\n' };

@@ -4,6 +4,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { homedir, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { networkPolicy } from '../../src/addons/network-policy/network-policy.ts';
 import { manifestOf } from '../../src/bundle/bundle-tar.ts';
 import { writeImageArchive } from '../../src/bundle/image-archive.ts';
 import { localProgram } from '../../src/bundle/local-program.ts';
@@ -19,7 +20,9 @@ const { kubernetes, coredns, pause } = versionsToBuild(defaultKubernetesVersion)
 const references = [
   ...['kube-apiserver', 'kube-controller-manager', 'kube-scheduler', 'kube-proxy'].map((name) => `${name}:${kubernetes}`),
   ...[`coredns/coredns:${coredns}`, `pause:${pause}`],
-].map((name) => `registry.k8s.io/${name}`);
+]
+  .map((name) => `registry.k8s.io/${name}`)
+  .concat(Object.values(networkPolicy.images).map(({ reference }) => reference));
 let servers: OfficialServers;
 
 beforeAll(async () => {
@@ -56,7 +59,7 @@ test('an unreachable registry is named, and the next run continues', async () =>
 test('the bundle is complete, and names the digests of the images in the registry', async () => {
   expect(await trivet(['bundle', 'verify', output])).toMatchObject({
     code: 0,
-    stdout: expect.stringContaining(`complete: Kubernetes ${kubernetes}, 21 binaries, 4 image archives`),
+    stdout: expect.stringContaining(`complete: Kubernetes ${kubernetes}, 21 binaries, 6 image archives`),
   });
   const { files } = JSON.parse(await manifestOf(output));
   expect(Object.assign({}, ...files.map(({ digests }: { digests?: object }) => digests))).toEqual(servers.digests);

@@ -1,7 +1,9 @@
 /** The add-on network-policy: kube-router with only its firewall. See docs/decisions/0056-network-policies.md. */
 
+import * as z from 'zod';
 import { shellProgram } from '../../components/shell-program.ts';
-import { nodes, reachableHosts } from '../../model/cluster.ts';
+import type { Addon } from '../../model/addon.ts';
+import { nodes } from '../../model/cluster.ts';
 import type { Fact } from '../../model/fact.ts';
 import { listed } from '../../model/text.ts';
 import { getObjects } from '../install/live-objects.ts';
@@ -12,43 +14,54 @@ const [name, namespace, version] = ['network-policy', 'trivet-network-policy', '
 
 const run = (verb: string): readonly string[] => ['sh', '-c', shellProgram('addons/network-policy/kernel.sh', {}), 'policy-kernel', verb];
 
+const lackingModules: Fact<string> = {
+  name: 'policy-kernel',
+  argv: run('lacks'),
+  parse: ({ stdout }) => stdout.trim().replaceAll('\n', ', '),
+};
+
+/** The end of a remedy. */
+export const withoutPolicies = `to do without NetworkPolicies, add {name: ${name}, enforce: false} to spec.addons`;
+
+/** Whether the entry only turns the default off. */
+export const isTurnedOff = (addon: Addon): boolean => addon.name === name && addon.enforce === false;
+
 export const networkPolicy: NamedAddon = {
   name,
   summary: 'enforces NetworkPolicies on the built-in pod network',
   namespace,
+  options: {
+    enforce: z
+      .boolean({ error: 'true or false' })
+      .optional()
+      .describe('network-policy: false keeps trivet up from installing it, so that NetworkPolicies have no effect. Default: true.'),
+  },
   images: {
     firewall: {
       reference: `docker.io/cloudnativelabs/kube-router:${version}`,
       source: {
-        fork: `github.com/k3s-io/kube-router/v2@${version}-k3s1`,
-        go: './cmd/kube-router',
+        firewall: `github.com/k3s-io/kube-router/v2@${version}-k3s1`,
         path: 'usr/local/bin/kube-router',
-        firewall: true,
       },
     },
     busybox,
   },
   ports: [20244],
+  // `up` adds the range of the cluster to the entry.
+  parameters: ({ serviceSubnet = '10.96.0.0/12' }) => ({ services: `--service-cluster-ip-range=${serviceSubnet}` }),
   problems: async (_, input) => {
-    const { cluster, read } = input;
-    if (cluster.network.podNetwork.kind !== 'builtin')
+    if (input.cluster.network.podNetwork.kind !== 'builtin')
       return [addonProblem('error', name, 'it is only for the built-in pod network', 'use the policies of your own pod network')];
-    const lacking: Fact<string> = {
-      name: 'policy-kernel',
-      argv: run('lacks'),
-      parse: ({ stdout }) => stdout.trim().replaceAll('\n', ', '),
-    };
-    const remedy = "install the distribution's full kernel modules, such as kernel-modules-extra";
-    const kernels = reachableHosts(cluster, nodes(cluster)).map(async (host) => {
-      const modules = await read(host, lacking);
-      return modules === ''
-        ? []
-        : addonProblem('error', name, `the kernel of ${host.name} cannot enforce policies: it lacks ${modules}`, remedy);
-    });
-    const woken = (await policiesOf(input, true)).map((names) =>
+    return (await policiesOf(input, true)).map((names) =>
       addonProblem('warning', name, `these policies take effect: ${names}`, 'kubectl get networkpolicies -A'),
     );
-    return [...(await Promise.all(kernels)).flat(), ...woken];
+  },
+  hostProblems: async (_, { read }, host) => {
+    const modules = await read(host, lackingModules);
+    const remedy = `install the distribution's full kernel modules, such as kernel-modules-extra; or ${withoutPolicies}`;
+    return modules === ''
+      ? []
+      : [addonProblem('error', name, `the kernel of ${host.name} cannot enforce policies: it lacks ${modules}`, remedy)];
   },
   destroys: async (input) => (await policiesOf(input)).map((names) => `the protection by the NetworkPolicies ${names}`),
   // The rules outlast their pod, so that its restart opens nothing.

@@ -42,14 +42,19 @@ spec:
             - --enable-cni=false
             - --hostname-override=$(NODE_NAME)
             - --health-addr=127.0.0.1
-            # The host's own addresses in this range would be exempt. kube-proxy has translated those of Services before.
-            - --service-cluster-ip-range=240.0.0.0/30
+            # With IPVS, a packet still has the address of its Service when it enters the host. It is judged when it leaves.
+            - <<services>>
             # Restores rules that a firewall has flushed.
             - --iptables-sync-period=30s
-          env: [{ name: NODE_NAME, valueFrom: { fieldRef: { fieldPath: spec.nodeName } } }]
+          env:
+            - { name: NODE_NAME, valueFrom: { fieldRef: { fieldPath: spec.nodeName } } }
+            # Its watches leave a dead apiserver after 7 s instead of 45: until then, new pods have no rules.
+            - { name: HTTP2_READ_IDLE_TIMEOUT_SECONDS, value: "2" }
+            - { name: HTTP2_PING_TIMEOUT_SECONDS, value: "5" }
           resources: { requests: { cpu: 50m, memory: 48Mi } }
           securityContext: { privileged: true }
-          readinessProbe: { httpGet: { host: 127.0.0.1, port: 20244, path: /healthz }, timeoutSeconds: 5 }
+          startupProbe: { httpGet: &health { host: 127.0.0.1, port: 20244, path: /healthz }, periodSeconds: 1, failureThreshold: 300 }
+          readinessProbe: { httpGet: *health, timeoutSeconds: 5 }
           volumeMounts: [{ name: lock, mountPath: /run/xtables.lock }]
       volumes: [{ name: lock, hostPath: { path: /run/xtables.lock, type: FileOrCreate } }]
 ---
@@ -79,4 +84,4 @@ spec:
           command: [/bin/sh, -c, httpd -h /tmp -p 8080 && exec httpd -f -h /tmp -p 8081]
           resources: { requests: { cpu: 1m, memory: 4Mi } }
           securityContext: { runAsUser: 65534, readOnlyRootFilesystem: true, allowPrivilegeEscalation: false }
-          readinessProbe: { tcpSocket: { port: 8081 } }
+          startupProbe: { tcpSocket: { port: 8081 }, periodSeconds: 1, failureThreshold: 300 }

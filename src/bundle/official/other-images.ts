@@ -17,20 +17,22 @@ import { copyImage, type ImageCopy } from './copy-image.ts';
 import type { CopiedImage } from './oci-archive.ts';
 import { checkArchitecture, officialImage } from './official-image.ts';
 import { pullImage } from './pull-image.ts';
-import type { Sources } from './sources.ts';
+import { hasOwnRegistry, type Sources } from './sources.ts';
 
 export interface ImageOrigin {
   readonly architecture: Architecture;
   readonly sources: Sources | undefined;
   /** Of the cluster file. */
   readonly registries: readonly RegistryOptions[];
+  /** Part of every bundle, so it comes from `--registry` like the others. */
+  readonly byDefault?: true | undefined;
 }
 
 /** Tries the mirror of the cluster file first, which may be waiting for this very bundle. */
 export async function registryImage(
   context: BuildContext,
   reference: string,
-  { sources, registries, architecture }: ImageOrigin,
+  { sources, registries, architecture, byDefault }: ImageOrigin,
 ): Promise<CopiedImage> {
   const [host = ''] = reference.split('/');
   const from = (base: string) =>
@@ -44,6 +46,7 @@ export async function registryImage(
   const usual = async () => {
     if (sources !== undefined && host === 'registry.k8s.io')
       return { reference, part: await officialImage(context, sources, reference, architecture) };
+    if (byDefault && sources !== undefined && hasOwnRegistry(sources)) return from(`${sources.tls ? '' : 'http://'}${sources.registry}`);
     return from(sources?.files.includes('daocloud') && /^(docker|quay|ghcr)\.io$/.test(host) ? `m.daocloud.io/${host}` : host);
   };
   const mirror = registries.find((one) => one.host === host)?.mirror;

@@ -42,6 +42,10 @@ export function sourcesOf({ mirror = 'official', registry }: SourceChoice): Sour
   return { ...named, ...registryAt(registry ?? named.registry) };
 }
 
+export function hasOwnRegistry({ registry }: Sources): boolean {
+  return ![...mirrors.values()].some((one) => one.registry === registry);
+}
+
 /** Parses HOST[:PORT][/PATH], with http:// before it if the registry has no TLS. Throws USAGE, also for an address with credentials. */
 export function registryAt(address: string): Pick<Sources, 'registry' | 'tls'> {
   if (address.includes('@')) {

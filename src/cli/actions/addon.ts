@@ -4,6 +4,7 @@ import { existsSync } from 'node:fs';
 import { dirname, isAbsolute, relative, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { namedAddons } from '../../addons/named-addons.ts';
+import { isTurnedOff, networkPolicy } from '../../addons/network-policy/network-policy.ts';
 import { batchingFactReader } from '../../engine/fact-reader.ts';
 import { addonStates } from '../../health/addon-status.ts';
 import { type Addon, withPaths } from '../../model/addon.ts';
@@ -43,7 +44,7 @@ export function addonList(options: RunOptions): Promise<void> {
       name,
       kind,
       namespace,
-      [state, ...details, ...(inFile ? [] : ['not in the cluster file'])].join('; '),
+      [state, ...details, ...(inFile || name === networkPolicy.name ? [] : ['not in the cluster file'])].join('; '),
     ]);
     const lines = [
       ...(rows.length === 0 ? [`${cluster.name} has no add-ons.`] : alignColumns([['NAME', 'KIND', 'NAMESPACE', 'STATE'], ...rows])),
@@ -89,6 +90,7 @@ export async function addonAdd(
     const nearby = (path: string) => (relative(dirname(file), path) || '.').replace(/^\.\.\/\.\.\/.*/, () => resolve(path));
     const fromFile = (path: string) => (isAbsolute(path) || /^$|:\/\//.test(path) ? path : nearby(path));
     if (listed === undefined) return [(text) => withAddon(text, withPaths(entry, fromFile))];
+    if (isTurnedOff(listed)) return [(text) => withAddon(withoutAddon(text, name), withPaths(entry, fromFile))];
     if (isDeepStrictEqual({ ...listed, ...withPaths(entry, resolve) }, listed)) return [];
     throw new Failure('USAGE', `${file} has ${name} already, with other settings`, { remedy: 'change its entry there, and run trivet up' });
   });
@@ -99,7 +101,8 @@ export async function addonRemove(
   given: readonly string[],
   { deleteData = false, ...options }: RunOptions & { readonly deleteData?: boolean },
 ): Promise<void> {
-  const listed = ((await readClusterSpec(options, () => undefined)).addons ?? []).map(({ name }) => name);
+  const { addons = [], network } = await readClusterSpec(options, () => undefined);
+  const listed = addons.map(({ name }) => name);
   // Later ones may need earlier ones.
   const names = [...new Set(given)].toSorted((one, other) => listed.indexOf(other) - listed.indexOf(one));
   const edits = names.map(
@@ -107,6 +110,9 @@ export async function addonRemove(
       (text) =>
         withoutAddon(text, name),
   );
+  // The next `up` would install it again.
+  if (names.includes(networkPolicy.name) && network.podNetwork.kind === 'builtin')
+    edits.push((text) => withAddon(text, { name: networkPolicy.name, enforce: false }));
   await apply(`without ${names.join(', ')}`, edits, options, { remove: { names, listed, deleteData } });
 }
 

@@ -1,9 +1,8 @@
 /** Checks: NetworkPolicies have a program that enforces them, and it stops a packet. */
 
-import { networkPolicy } from '../../addons/network-policy/network-policy.ts';
+import { isTurnedOff, networkPolicy, withoutPolicies } from '../../addons/network-policy/network-policy.ts';
 import { reachable } from '../../components/host/reachable.ts';
 import { apiList } from '../../components/kubeadm/api-list.ts';
-import { hasAddon } from '../../model/addon.ts';
 import type { Check, CheckInput, Problem } from '../../model/check.ts';
 import { masters, nodes } from '../../model/cluster.ts';
 import { listed } from '../../model/text.ts';
@@ -12,36 +11,58 @@ import { lacks } from '../extensions.ts';
 import { asPod } from '../pod-traffic.ts';
 
 const check = 'network-policies';
+const logs = `kubectl -n ${networkPolicy.namespace} logs -l app=firewall --prefix; to restore its objects: trivet addon add network-policy --again`;
 
-/** None if no apiserver answers: other checks report that. */
-async function list<Item>({ cluster, hosts, read }: CheckInput, path: string): Promise<readonly Item[]> {
-  for (const host of masters(cluster).filter((one) => hosts.includes(one))) {
+const ownPods = (app: string): string => `/api/v1/namespaces/${networkPolicy.namespace}/pods?labelSelector=app%3D${app}`;
+
+/** undefined if no apiserver answers: other checks report that. None in a cluster without control-plane nodes. */
+async function list<Item>({ cluster, hosts, read }: CheckInput, path: string): Promise<readonly Item[] | undefined> {
+  const asked = masters(cluster).filter((one) => hosts.includes(one));
+  for (const host of asked) {
     const found = await valueOrReason(read(host, apiList<Item>(path, host.internalAddress)));
-    if (typeof found === 'object') return found.kind === 'listed' ? found.items : [];
+    if (typeof found === 'object') return found.kind === 'listed' ? found.items : undefined;
   }
-  return [];
+  return asked.length === 0 ? [] : undefined;
 }
 
-/** Of other pod networks, only flannel is known to ignore them. */
+/** NAMESPACE/NAME of each, without that of the add-on. undefined: not known. */
+export async function userPolicies(input: CheckInput): Promise<readonly string[] | undefined> {
+  const all = await list<{ metadata: Record<string, string> }>(input, '/apis/networking.k8s.io/v1/networkpolicies');
+  return all?.flatMap(({ metadata }) => (metadata.namespace === networkPolicy.namespace ? [] : `${metadata.namespace}/${metadata.name}`));
+}
+
+/** The images of the user's DaemonSets. */
+async function daemonImages(input: CheckInput): Promise<string> {
+  const all = (await list<{ metadata: Record<string, string> }>(input, '/apis/apps/v1/daemonsets')) ?? [];
+  const others = all.filter(({ metadata }) => metadata.namespace !== networkPolicy.namespace);
+  return (JSON.stringify(others).match(/"image":"[^"]*/g) ?? []).join();
+}
+
+/** Whether the user runs a program that enforces policies. */
+export async function hasOtherEnforcer(input: CheckInput): Promise<boolean> {
+  return /kube-router|network-polic|calico|cilium|antrea/.test(await daemonImages(input));
+}
+
+/** Of other pod networks, only flannel is known to ignore them. It is an error unless the file says that they are ignored. */
 export const dormantPolicies: Check = {
   name: check,
   run: async (input) => {
+    const { cluster } = input;
     if (await lacks(input, 'policies')) return [];
-    const policies = await list<{ metadata: Record<string, string> }>(input, '/apis/networking.k8s.io/v1/networkpolicies');
+    const policies = (await userPolicies(input)) ?? [];
     if (policies.length === 0) return [];
-    const images =
-      JSON.stringify(await list(input, '/apis/apps/v1/daemonsets'))
-        .match(/"image":"[^"]*/g)
-        ?.join() ?? '';
-    const isBuiltin = input.cluster.network.podNetwork.kind === 'builtin';
-    if (/kube-router|network-polic|calico|cilium|antrea/.test(images) || !(isBuiltin || images.includes('flannel'))) return [];
-    const message = `nothing enforces the NetworkPolicies ${listed(
-      policies.map(({ metadata }) => `${metadata.namespace}/${metadata.name}`),
-      3,
-    )}`;
-    return [
-      { severity: 'warning', check, message, remedy: isBuiltin ? 'trivet addon add network-policy' : "turn on flannel's netpol option" },
-    ];
+    const [firewalls, isEnforced] = await Promise.all([list<OwnPod>(input, ownPods('firewall')), hasOtherEnforcer(input)]);
+    const isBuiltin = cluster.network.podNetwork.kind === 'builtin';
+    if (firewalls === undefined || isEnforced || !(isBuiltin || (await daemonImages(input)).includes('flannel'))) return [];
+    const severity = cluster.addons?.some(isTurnedOff) ? 'warning' : 'error';
+    const message = `nothing enforces the NetworkPolicies ${listed(policies, 20)}`;
+    const remedy = isBuiltin
+      ? `trivet addon add ${networkPolicy.name} --again; or ${withoutPolicies}`
+      : `turn on flannel's netpol option; or ${withoutPolicies}`;
+    if (firewalls.length === 0) return [{ severity, check, message, remedy }];
+    // The kubelet writes this field, so it stays as it was on a node that is off.
+    const down = firewalls.flatMap(({ spec, status }) => (status.containerStatuses?.[0]?.ready === false ? (spec.nodeName ?? []) : []));
+    return down.map((host) => ({ severity, check, host, message: `its firewall is not ready, so ${message} for new pods`, remedy: logs }));
   },
 };
 
@@ -50,12 +71,11 @@ export const enforcedPolicies: Check = {
   name: 'policy-packets',
   run: async (input) => {
     const { cluster, hosts, read } = input;
-    if (!hasAddon(cluster, networkPolicy.name)) return [];
-    const pods = await list<Target>(input, `/api/v1/namespaces/${networkPolicy.namespace}/pods?labelSelector=app%3Dtarget`);
-    const remedy = `kubectl -n ${networkPolicy.namespace} logs -l app=firewall --prefix; to restore its objects: trivet addon add network-policy --again`;
+    if (cluster.network.podNetwork.kind !== 'builtin') return [];
+    const pods = (await list<OwnPod>(input, ownPods('target'))) ?? [];
     const found = nodes({ ...cluster, hosts }).map(async (host): Promise<readonly Problem[]> => {
       const problem = (severity: Problem['severity'], message: string) => [
-        { severity, check: 'policy-packets', host: host.name, message, remedy, lasting: severity === 'error' },
+        { severity, check: 'policy-packets', host: host.name, message, remedy: logs, lasting: severity === 'error' },
       ];
       const address = pods.find(({ spec, status }) => spec.nodeName === host.name && status.containerStatuses?.[0]?.ready)?.status.podIP;
       if (address === undefined)
@@ -71,7 +91,7 @@ export const enforcedPolicies: Check = {
   },
 };
 
-interface Target {
+interface OwnPod {
   readonly spec: { readonly nodeName?: string };
   readonly status: { readonly podIP?: string; readonly containerStatuses?: readonly { readonly ready: boolean }[] };
 }

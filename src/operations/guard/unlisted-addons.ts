@@ -1,6 +1,8 @@
 /** An add-on stays when its line is missing, and so does what it needs of the hosts and the kubelets. */
 
 import { parse, stringify } from 'yaml';
+import { definitionOf } from '../../addons/named-addons.ts';
+import { networkPolicy } from '../../addons/network-policy/network-policy.ts';
 import { keptSpec } from '../../components/cluster-file/former-file.ts';
 import type { Addon } from '../../model/addon.ts';
 import { type Cluster, masters, reachableHosts } from '../../model/cluster.ts';
@@ -14,7 +16,9 @@ export async function unlistedAddons(cluster: Cluster, read: ReadFact): Promise<
   const found = await Promise.all(reachableHosts(cluster, masters(cluster)).map((host) => unlessUnreadable(read(host, keptSpec))));
   const [first = [], ...others] = found.filter((spec) => spec !== undefined).map(({ addons = [] }) => addons);
   const has = (addons: readonly Addon[], { name }: Addon) => addons.some((one) => one.name === name);
-  return first.filter((addon) => others.every((addons) => has(addons, addon)) && !has(cluster.addons ?? [], addon));
+  // Without its line, network-policy is back at its default.
+  const kept = first.filter((addon) => definitionOf(addon) !== networkPolicy);
+  return kept.filter((addon) => others.every((addons) => has(addons, addon)) && !has(cluster.addons ?? [], addon));
 }
 
 /** For a run that applies the cluster file. */

@@ -6,6 +6,8 @@ import { planRemoval } from '../../addons/install/plan-removal.ts';
 import { helmSteps, installStep, removalStep } from '../../addons/install/steps.ts';
 import type { AddonInput } from '../../addons/named-addon.ts';
 import { definitionOf } from '../../addons/named-addons.ts';
+import { networkPolicy } from '../../addons/network-policy/network-policy.ts';
+import { joiningHosts, nodeProblems } from '../../addons/node-problems.ts';
 import { type AddonRecord, addonRecords } from '../../addons/records.ts';
 import { clusterFile } from '../../components/cluster-file/cluster-file.ts';
 import { hostBundle } from '../../components/host/architecture.ts';
@@ -19,6 +21,7 @@ import type { Site } from '../decision.ts';
 import { unlistedAddons } from '../guard/unlisted-addons.ts';
 import type { Guarded } from '../guard.ts';
 import { refuse, warn } from '../preflight/run-preflight.ts';
+import { hasDefaultPolicies, listedAddons, planDefaultPolicies } from './policies.ts';
 
 export interface AddonRequest {
   /** Applied although they have not changed. */
@@ -35,28 +38,44 @@ export async function withAddons<Outcome>(
 ): Promise<Guarded<Outcome>> {
   const { cluster, destroys = [] } = proposal;
   const { again = [], remove } = request ?? {};
-  if (cluster.addons === undefined && remove === undefined) return proposal;
+  if (cluster.addons === undefined && remove === undefined && !hasDefaultPolicies(cluster)) return proposal;
   const master = await completedMaster(cluster, read);
-  if (request === undefined && master !== undefined) return proposal;
   const input = { cluster, master, read };
   if (remove !== undefined) return withRemoval(proposal, input, remove, emit);
+  const staysAsIs = request === undefined && master !== undefined;
+  if (staysAsIs && (await joiningHosts(input)).length === 0) return proposal;
   let records: readonly AddonRecord[] = [];
   try {
     if (master !== undefined) records = await read(master, addonRecords);
   } catch (error) {
-    // This run may be the one that repairs the endpoint.
-    if (!(error instanceof Failure) || error.code !== 'KUBERNETES_UNREACHABLE') throw error;
-    emit({ kind: 'warning', message: `${messageOf(error)}; run trivet up once more to apply them` });
+    if (!(error instanceof Failure)) throw error;
+    // This run may be the one that repairs the endpoint. A busy apiserver holds up only what the file asks for.
+    if (error.code !== 'KUBERNETES_UNREACHABLE' && (error.code !== 'KUBERNETES_BUSY' || (cluster.addons && !staysAsIs))) throw error;
+    if (!staysAsIs) emit({ kind: 'warning', message: `${messageOf(error)}; run trivet up once more to apply them` });
     return proposal;
   }
-  const plan = await planInstall({ ...input, emit }, records, again);
-  warn(emit, plan.problems);
-  refuse(plan.problems, 'the add-ons cannot be applied');
+  const addons = listedAddons(cluster);
+  if (staysAsIs) {
+    const present = [...addons, ...(hasDefaultPolicies(cluster) ? [{ name: networkPolicy.name }] : [])];
+    const installed = present.filter(({ name }) => records.some((record) => record.name === name));
+    refuse(await nodeProblems(input, installed, []), 'the add-ons cannot run on a new node');
+    return proposal;
+  }
+  const [policies, plan] = await Promise.all([
+    planDefaultPolicies({ ...input, emit }, records),
+    planInstall({ ...input, cluster: { ...cluster, addons }, emit }, records, again),
+  ]);
+  const applied = plan.installations.map(({ record }) => record.name);
+  const problems = [...policies.problems, ...plan.problems, ...(await nodeProblems(input, addons, applied))];
+  warn(emit, problems);
+  refuse(problems, 'the add-ons cannot be applied');
   const { podNetwork } = cluster.network;
-  const names = cluster.addons?.map(({ name }) => name) ?? [];
-  const first = podNetwork.kind === 'addon' ? names.slice(0, names.indexOf(podNetwork.name) + 1) : [];
+  const names = addons.map(({ name }) => name);
+  // In a new cluster, the firewall starts while the nodes and the DNS are waited for.
+  const early = master === undefined ? policies.installations.map(({ record }) => record.name) : [];
+  const first = podNetwork.kind === 'addon' ? names.slice(0, names.indexOf(podNetwork.name) + 1) : early;
   const steps = async (isFirst: boolean) => {
-    const some = plan.installations.filter(({ record }) => first.includes(record.name) === isFirst);
+    const some = [...policies.installations, ...plan.installations].filter(({ record }) => first.includes(record.name) === isFirst);
     return [...(some.some(({ chart }) => chart) ? await helmOn(input) : []), ...some.map(installStep)];
   };
   const addonSteps = { network: await steps(true), install: await steps(false) };

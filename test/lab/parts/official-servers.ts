@@ -75,7 +75,7 @@ export async function officialServers(scratch: string, content: Content): Promis
   const registry = await startRegistry(scratch, architecture);
   const digests: Record<string, string> = {};
   for (const reference of content.references) {
-    const target = reference.replace('registry.k8s.io', registry.host);
+    const target = reference.replace(/^[^/]+/, registry.host);
     for (const [{ archive }, one] of [
       [content, architecture],
       [foreign, other],
