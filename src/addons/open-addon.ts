@@ -9,6 +9,7 @@ import { Failure } from '../model/failure.ts';
 import { fieldsOf } from '../model/json.ts';
 import { readFiles, readValues, textOf } from './addon-files.ts';
 import { type FindHelm, localChart, packedChart, runHelm } from './helm.ts';
+import { hooksIn } from './install/chart-hooks.ts';
 import type { NamedAddon } from './named-addon.ts';
 import { definitionOf } from './named-addons.ts';
 import {
@@ -43,6 +44,8 @@ export interface Rendered {
     readonly values: string;
     /** Of its folder crds. */
     readonly definitions: readonly KubeObject[];
+    /** Renders its hooks, which may depend on `.Release.IsUpgrade`. */
+    readonly hooks: (isUpgrade: boolean) => Promise<readonly KubeObject[]>;
   };
 }
 
@@ -126,13 +129,16 @@ async function chart(addon: Addon, namespace: string, helm: FindHelm): Promise<S
           failure: 'the chart does not render',
           remedy: `correct the chart or its values; helm template --debug ${path} shows more`,
         });
-      const documents = readDocuments(await template(), 'the rendered chart');
+      const text = await template();
+      const documents = readDocuments(text, 'the rendered chart');
       const lasting = documents.filter(({ value }) => !('helm.sh/hook' in fieldsOf(fieldsOf(fieldsOf(value).metadata).annotations)));
       const objects = lasting.flatMap(({ place, value }) => objectsIn(value, place, namespace));
       // They come first. `show crds` has those of disabled subcharts too, and in Helm 3 joins files without ---.
       const all = readDocuments(await template('--include-crds'), 'the folder crds');
       const crds = all.slice(0, all.length - documents.length).flatMap(({ place, value }) => objectsIn(value, place, namespace));
-      const packed = { path, archive: await packedChart(path, helm), values, definitions: crds.filter(isDefinition) };
+      // Without a cluster, many charts refuse to render an upgrade, as they cannot look up their passwords.
+      const hooks = async (isUpgrade: boolean) => hooksIn(isUpgrade ? await template('--is-upgrade').catch(() => text) : text, namespace);
+      const packed = { path, archive: await packedChart(path, helm), values, definitions: crds.filter(isDefinition), hooks };
       return { objects, apis: definedApis([...objects, ...crds]), images: imagesIn(documents), chart: packed };
     },
   };
