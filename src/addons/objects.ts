@@ -9,7 +9,7 @@ import { asKubectlReads } from '../model/yaml-style.ts';
 
 const name = z.string().regex(/^\P{Cc}+$/u);
 const texts = z.record(z.string(), z.string().nullable()).nullish();
-const objectSchema = z.looseObject({
+export const objectSchema = z.looseObject({
   apiVersion: z.string().regex(/^([a-z0-9.-]+\/)?\w+$/),
   kind: z.string().regex(/^\w+$/),
   metadata: z.looseObject({ name, namespace: z.string().nullish(), labels: texts, annotations: texts }),

@@ -1,10 +1,11 @@
 /** What trivet has installed: a ConfigMap in kube-system for each add-on, so that backups have it. */
 
+import * as z from 'zod';
 import { apiList, itemsOf } from '../components/kubeadm/api-list.ts';
 import type { AddonKind } from '../model/addon.ts';
 import type { Fact } from '../model/fact.ts';
-import { parseRecord, recordText } from '../model/stored-format.ts';
-import type { KubeObject } from './objects.ts';
+import { type RecordDefinition, readRecord, recordText } from '../model/stored-format.ts';
+import { type KubeObject, objectSchema } from './objects.ts';
 
 export interface AddonRecord {
   readonly name: string;
@@ -20,6 +21,22 @@ export interface AddonRecord {
   readonly applied?: string;
 }
 
+export const storedAddon: RecordDefinition<AddonRecord> = {
+  place: 'the ConfigMap trivet-addon-* in kube-system',
+  purpose: 'the objects that an add-on has installed',
+  version: 1,
+  schema: z.object({
+    name: z.string(),
+    kind: z.enum(['named', 'manifests', 'chart']),
+    namespace: z.string(),
+    objects: z.array(objectSchema),
+    bundled: z.array(z.string()),
+    worked: z.boolean(),
+    applied: z.string().exactOptional(),
+  }),
+  remedy: 'delete that ConfigMap; then: trivet up',
+};
+
 const label = 'trivet.dev/addon-record';
 
 export function recordObject(record: AddonRecord, run: string): KubeObject {
@@ -31,7 +48,9 @@ export function recordObject(record: AddonRecord, run: string): KubeObject {
   };
 }
 
-const list = apiList<{ readonly data?: { readonly record?: string } }>(`/api/v1/namespaces/kube-system/configmaps?labelSelector=${label}`);
+const list = apiList<{ readonly metadata?: { readonly name: string }; readonly data?: { readonly record?: string } }>(
+  `/api/v1/namespaces/kube-system/configmaps?labelSelector=${label}`,
+);
 
 /** On a control-plane node. Throws if the API does not answer. */
 export const addonRecords: Fact<readonly AddonRecord[]> = {
@@ -39,6 +58,6 @@ export const addonRecords: Fact<readonly AddonRecord[]> = {
   argv: list.argv,
   parse: (result) =>
     itemsOf(list.parse(result), 'the add-ons').flatMap(
-      ({ data }) => parseRecord<AddonRecord>('the record of an add-on', data?.record) ?? [],
+      ({ metadata, data }) => readRecord({ ...storedAddon, place: `the ConfigMap ${metadata?.name} in kube-system` }, data?.record) ?? [],
     ),
 };
