@@ -1,5 +1,5 @@
 #!/bin/sh
-# kernel lacks | remove | is-removed: what kube-router's firewall needs of a host, and what it leaves there.
+# kernel lacks | endangers | remove | is-removed: what kube-router's firewall needs of a host, and what it leaves there.
 # uses: deadline.sh
 chains='KUBE-(ROUTER|POD-FW|NWPLCY)-'
 rules() { "$1" -w -S 2> /dev/null | grep -E "$chains"; }
@@ -13,6 +13,16 @@ case $1 in
       case $built_in in *_"${pair%:*}"=y*) continue ;; esac
       [ -d "/sys/module/${pair#*:}" ] || modprobe -qn "${pair#*:}" 2> /dev/null || echo "${pair#*:}"
     done
+    ;;
+  # kube-router rewrites the table ip filter with iptables, which drops or widens the rules that it has not written. Its own have a counter.
+  endangers)
+    files='/etc/nftables.conf /etc/nftables.d /etc/sysconfig/nftables.conf'
+    # shellcheck disable=SC2086 # Several paths.
+    systemctl -q is-enabled nftables 2> /dev/null && grep -rlsE '^[[:space:]]*(add )?table( ip)? filter\b' $files && exit
+    nft list table ip filter 2> /dev/null | awk '
+      $1 == "chain" { chain = $2; next }
+      $1 == "type" && chain ~ /^(INPUT|FORWARD|OUTPUT)$/ { next }
+      /^\t\t/ && !/counter|trivet-pods/ { print "the kernel"; exit }'
     ;;
   remove)
     retry 60 1 has_ended || { echo 'kube-router still runs on this host: trivet status shows whether the controllers work' >&2 && exit 1; }

@@ -3,8 +3,10 @@
 import * as z from 'zod';
 import { shellProgram } from '../../components/shell-program.ts';
 import type { Addon } from '../../model/addon.ts';
+import type { Problem } from '../../model/check.ts';
 import { nodes } from '../../model/cluster.ts';
-import type { Fact } from '../../model/fact.ts';
+import type { Fact, ReadFact } from '../../model/fact.ts';
+import type { Host } from '../../model/host.ts';
 import { listed } from '../../model/text.ts';
 import { getObjects } from '../install/live-objects.ts';
 import { busybox } from '../local-path/local-path.ts';
@@ -14,11 +16,11 @@ const [name, namespace, version] = ['network-policy', 'trivet-network-policy', '
 
 const run = (verb: string): readonly string[] => ['sh', '-c', shellProgram('addons/network-policy/kernel.sh', {}), 'policy-kernel', verb];
 
-const lackingModules: Fact<string> = {
-  name: 'policy-kernel',
-  argv: run('lacks'),
+const kernel = (verb: 'lacks' | 'endangers'): Fact<string> => ({
+  name: `policy-kernel ${verb}`,
+  argv: run(verb),
   parse: ({ stdout }) => stdout.trim().replaceAll('\n', ', '),
-};
+});
 
 /** The end of a remedy. */
 export const withoutPolicies = `to do without NetworkPolicies, add {name: ${name}, enforce: false} to spec.addons`;
@@ -48,7 +50,7 @@ export const networkPolicy: NamedAddon = {
   },
   ports: [20244],
   // `up` adds the range of the cluster to the entry.
-  parameters: ({ serviceSubnet = '10.96.0.0/12' }) => ({ services: `--service-cluster-ip-range=${serviceSubnet}` }),
+  parameters: ({ serviceSubnet = '10.96.0.0/16' }) => ({ services: `--service-cluster-ip-range=${serviceSubnet}` }),
   problems: async (_, input) => {
     if (input.cluster.network.podNetwork.kind !== 'builtin')
       return [addonProblem('error', name, 'it is only for the built-in pod network', 'use the policies of your own pod network')];
@@ -57,11 +59,10 @@ export const networkPolicy: NamedAddon = {
     );
   },
   hostProblems: async (_, { read }, host) => {
-    const modules = await read(host, lackingModules);
+    const [modules, firewall] = await Promise.all([read(host, kernel('lacks')), endangeredFirewall(read, host)]);
+    if (modules === '') return firewall;
     const remedy = `install the distribution's full kernel modules, such as kernel-modules-extra; or ${withoutPolicies}`;
-    return modules === ''
-      ? []
-      : [addonProblem('error', name, `the kernel of ${host.name} cannot enforce policies: it lacks ${modules}`, remedy)];
+    return [...firewall, addonProblem('error', name, `the kernel of ${host.name} cannot enforce policies: it lacks ${modules}`, remedy)];
   },
   destroys: async (input) => (await policiesOf(input)).map((names) => `the protection by the NetworkPolicies ${names}`),
   // The rules outlast their pod, so that its restart opens nothing.
@@ -81,6 +82,13 @@ export const networkPolicy: NamedAddon = {
     ],
   },
 };
+
+export async function endangeredFirewall(read: ReadFact, host: Host): Promise<readonly Problem[]> {
+  const place = await read(host, kernel('endangers'));
+  const message = `kube-router rewrites the table ip filter with iptables, which damages the rules of nft that ${host.name} has there (in ${place})`;
+  const remedy = `give that table another name, such as ip firewall, and load it again; or ${withoutPolicies}`;
+  return place === '' ? [] : [addonProblem('error', name, message, remedy)];
+}
 
 /** One list, or none. `dormant`: none if the add-on is installed. */
 async function policiesOf(input: AddonInput, dormant = false): Promise<readonly string[]> {

@@ -27,6 +27,9 @@ drops_the_rest() {
     grep -qE '^[[:space:]]*(counter packets [0-9]+ bytes [0-9]+ |log |prefix "[^"]*" )*(drop|reject|xt target "?REJECT)'
 }
 rules_in() { nft -a list chain "$@" | sed -n 's/.* comment "trivet-pods" # handle \([0-9]*\)$/\1/p'; }
+# kube-router rewrites the table ip filter with iptables, whose comments nft may not show.
+rewritten() { for program in iptables-nft iptables; do ! command -v $program > /dev/null || { $program -w "$@" 2> /dev/null; return; }; done; }
+accepts_pods() { [ -n "$(rules_in "$@")" ] || { [ "$1 $2" = 'ip filter' ] && rewritten -S "$3" | grep -q trivet-pods; }; }
 # iptables has had tables that nft does not show.
 legacy() { grep -qs '^filter$' /proc/net/ip_tables_names && iptables-legacy -w "$@" 2> /dev/null; }
 # legacy_blocks CHAIN: succeeds if it drops by default, and does not accept pods yet.
@@ -40,16 +43,18 @@ case ${1:-} in
     nft list chains | awk '/^table/ { table = $2 " " $3 } $1 == "chain" { print table, $2 }' | while read -r family table chain; do
       for handle in $(rules_in "$family" "$table" "$chain"); do nft delete rule "$family" "$table" "$chain" handle "$handle"; done
     done
-    legacy -S | sed -n 's/^-A \(.* --comment trivet-pods .*\)/\1/p' | while read -r rule; do
-      # shellcheck disable=SC2086 # The words of a rule.
-      legacy -D $rule
+    for backend in rewritten legacy; do
+      $backend -S | sed -n 's/^-A \(.* --comment trivet-pods .*\)/\1/p' | while read -r rule; do
+        # shellcheck disable=SC2086 # The words of a rule.
+        $backend -D $rule
+      done
     done
     exit 0
     ;;
   check)
     if legacy_blocks INPUT || legacy_blocks FORWARD; then exit 1; fi
     read_chains
-    closed_chains | while read -r _ family table chain; do [ -n "$(rules_in "$family" "$table" "$chain")" ] || exit 1; done
+    closed_chains | while read -r _ family table chain; do accepts_pods "$family" "$table" "$chain" || exit 1; done
     exit
     ;;
   *) ;;
@@ -105,7 +110,7 @@ if [ -n "$local_address" ]; then tunnel_up "$local_address" "$mtu"; else tunnel_
 accept() { nft insert rule "$@" accept comment '"trivet-pods"'; }
 read_chains
 closed_chains | while read -r hook family table chain; do
-  [ -z "$(rules_in "$family" "$table" "$chain")" ] || continue
+  ! accepts_pods "$family" "$table" "$chain" || continue
   accept "$family" "$table" "$chain" ip saddr "$cluster"
   if [ "$hook" = forward ]; then accept "$family" "$table" "$chain" ip daddr "$cluster"; fi
 done

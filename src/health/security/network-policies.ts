@@ -1,6 +1,6 @@
 /** Checks: NetworkPolicies have a program that enforces them, and it stops a packet. */
 
-import { isTurnedOff, networkPolicy, withoutPolicies } from '../../addons/network-policy/network-policy.ts';
+import { endangeredFirewall, isTurnedOff, networkPolicy, withoutPolicies } from '../../addons/network-policy/network-policy.ts';
 import { reachable } from '../../components/host/reachable.ts';
 import { apiList } from '../../components/kubeadm/api-list.ts';
 import type { Check, CheckInput, Problem } from '../../model/check.ts';
@@ -81,7 +81,11 @@ export const enforcedPolicies: Check = {
       if (address === undefined)
         return pods.length === 0 ? [] : problem('warning', 'NetworkPolicies were not tried, as the pod for that is not ready');
       const { name, argv, parse } = reachable([8080, 8081].map((port) => ({ address, port })));
-      const outcomes = await valueOrReason(read(host, { name: `as-pod ${name}`, argv: asPod(argv), slow: true, parse }));
+      const [outcomes, damage] = await Promise.all([
+        valueOrReason(read(host, { name: `as-pod ${name}`, argv: asPod(argv), slow: true, parse })),
+        valueOrReason(endangeredFirewall(read, host)),
+      ]);
+      if (typeof damage === 'object' && damage.length > 0) return damage.map((one) => ({ ...one, host: host.name, lasting: true }));
       if (typeof outcomes === 'string') return [];
       const isOpen = (port: number): boolean => outcomes.some((one) => one.port === port && one.outcome === 'open');
       if (isOpen(8081)) return problem('error', 'a packet that a NetworkPolicy forbids has arrived');

@@ -25,11 +25,12 @@ interface World {
   /** Items of the lists whose path has the key. */
   lists?: Record<string, readonly object[]>;
   lacks?: string;
+  endangers?: string;
 }
 
 function hosts(world: World = {}) {
   const answer: Answer = ([program, , , name, path = '', ...rest]) => {
-    if (name === 'policy-kernel') return { stdout: world.lacks ?? '' };
+    if (name === 'policy-kernel') return { stdout: (path === 'lacks' ? world.lacks : world.endangers) ?? '' };
     if (name === 'extensions') return { stdout: '"policyTypes" listed' };
     if (program === 'kubectl' && rest.some((word) => /^(-f|--dry-run.*|networkpolicies.*)$/.test(word))) return {};
     const [, items] = Object.entries(world.lists ?? {}).find(([key]) => name === 'api-list' && path.includes(key)) ?? [];
@@ -78,6 +79,12 @@ test('a kernel that cannot enforce policies stops a new cluster, unless the file
   expect(await decide(turnedOff)).toMatchObject({ steps: '' });
 });
 
+test('a firewall that kube-router would damage stops a new cluster', async () => {
+  await expect(hosts({ endangers: '/etc/nftables.conf' }).decide(file)).rejects.toMatchObject({
+    findings: expect.arrayContaining([expect.stringContaining('that m1 has there (in /etc/nftables.conf)')]),
+  });
+});
+
 test('a running cluster gets the firewall only if no policy would take effect', async () => {
   const world: World = {};
   const { create, decide, status } = hosts(world);
@@ -94,7 +101,7 @@ test('a running cluster gets the firewall only if no policy would take effect', 
   expect(await status(file)).toMatchObject([{ severity: 'error', host: 'm2' }]);
   world.lists = { 'v1/daemonsets': [{ metadata: { namespace: 'own' }, image: 'calico/node' }] };
   expect((await decide(file)).steps).toBe('');
-  const record = recordText({ name: 'network-policy', kind: 'named', objects: [] });
+  const record = recordText({ name: 'network-policy', kind: 'named', namespace: 'a', objects: [], bundled: [], worked: true });
   Object.assign(world, { lacks: 'xt_set', lists: { 'addon-record': [{ data: { record } }] } });
   await expect(decide(largeClusterFile(5), current, true)).rejects.toMatchObject({
     findings: expect.arrayContaining([expect.stringContaining('the kernel of worker-5')]),

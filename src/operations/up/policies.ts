@@ -28,7 +28,7 @@ export function hasDefaultPolicies(cluster: Cluster): boolean {
 
 /**
  * Installs nothing where that would put dormant policies into effect: then the file decides. What stands in its way is only a warning, as the
- * file has not asked for it; but a new cluster is not created on a kernel that could never enforce policies.
+ * file has not asked for it; but a new cluster is not created on a host that could never enforce policies.
  */
 export async function planDefaultPolicies(
   input: AddonInput & { readonly emit: Emit },

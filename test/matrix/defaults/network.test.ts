@@ -33,7 +33,7 @@ test('policies are enforced by default, and dormant ones make status fail until 
   await given(closed);
   await until('the policy refuses', 10, async () => !(await reaches()));
   expect(await ask('status')).toMatchObject({ code: 0 });
-  expect(await outputOf(name, 'w1', 'nft list chain ip filter KUBE-ROUTER-INPUT')).toContain('ip daddr 10.96.0.0/12');
+  expect(await outputOf(name, 'w1', 'nft list chain ip filter KUBE-ROUTER-INPUT')).toContain('ip daddr 10.96.0.0/16');
 
   await run('addon', 'remove', 'network-policy');
   expect([await reaches(), readFileSync(file, 'utf8')]).toEqual([true, expect.stringContaining('enforce: false')]);
