@@ -1,6 +1,6 @@
 /** Phases: the backups and the audit log of a host that leaves move to a control-plane node that stays. */
 
-import { backupDirectory, backupSuffix, snapshotDirectory, timeStamp } from '../../components/backup/backup-paths.ts';
+import { backupDirectory, snapshotDirectory, timeStamp } from '../../components/backup/backup-paths.ts';
 import { backupState } from '../../components/backup/recent-backup.ts';
 import { kubernetesState } from '../../components/kubeadm/kubernetes-state.ts';
 import { auditDirectory } from '../../components/kubeadm/security/level-settings.ts';
@@ -85,7 +85,7 @@ async function stayingMasters(cluster: Cluster, read: ReadFact): Promise<readonl
 
 /** The files of the host that no staying one has, each with its new path. */
 async function missingFiles({ cluster, host, read }: PlanInput) {
-  const own = (await read(host, keptFiles)).files.filter(({ path }) => !path.startsWith(snapshotDirectory) || !staysMaster(cluster, host));
+  const own = (await read(host, keptFiles)).files.filter(({ path }) => !path.startsWith(backupDirectory) || !staysMaster(cluster, host));
   const staying = own.length === 0 ? [] : await stayingMasters(cluster, read);
   const there = (await Promise.all(staying.map((one) => read(one, keptFiles)))).flatMap(({ files }) => files);
   return own
@@ -93,10 +93,12 @@ async function missingFiles({ cluster, host, read }: PlanInput) {
     .filter(({ path, bytes }) => !there.some((other) => other.path === path && other.bytes === bytes));
 }
 
+/** Backups have their host in their name. */
 function newPath({ name }: Host, { path, modified }: KeptFile): string {
-  const removed = `${auditDirectory}/removed`;
-  if (path === liveLog) return `${removed}/${name}/audit-${timeStamp(new Date(modified * 1000))}.log`;
-  return path.startsWith(`${removed}/`) ? path : path.replace(auditDirectory, `${removed}/${name}`);
+  if (path === liveLog) return `${auditDirectory}/removed/${name}/audit-${timeStamp(new Date(modified * 1000))}.log`;
+  const root = path.startsWith(auditDirectory) ? auditDirectory : backupDirectory;
+  const isUnique = path.startsWith(`${root}/removed/`) || /\/snapshots\/\d{8}T\d{6}Z-[^/]+$/.test(path);
+  return isUnique ? path : path.replace(root, `${root}/removed/${name}`);
 }
 
 /** The one with the most space. Throws DISK_FULL unless the backups of all hosts that leave fit there. */
@@ -104,7 +106,7 @@ async function keeperOf({ cluster, host, read }: PlanInput): Promise<Host> {
   const staying = await stayingMasters(cluster, read);
   const spare = await Promise.all(staying.map(async (one) => spareBytes(cluster, one, await read(one, backupState), read)));
   const files = (await Promise.all(leavers(cluster).map((one) => missingFiles({ cluster, host: one, read })))).flat();
-  const needed = files.reduce((sum, { path, bytes }) => sum + (path.startsWith(snapshotDirectory) ? bytes : 0), 0);
+  const needed = files.reduce((sum, { path, bytes }) => sum + (path.startsWith(backupDirectory) ? bytes : 0), 0);
   const keeper = staying[spare.indexOf(Math.max(...spare))];
   if (keeper !== undefined && (needed === 0 || Math.max(...spare) >= needed)) return keeper;
   throw new Failure(
@@ -124,26 +126,26 @@ interface KeptFile {
   readonly modified: number;
 }
 
+/** What belongs to a run, or is on every control-plane node. Anything else there may be the user's. */
+const notKept = ['work.*', 'image', 'lock', 'restore', 'restored', 'restores', 'recovered.db', 'verify-*', 'revoked-access'];
+
 /** Only on the host's own disks: other hosts may share a directory on NFS. */
+const listing = `for path; do
+  [ -n "$(df -l --output=target -- "$path" 2> /dev/null)" ] || continue
+  echo "$path"
+  find -H "$path" -ignore_readdir_race ${notKept.map((name) => `-path '${backupDirectory}/${name}' -prune -o`).join(' ')} -type f -printf '%s %Ts %p\\n' || exit
+done`;
+
 const keptFiles: Fact<{ readonly directories: readonly string[]; readonly files: readonly KeptFile[] }> = {
   name: 'kept-files',
-  argv: [
-    'sh',
-    '-c',
-    'for path; do [ -z "$(df -l --output=target -- "$path" 2> /dev/null)" ] || { echo "$path"; find -H "$path" -type f -printf "%s %Ts %p\\n" || exit; }; done',
-    'kept-files',
-    backupDirectory,
-    auditDirectory,
-  ],
+  argv: ['sh', '-c', listing, 'kept-files', backupDirectory, auditDirectory],
   parse: ({ code, stdout, stderr }, host) => {
     if (code !== 0) throw new Failure('STEP_FAILED', `cannot list the backups of ${host?.name}: ${stderr.trim()}`, { remedy: again });
-    const found = Array.from(stdout.matchAll(/^(\d+) (\d+) (.+)$/gm), ([, bytes, modified, path = '']) => ({
+    const files = Array.from(stdout.matchAll(/^(\d+) (\d+) (.+)$/gm), ([, bytes, modified, path = '']) => ({
       path,
       bytes: Number(bytes),
       modified: Number(modified),
     }));
-    const isKept = ({ path }: KeptFile) =>
-      path.startsWith(auditDirectory) || (path.startsWith(snapshotDirectory) && path.includes(backupSuffix));
-    return { directories: stdout.match(/^\/.+/gm) ?? [], files: found.filter(isKept) };
+    return { directories: stdout.match(/^\/.+/gm) ?? [], files };
   },
 };

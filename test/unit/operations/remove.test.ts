@@ -73,12 +73,14 @@ describe('remove', () => {
     const backup = '/var/lib/trivet-backup/snapshots/20260101T000000Z-m3.tar.gz';
     fake.machines.get('m3')?.put(backup, { content: 'an old backup' });
     fake.machines.get('m3')?.put('/var/log/trivet-audit/audit.log', { content: 'who did what', modified: 60 });
+    fake.machines.get('m3')?.put('/var/lib/trivet-backup/by-hand.db', { content: 'the user’s' });
     const log = '/var/log/trivet-audit/removed/m3/audit-19700101T000100Z.log';
     expect((await run(replace, { ...cluster, leaving: (await plan(['m3'])).leaving })).error).toBeUndefined();
     expect([found('an old backup'), found('who did what')]).toEqual([[`m3 ${backup}`], [`m1 ${log}`]]);
     expect((await run(remove, (await plan(['m3'])).cluster)).error).toBeUndefined();
     expect((await run(remove, (await plan(['m1'], without(cluster, 'm3'))).cluster)).error).toBeUndefined();
     expect([found('an old backup'), found('who did what')]).toEqual([[`m2 ${backup}`], [`m2 ${log}`]]);
+    expect(found('the user’s')).toEqual(['m2 /var/lib/trivet-backup/removed/m3/by-hand.db']);
     expect([...(fake.machines.get('m3')?.files.keys() ?? [])].filter((path) => /trivet-(backup|audit)/.test(path))).toEqual([]);
   });
 
