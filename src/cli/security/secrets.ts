@@ -23,7 +23,7 @@ export async function showSecrets(options: RunOptions): Promise<void> {
 const explanations = {
   encrypt: 'The apiservers restart one after another with a new key, and every Secret is stored anew.',
   continue: 'An unfinished change of the key continues. For yet another key, run this again afterwards.',
-  rotate: 'The apiservers get a new key without a restart, every Secret is stored anew, and the former key is removed.',
+  rotate: 'The apiservers get a new key without a restart, every Secret is stored anew, and the former key is retired.',
 };
 
 export async function rotateSecrets(options: RunOptions): Promise<void> {

@@ -80,9 +80,9 @@ export function rotation(generation: number): readonly Stage[] {
           : [];
       }),
     ),
-    phase('drop-keys', 'remove the former keys, once no value in etcd has one', 5, async (seen) => {
+    phase('drop-keys', 'retire the former keys, once no value in etcd has one', 5, async (seen) => {
       const { all, goal } = seen;
-      const step = putStep(seen, 'drop-keys/put', 'remove the former keys', [goal], ['keep', goal.name]);
+      const step = putStep(seen, 'drop-keys/put', 'retire the former keys', [goal], ['keep', goal.name]);
       return [onlyIf(all.every((keys) => has(keys.slice(0, 1), goal)) && (await areLoaded(seen)), step)];
     }),
   ].map((one) => parallel(one));

@@ -1,7 +1,7 @@
 /** Compares the encryption configuration of a backup with the one that the apiservers have after its restore. */
 
 import type { LocalBackup } from '../../components/backup/read-backup.ts';
-import { keysIn } from '../../components/kubeadm/security/key-file.ts';
+import { keysIn, withoutRetired } from '../../components/kubeadm/security/key-file.ts';
 import { askKeys } from '../../components/kubeadm/security/key-steps.ts';
 import { lackingKeys, wantedEncryption } from '../../components/settings/encryption.ts';
 import type { Cluster } from '../../model/cluster.ts';
@@ -37,7 +37,7 @@ export function unreadableSecrets(
 export async function refuseFormerKeys(cluster: Cluster, { encryption }: Pick<LocalBackup, 'encryption'>, read: ReadFact): Promise<void> {
   const counts = await Promise.all(etcdHosts(cluster).map((host) => unlessUnreadable(askKeys({ cluster, host, read }, 'count'))));
   const used = new Set(counts.flatMap((count) => count?.stdout.match(/\bkey\d+-[0-9a-f]{8}$/gm) ?? []));
-  const lacking = [...used].filter((name) => !`${reveal(encryption ?? '')}${wantedEncryption(cluster)}`.includes(name));
+  const lacking = [...used].filter((name) => !`${withoutRetired(reveal(encryption ?? ''))}${wantedEncryption(cluster)}`.includes(name));
   if (lacking.length === 0) return;
   throw refused(
     `etcd has Secrets with ${lacking.join(', ')}, which this backup lacks`,

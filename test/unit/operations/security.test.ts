@@ -171,6 +171,7 @@ test('a restore beside an external etcd refuses a backup without its key', async
     );
   await restore('key2-0123abcd');
   await expect(restore('key1-0123abcd')).rejects.toMatchObject({ code: 'RESTORE_REFUSED' });
+  await expect(restore('#  - secretbox: {keys: [{name: key2-0123abcd}]}\n')).rejects.toMatchObject({ code: 'RESTORE_REFUSED' });
 });
 
 test('the level of the hosts gets into no copy of the cluster file, which an upgrade would take for a change', async () => {

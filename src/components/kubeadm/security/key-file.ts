@@ -1,4 +1,4 @@
-/** The file with the keys of the Secrets. Each provider has one line, so that a restore can join two such files. */
+/** The file with the keys of the Secrets. Each provider has one line, so that a restore can join two such files. Retired keys are comments. */
 
 import type { Fact } from '../../../model/fact.ts';
 import { Secret } from '../../../model/secret.ts';
@@ -44,7 +44,12 @@ export function keysIn(text: string): readonly Key[] | undefined {
     generation: Number(generation),
     line: new Secret(line),
   }));
-  return text === '' || keysText(keys).reveal() === text ? keys : undefined;
+  return text === '' || keysText(keys).reveal() === withoutRetired(text) ? keys : undefined;
+}
+
+/** The part of the file that an apiserver reads. */
+export function withoutRetired(text: string): string {
+  return text.replaceAll(/^# {2}- secretbox: .*\n/gm, '');
 }
 
 export const keyFile: Fact<Secret> = {

@@ -63,7 +63,7 @@ export async function firstKeySteps(input: PlanInput, phase: string, isEmpty: bo
   if (own.reveal() !== '' && (manifests.has(host) || manifests.size === 0)) return [];
   const files = await Promise.all([...manifests.keys()].map((one) => read(one, keyFile)));
   const other = files.find((one) => one.reveal() !== '');
-  if (other !== undefined) return [putStep(input, `${phase}/keys`, 'install the keys of the Secrets', other)];
+  if (other !== undefined) return [putStep(input, `${phase}/keys`, 'install the keys of the Secrets', other, ['put', 'alone'])];
   if ([...manifests.values()].some((text) => securityIn(text).encrypts)) {
     throw new Failure('PREFLIGHT', `no control-plane node has ${keysPath}, without which the Secrets cannot be read`, {
       remedy: `restart no apiserver. On one node, take it from the newest backup: tar -xzOf BACKUP files.tar | tar -xC / ${keysPath.slice(1)}; then trivet up`,

@@ -1,6 +1,7 @@
 #!/bin/sh
 # The keys of the Secrets on a control-plane node.
-#   put                 replaces the file by standard input, in which the stars of a line become a new key
+#   put                 replaces the file by standard input, in which the stars of a line become a new key. Former keys stay as comments
+#   put alone           the same, without the former keys
 #   has NAMES           whether the file has these keys, in this order
 #   loaded              whether the apiserver of this host works with the file
 #   count               prints "NUMBER KEY", by the raw values in etcd
@@ -21,7 +22,10 @@ put() {
   while IFS= read -r line; do
     case $line in *'-*, secret: "*"'*) line="${line%%\**}$id, secret: \"$secret${line##*\*}" ;; esac
     printf '%s\n' "$line" || return
-  done > "$file.new" && [ -s "$file.new" ] && sync "$file.new" && mv -f "$file.new" "$file" && sync "${file%/*}"
+  done > "$file.new" && [ -s "$file.new" ] || return
+  # The user's own snapshots of etcd may need them.
+  retired=$([ -n "${1:-}" ] || sed -n 's/^#*\(  - secretbox: \)/#\1/p' "$file" 2> /dev/null | grep -vFf "$file.new" | sort -u)
+  { [ -z "$retired" ] || printf '%s\n' "$retired" >> "$file.new"; } && sync "$file.new" && mv -f "$file.new" "$file" && sync "${file%/*}"
 }
 
 # Sets $stored to lines "KEY NAMESPACE/NAME". No value leaves the pipe.
@@ -60,7 +64,7 @@ touch_all() {
 }
 
 case $1 in
-  put) put ;;
+  put) put "${2:-}" ;;
   keep) only "$2" < /dev/null && put ;;
   has)
     # shellcheck disable=SC2254 # a new key is a pattern

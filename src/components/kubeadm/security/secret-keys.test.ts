@@ -15,8 +15,8 @@ const program = shellProgram('components/kubeadm/security/secret-keys.sh', {
   cert: 'c',
   key: 'k',
 });
-const run = (args: string[], etcdctl = '') =>
-  runProgram(`exec << 'END'\n${keysText([identity, newKey(2)]).reveal()}END\n${program}`, args, { etcdctl });
+const run = (args: string[], etcdctl = '', keys = [identity, newKey(2)]) =>
+  runProgram(`exec << 'END'\n${keysText(keys).reveal()}END\n${program}`, args, { etcdctl });
 const page = (name: string, value: string, more: boolean) =>
   `printf '%s\\n' '"Key" : "/registry/secrets/${name}"' '"Value" : "${value}"' '"More" : ${more}'`;
 
@@ -25,6 +25,18 @@ test('put makes a key of 32 bytes that only root reads', () => {
   const text = readFileSync(file, 'utf8');
   expect([keysIn(text)?.length, atob(/"(.*)"/.exec(text)?.[1] ?? '').length, statSync(file).mode & 0o777]).toEqual([2, 32, 0o600]);
   expect(keysIn(`${text}  - aescbc: {}\n`)).toBeUndefined();
+});
+
+test('a key that is dropped stays in the file, where no apiserver reads it', () => {
+  const text = () => readFileSync(file, 'utf8');
+  const keys = () => keysIn(text()) ?? [];
+  run(['put', 'alone'], '', [newKey(1), newKey(2)]);
+  const [first = identity, second = identity] = keys();
+  expect(run(['keep', second.name], page('a/b', `k8s:enc:secretbox:v1:${second.name}:x`, false), [second]).status).toBe(0);
+  expect(text()).toBe(`${keysText([second]).reveal()}#${first.line.reveal()}\n`);
+  run(['put'], '', [newKey(3)]);
+  expect(text()).toBe(`${keysText(keys()).reveal()}#${first.line.reveal()}\n#${second.line.reveal()}\n`);
+  expect([keys().length, run(['has', 'key3-*']).status, statSync(file).mode & 0o777]).toEqual([1, 0, 0o600]);
 });
 
 test('no key goes while a later page has another one, or cannot be read', () => {
