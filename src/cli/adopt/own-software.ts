@@ -1,6 +1,7 @@
 /** What the user has set up on a host of a cluster that is adopted: it is described, and never changed. */
 
 import { lines, readSections, sections } from '../../components/host/sections.ts';
+import { shellFunctions } from '../../components/shell-program.ts';
 import type { Endpoint } from '../../model/cluster.ts';
 import type { Fact } from '../../model/fact.ts';
 
@@ -29,7 +30,7 @@ export function ownSoftware({ address, port }: Pick<Endpoint, 'address' | 'port'
         listeners: `ss -Htlnp "sport = :$2" | grep -o '"[^"]*"' | tr -d '"' | sort -u`,
         pods: `for file in /etc/kubernetes/manifests/*.y*ml; do grep -lsF -- "$1" "$file"; done`,
         cni: 'ls /etc/cni/net.d/*.conf /etc/cni/net.d/*.conflist | sort',
-        apiserver: "grep -hoE -e '--(secure-port|advertise-address)=[0-9.]+' /etc/kubernetes/manifests/kube-apiserver.yaml",
+        apiserver: `${shellFunctions('static-pod.sh')}flags_of kube-apiserver | grep -E '^--(secure-port|advertise-address)=[0-9.]+$'`,
         authority: 'ls /etc/kubernetes/pki/ca.crt /etc/kubernetes/pki/ca.key',
         missing: 'for program in curl kubeadm kubectl; do command -v $program > /dev/null || echo $program; done',
       },

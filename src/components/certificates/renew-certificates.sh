@@ -6,7 +6,7 @@
 #   renew-… timer                renews them in time; postpones it while another host is not healthy
 # etcd and the apiserver read renewed files by themselves: only the controller manager and the scheduler restart, and an apiserver
 # whose loopback certificate is due. The sources and measurements are in docs/decisions/0033-certificates-renew-themselves.md.
-# uses: deadline.sh processes.sh
+# uses: deadline.sh processes.sh static-pod.sh
 set -u
 : "${config:?of kubeadm}" "${names:?for kubeadm certs renew}" "${files:?certificates and kubeconfigs}" "${authorities:?}"
 : "${root:?directory of all of them}" "${replace_pair:?program}"
@@ -27,7 +27,7 @@ first_certificate() { sed -n '/-BEGIN CERT/,/-END CERT/{/-----/!p};/-END CERT/q'
 certificate_of() {
   case $1 in
     *.conf) sed -n 's/^ *client-certificate-data: *//p' "$1" | base64 -d ;;
-    *.yaml) cat "$(sed -n 's/^ *- --tls-cert-file=//p' "$1")" ;;
+    *.yaml) cat "$(flag_of "$1" tls-cert-file)" ;;
     *) cat "$1" ;;
   esac 2> /dev/null | first_certificate
 }
@@ -262,6 +262,7 @@ case ${1:-} in
     mkdir -p "${lock%/*}"
     exec 9>> "$lock"
     flock -w 120 9 || { echo 'postponed: another command of trivet is at work on this host' && exit 0; }
+    echo 'the timer: renew certificates' > "$lock"
     exchange || echo 'the client certificate for etcd was not exchanged'
     least=$renew_below
     if [ -n "$(due)" ]; then

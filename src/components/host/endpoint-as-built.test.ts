@@ -42,7 +42,7 @@ describe('endpointAsBuilt', () => {
     const built = parse({
       scheme: 'local-proxy/haproxy',
       server: '    server: https://apiserver.cluster.local:6443',
-      bind: '--bind-address=192.0.2.12',
+      bind: '192.0.2.12',
       named: '127.0.0.1 apiserver.cluster.local',
       certificate,
       serves: '200',
@@ -69,7 +69,7 @@ describe('endpointAsBuilt', () => {
   });
 
   test.each(['0.0.0.0', '::'])('an apiserver on %s listens on all addresses', (address) => {
-    expect(parse({ bind: `--bind-address=${address}` }).bindAddress).toBeUndefined();
+    expect(parse({ bind: address }).bindAddress).toBeUndefined();
   });
 
   test.each([

@@ -4,6 +4,7 @@ import { createHash, X509Certificate } from 'node:crypto';
 import type { Fact } from '../../model/fact.ts';
 import { receiptDirectory } from '../../model/receipt.ts';
 import { serves } from '../../model/serves.ts';
+import { shellFunctions } from '../shell-program.ts';
 import { readSections, sections } from './sections.ts';
 
 /** Holds the scheme and variant that trivet built the host with: local-proxy/haproxy. */
@@ -42,8 +43,7 @@ export function endpointAsBuilt(address: string): Fact<EndpointAsBuilt> {
         move: `ls ${moveRecordPath}`,
         server: "grep -m 1 'server:' /etc/kubernetes/admin.conf",
         named: "sed -n '/^# BEGIN trivet cluster/{n;p}' /etc/hosts",
-        // The last one applies, as in the apiserver itself.
-        bind: "grep -o -e '--bind-address=.*' /etc/kubernetes/manifests/kube-apiserver.yaml | tail -n 1",
+        bind: `${shellFunctions('static-pod.sh')}flag_of kube-apiserver bind-address`,
         certificate: 'cat /etc/kubernetes/pki/apiserver.crt',
         // A cluster may refuse anonymous clients: the kubelet's certificate names this host.
         serves: `pem=/var/lib/kubelet/pki/kubelet-client-current.pem; [ -r $pem ] || pem=
@@ -53,7 +53,7 @@ curl -sk --noproxy '*' \${pem:+--cert $pem --key $pem} -o /dev/null --max-time 3
     ),
     parse: ({ stdout }) => {
       const section = readSections(stdout);
-      const bind = section('bind').slice('--bind-address='.length);
+      const bind = section('bind');
       const [address, domain] = section('named').split(' ');
       return {
         scheme: section('scheme') || undefined,

@@ -4,6 +4,7 @@ import type { Check } from '../../model/check.ts';
 import { masters } from '../../model/cluster.ts';
 import type { Fact } from '../../model/fact.ts';
 import { lines, readSections, sections } from '../host/sections.ts';
+import { shellFunctions } from '../shell-program.ts';
 import { kubernetesState } from './kubernetes-state.ts';
 
 interface BorrowedAddress {
@@ -16,7 +17,7 @@ interface BorrowedAddress {
 const borrowedAddress: Fact<BorrowedAddress | undefined> = {
   name: 'borrowed-address',
   argv: sections({
-    flags: `grep -hoE -e '--(advertise-address|[a-z-]*(client|peer)-urls)=[^ "]*' /etc/kubernetes/manifests/*.yaml`,
+    flags: `${shellFunctions('static-pod.sh')}{ flags_of etcd; flags_of kube-apiserver; } | grep -E '^--(advertise-address|[a-z-]*(client|peer)-urls)='`,
     keepalived: 'cat /etc/keepalived/*.conf',
   }),
   parse: ({ stdout }) => {

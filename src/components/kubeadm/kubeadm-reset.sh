@@ -1,6 +1,6 @@
 #!/bin/sh
 # Removes Kubernetes from a host that trivet did not set up. Its member has left etcd already. Arguments: the command that deletes its files.
-# uses: processes.sh
+# uses: processes.sh static-pod.sh
 set -eu
 : "${remove_pods:?program}"
 
@@ -10,9 +10,8 @@ socket=$(cat /var/lib/kubelet/kubeadm-flags.env /var/lib/kubelet/instance-config
 
 systemctl stop kubelet
 # kubeadm leaves the data of a member that it does not remove itself. A running etcd would write them again.
-manifest=/etc/kubernetes/manifests/etcd.yaml
-if [ -e $manifest ]; then
-  data=$(sed -n 's/^ *- --data-dir=//p' $manifest)
+if [ -e /etc/kubernetes/manifests/etcd.yaml ]; then
+  data=$(flag_of etcd data-dir)
   for process in $(processes etcd); do kill -KILL "$process" || true; done
   rm -rf --one-file-system -- "${data:?}/member"
 fi

@@ -1,5 +1,6 @@
 /** Subject: the static pods of the control-plane nodes are complete, unique and configured alike. */
 
+import { shellFunctions } from '../../components/shell-program.ts';
 import type { Problem } from '../../model/check.ts';
 import { type Examined, type ExaminedHost, problemsOf, type Subject } from './subject.ts';
 
@@ -23,7 +24,10 @@ const ofTheHost = /^--(advertise-address|bind-address|etcd-servers|secure-port|n
 export const staticPods: Subject = {
   means: 'A control-plane node works differently from the others, or not at all: you may only notice when another one fails.',
   see: "ls -la /etc/kubernetes/manifests; grep -E '^ +- --| image: ' /etc/kubernetes/manifests/*",
-  reads: { manifests: `cd /etc/kubernetes/manifests && grep -HE '^  name: |^ +(- )?image: |^ +- --' *` },
+  reads: {
+    manifests: `${shellFunctions('static-pod.sh')}cd /etc/kubernetes/manifests && grep -HE '^  name: |^ +(- )?image: ' * &&
+for pod in *; do flags_of "$PWD/$pod" | while read -r flag; do printf '%s:- %s\\n' "$pod" "$flag"; done; done`,
+  },
   judge: (examined) => {
     const control = examined.hosts.filter(({ isMaster }) => isMaster).map((on) => ({ on, pods: podsOf(on) }));
     return [
