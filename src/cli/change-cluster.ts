@@ -149,6 +149,7 @@ export async function changeCluster<Outcome>(
         skipped: cluster.skipped,
         reboots: first.reboots,
         connect,
+        emit,
         operator,
         signal,
       });

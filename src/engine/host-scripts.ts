@@ -92,7 +92,7 @@ export const COMMAND = hostScript('engine/scripts/command.sh');
 /**
  * Runs one command under the host's lock. Arguments: path prefix of the run files, log, lock timeout and command timeout in seconds,
  * header for the log, check (a shell command), then the command's argv. The result is one line (already, done, unchecked,
- * failed N, expired, locked), followed by the end of the log if the command failed.
+ * failed N, expired, locked), followed by the end of the log if the command failed, or by the header of the lock's holder.
  */
 export const COMMAND_INSIDE = hostScript('engine/scripts/command-inside.sh');
 

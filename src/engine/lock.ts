@@ -2,6 +2,7 @@
 
 import { isRunning } from '../local/is-running.ts';
 import type { Connect, Held } from '../model/connection.ts';
+import type { Emit } from '../model/event.ts';
 import { Failure, isUnreachable } from '../model/failure.ts';
 import type { Host } from '../model/host.ts';
 import { majority } from '../model/quorum.ts';
@@ -19,6 +20,8 @@ export interface LockInput {
   readonly signal: AbortSignal;
   /** The run reboots hosts: each is locked again when it returns, and the lock is lost only to another operator. */
   readonly reboots?: true | undefined;
+  /** Reports a wait for the lock. */
+  readonly emit?: Emit;
   readonly pid?: number;
   /** ISO time. */
   readonly since?: string;
@@ -134,7 +137,7 @@ async function lockOne(input: LockInput, host: Host): Promise<Held> {
   const owner = JSON.stringify({ operator, pid: input.pid ?? process.pid, since: input.since ?? new Date().toISOString() });
   const connection = await input.connect(host, signal);
   const start = clock.now();
-  for (;;) {
+  for (let isFirst = true; ; isFirst = false) {
     signal.throwIfAborted();
     const held = await connection.hold(['bash', '-c', HOLD_LOCK, 'trivet-lock', owner]);
     if (held.firstLine === 'held') return held;
@@ -143,7 +146,10 @@ async function lockOne(input: LockInput, host: Host): Promise<Held> {
     // An earlier run of the same operator that was just killed holds the lock until the host notices. Another operator's lock is final.
     const mayBeOurs = other === undefined || other.operator === operator;
     const wasKilled = other !== undefined && !(input.runs ?? isRunning)(other.pid);
-    if (!mayBeOurs || clock.now() - start > (wasKilled ? takeOverSeconds : releaseSeconds) * 1000) throw lockedFailure(host, other);
+    const limit = wasKilled ? takeOverSeconds : releaseSeconds;
+    if (!mayBeOurs || clock.now() - start > limit * 1000) throw lockedFailure(host, other);
+    const message = `${host.name}: waiting at most ${limit} s for the lock of your earlier run${other ? ` (process ${other.pid})` : ''}`;
+    if (isFirst) input.emit?.({ kind: 'progress', task: 'lock', message });
     await clock.sleep(500, signal);
   }
 }

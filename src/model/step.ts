@@ -91,6 +91,11 @@ export interface CommandAction {
   readonly heavy?: true;
   /** The cluster works without it: a failure is a warning, and the next run tries again. A text says what happens instead. */
   readonly optional?: true | string;
+  /**
+   * Does a part of long work, then prints its progress and exits with 75 if more is left. The host's lock is free between the parts, and
+   * the work ends with the operator's run.
+   */
+  readonly inParts?: true;
   /** Remedy for a failure: the likely cause, and the next command to try. */
   readonly hint?: string;
 }

@@ -64,9 +64,9 @@ export function rotation(generation: number): readonly Stage[] {
     }),
     dueLater(
       phase('rewrite-secrets', 'store every Secret anew, 50 in a second', 10, async (seen) => {
-        const [argv = [], check = []] = ['rewrite', 'only'].map((verb) => keysArgv(seen, verb, seen.goal.name));
+        const [argv = [], check = []] = ['rewrite', 'rewritten'].map((verb) => keysArgv(seen, verb, seen.goal.name));
         const hint = 'all Secrets can still be read. Let the webhook or policy above admit them; the same command continues';
-        const action = { kind: 'command', argv, check, timeoutSeconds: 6 * 3600, hint } as const;
+        const action = { kind: 'command', argv, check, inParts: true, timeoutSeconds: 900, hint } as const;
         return seen.isFirst
           ? [
               {

@@ -1,16 +1,20 @@
 /** Runs a command detached from the connection, under the host's lock, with its output in a log on the host. */
 
-import type { RunResult } from '../../model/connection.ts';
+import type { Connection, RunResult } from '../../model/connection.ts';
 import { namesFullDisk } from '../../model/disk-full.ts';
 import { Failure } from '../../model/failure.ts';
 import { quote } from '../../model/quote.ts';
 import { reveal } from '../../model/secret.ts';
 import type { CommandAction, Step } from '../../model/step.ts';
+import { secondsSince } from '../clock.ts';
 import { COMMAND, COMMAND_INSIDE, logDirectory, script } from '../host-scripts.ts';
 import type { HostSession } from '../host-session.ts';
 import { mustRun } from '../must-run.ts';
 import { patiently } from '../patience.ts';
 import { redact } from '../redact.ts';
+
+/** The number of commands that this process has on each host. */
+const underWay = new WeakMap<Connection, number>();
 
 /**
  * Throws STEP_FAILED with the end of the log and the hint. If the connection breaks, the command continues, and the next run waits for it.
@@ -20,7 +24,7 @@ export async function runCommand(session: HostSession, step: Step, action: Comma
   if (action.installs !== undefined) await session.receipt.record({ kind: 'packages', names: action.installs });
   const limitSeconds = action.once || action.optional ? 0 : action.timeoutSeconds;
   const running = patiently({ ...session, task: step.id, limitSeconds }, async (attempt) => {
-    const outcome = await runOnce(session, step, action);
+    const outcome = await runToEnd(session, step, action);
     // What a failed attempt has changed, the next one finds done.
     return attempt > 0 ? 'changed' : outcome;
   });
@@ -33,23 +37,46 @@ export async function runCommand(session: HostSession, step: Step, action: Comma
   });
 }
 
-async function runOnce(session: HostSession, step: Step, action: CommandAction): Promise<'changed' | 'unchanged'> {
+/** Waits for the host's lock, and runs all parts. */
+async function runToEnd(session: HostSession, step: Step, action: CommandAction): Promise<'changed' | 'unchanged'> {
+  const { clock, connection, emit } = session;
+  const report = (message: string): void => emit({ kind: 'progress', task: step.id, message: `${connection.host.name}: ${message}` });
+  let since = clock.now();
+  let hasBegun = false;
+  for (;;) {
+    const left = Math.max(1, Math.ceil(action.timeoutSeconds - secondsSince(clock, since)));
+    const lockSeconds = Math.min(left, secondsSince(clock, since) < 1 ? 3 : 15);
+    // The phases of a stage take turns on a host, and each shows its own step.
+    const result = await runOnce(session, step, action, underWay.get(connection) ? left : lockSeconds);
+    const [outcome, ...tail] = result.stdout.trimEnd().split('\n');
+    const waited = secondsSince(clock, since);
+    if (outcome === 'locked' && waited < action.timeoutSeconds) {
+      report(`has waited ${Math.round(waited)} s for another command (${tail[0] ?? 'of an earlier run'})`);
+    } else if (outcome === 'failed 75' && action.inParts) {
+      report(redact(tail.at(-1) ?? '', action.stdin));
+      since = clock.now();
+      hasBegun = true;
+    } else return judge(session, step, action, result) === 'changed' || hasBegun ? 'changed' : 'unchanged';
+  }
+}
+
+async function runOnce(session: HostSession, step: Step, action: CommandAction, lockSeconds: number): Promise<RunResult> {
   const stdin = action.stdin ?? '';
-  const limit = action.timeoutSeconds;
   const argv = script(
     COMMAND,
     COMMAND_INSIDE,
     logName(step.id),
     String(Buffer.byteLength(reveal(stdin))),
-    String(limit),
-    String(limit),
+    String(lockSeconds),
+    String(action.timeoutSeconds),
     `${session.operator}: ${step.title}`,
     quote(action.check),
     ...action.argv,
   );
-  // The limit counts twice: for the lock and for the command. Four checks take up to a minute each; the rest is for a busy host.
-  const result = await mustRun(session, step.title, argv, { stdin, timeoutSeconds: 2 * limit + 300 });
-  return judge(session, step, action, result);
+  const count = (change: number) => underWay.set(session.connection, (underWay.get(session.connection) ?? 0) + change);
+  count(1);
+  // Four checks take up to a minute each; the rest is for a busy host.
+  return mustRun(session, step.title, argv, { stdin, timeoutSeconds: lockSeconds + action.timeoutSeconds + 300 }).finally(() => count(-1));
 }
 
 /** Returns the name of a step's log and of its files in /run/trivet. */

@@ -9,13 +9,19 @@ rm -f -- "$run.stdin"
 result() {
   printf '%s\n' "$1" > "$run.result.new"
   rm -f -- "$run.check"
-  case $1 in already|done|locked) ;; *) tail -c "+$((size + 1))" "$log" | tail -n 15 >> "$run.result.new" ;; esac
+  case $1 in
+    already|done) ;;
+    locked) cat "$lock" >> "$run.result.new" ;;
+    *) tail -c "+$((size + 1))" "$log" | tail -n 15 >> "$run.result.new" ;;
+  esac
   mv -f -- "$run.result.new" "$run.result"
   exit 0
 }
 passes() { timeout -k 5 60 sh -c "$check" < /dev/null > "$run.check" 2>&1 9>&-; }
-exec 9>> /run/trivet/machine.lock
+lock=/run/trivet/machine.lock
+exec 9>> "$lock"
 flock -w "$lock_timeout" 9 || result locked
+printf '%s\n' "$header" > "$lock"
 passes && result already
 printf -- '--- %s %s\n' "$(date -u +%FT%TZ)" "$header" >> "$log"
 size=$(wc -c < "$log")

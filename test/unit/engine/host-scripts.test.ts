@@ -234,6 +234,30 @@ describe.each(everyVariant(['dash', 'bash'] as const))('scripts in %s', (shell) 
     expect(existsSync(at('made'))).toBe(false);
   });
 
+  test('COMMAND: a wait for the lock names the command that holds it', async () => {
+    const hold = `touch '${at('held')}'; until [ -e '${at('go')}' ]; do sleep 0.02; done`;
+    const other = connection.run(
+      script(COMMAND, COMMAND_INSIDE, 'slow', '0', '20', '20', 'ana@there: slow work', 'test -e /dev/null/no', 'sh', '-c', hold),
+    );
+    await until(() => existsSync(at('held')));
+    const messages: string[] = [];
+    const emit: HostSession['emit'] = (event) => {
+      if (event.kind === 'progress') messages.push(event.message);
+      writeFileSync(at('go'), '');
+    };
+    expect(await executeStep({ ...session, emit }, step(touch()))).toBe('changed');
+    expect(messages).toEqual([expect.stringMatching(/^here: has waited \d+ s for another command \(ana@there: slow work\)$/)]);
+    await other;
+  });
+
+  test('COMMAND: work in parts reports the progress of each', async () => {
+    const part = `echo >> '${at('parts')}'; count=$(wc -l < '${at('parts')}'); echo "$count of 3"; [ $count = 3 ] || exit 75; touch '${at('made')}'`;
+    const messages: string[] = [];
+    const emit: HostSession['emit'] = (event) => void (event.kind === 'progress' && messages.push(event.message));
+    expect(await executeStep({ ...session, emit }, step(touch({ argv: ['sh', '-c', part], inParts: true })))).toBe('changed');
+    expect(messages).toEqual(['here: 1 of 3', 'here: 2 of 3']);
+  });
+
   test('COMMAND: continues when the connection breaks; the next run waits for it and does not repeat it', async () => {
     const argv = [
       'sh',

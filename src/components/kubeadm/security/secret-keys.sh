@@ -8,7 +8,8 @@
 #   only KEY            whether all Secrets have this key there
 #   keep KEY            put, but only then
 #   try                 rewrites one Secret of each sort as a dry run; prints what is refused
-#   rewrite KEY         rewrites those that have another key
+#   rewrite KEY         rewrites some of those that have another key; exits with 75 while more are left
+#   rewritten KEY       as only, but fails at once during a rewrite
 # uses: processes.sh static-pod.sh
 set -u
 : "${file:?}" "${address:?of this host}" "${endpoints:?of etcd}" "${ca:?}" "${cert:?}" "${key:?}"
@@ -63,6 +64,38 @@ touch_all() {
       $1 == "==" { split($3, url, "[/?]"); if ($2 != 200 && $2 != 404) { print url[7] "/" url[9] ": " (why ? why : "no answer"); if (++count == 3) exit } why = "" }'
 }
 
+# The names that are left, after a line with their first number. A list that is a minute old is of an interrupted run.
+list=${lists:-/run/trivet}/rewrite-${2:-}
+has_list() { [ -n "$(find "$list" -mmin -1 2> /dev/null)" ]; }
+
+rewrite() {
+  if ! has_list; then
+    rm -f "$list"
+    only "$1" && return
+    { printf '%s\n' "$others" | wc -l && printf '%s\n' "$others"; } > "$list" || return
+  fi
+  # curl has the flag since 7.84. An older one still sends one request at a time.
+  pace='--rate 50/s'
+  curl --rate 50/s --version > /dev/null 2>&1 || pace=''
+  for pause in 0 2 10; do
+    sleep $pause
+    # shellcheck disable=SC2086 # two words
+    refused=$(sed -n 2,251p "$list" | touch_all '' $pace)
+    [ -n "$refused" ] || break
+  done
+  [ -z "$refused" ] || { rm -f "$list" && echo "$refused" && return 1; }
+  sed -i 2,251d "$list" || return
+  total=$(head -n 1 "$list") left=$(($(wc -l < "$list") - 1))
+  if [ $left = 0 ]; then
+    rm -f "$list"
+    only "$1" && return
+    left=$(printf '%s\n' "$others" | wc -l)
+    [ "$left" -lt "$total" ] || { echo "$left Secrets keep another key than $1" && return 1; }
+  fi
+  echo "$((total - left)) of $total Secrets are rewritten"
+  return 75
+}
+
 case $1 in
   put) put "${2:-}" ;;
   keep) only "$2" < /dev/null && put ;;
@@ -80,16 +113,6 @@ case $1 in
     all=$(admin_kubectl --server="https://$address:6443" --tls-server-name=kubernetes get secrets -A --show-labels --no-headers) || exit
     [ -z "$all" ] || printf '%s\n' "$all" | awk '(!seen[$1, $3, $NF]++ || NR <= 200) && ++count <= 2000 { print $1 "/" $2 }' | touch_all '?dryRun=All'
     ;;
-  rewrite)
-    # curl has the flag since 7.84. An older one still sends one request at a time.
-    pace='--rate 50/s'
-    curl --rate 50/s --version > /dev/null 2>&1 || pace=''
-    for pause in 0 2 10; do
-      only "$2" && exit
-      sleep $pause
-      # shellcheck disable=SC2086 # two words
-      printf '%s\n' "$others" | touch_all '' $pace
-    done
-    only "$2"
-    ;;
+  rewrite) rewrite "$2" ;;
+  rewritten) ! has_list && only "$2" ;;
 esac

@@ -1,6 +1,6 @@
 import { mkdtempSync, readFileSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
 import { runProgram } from '../../../../test/fake-host/run-program.ts';
 import { shellProgram } from '../../shell-program.ts';
@@ -14,6 +14,7 @@ const program = shellProgram('components/kubeadm/security/secret-keys.sh', {
   ca: 'c',
   cert: 'c',
   key: 'k',
+  lists: dirname(file),
 });
 const run = (args: string[], etcdctl = '', keys = [identity, newKey(2)]) =>
   runProgram(`exec << 'END'\n${keysText(keys).reveal()}END\n${program}`, args, { etcdctl });
@@ -45,4 +46,30 @@ test('no key goes while a later page has another one, or cannot be read', () => 
   expect(run(['count'], plain).stdout.trim().split(/\s+/)).toEqual(['1', 'identity', '1', 'key2-ab']);
   const all = pages(page('a/c', 'k8s:enc:secretbox:v1:key2-ab:x', false));
   expect([plain, pages('exit 1'), all].map((etcdctl) => run(['keep', 'key2-ab'], etcdctl).status)).toEqual([1, 2, 0]);
+});
+
+/** 600 Secrets, of which those that curl has patched have `key`. */
+function rewriting(key: string, status = 200) {
+  const patched = join(mkdtempSync(join(tmpdir(), 'trivet-patched-')), 'urls');
+  const etcdctl = `touch ${patched}; seq 600 | awk -v done="$(wc -l < ${patched})" '{ printf "\\"Key\\" : \\"/registry/secrets/a/s%d\\"\\n\\"Value\\" : \\"k8s:enc:secretbox:v1:%s:x\\"\\n", $1, NR <= done ? "${key}" : "key1-ab" }'; echo '"More" : false'`;
+  const curl = `case $* in *--version) exit ;; esac; tee -a ${patched} | sed 's/^url =/== ${status}/'`;
+  return (verb: string) => {
+    const { status: code, stdout } = runProgram(program, [verb, 'key2-ab'], { etcdctl, curl, sleep: '' });
+    return `${code} ${stdout.trim().split('\n').at(-1)}`;
+  };
+}
+
+test('rewrite works in parts, and counts', () => {
+  expect(['rewrite', 'rewritten', 'rewrite', 'rewrite', 'rewritten'].map(rewriting('key2-ab'))).toEqual([
+    '75 250 of 600 Secrets are rewritten',
+    '1 ',
+    '75 500 of 600 Secrets are rewritten',
+    '0 ',
+    '0 ',
+  ]);
+});
+
+test('rewrite ends if it is refused, or changes nothing', () => {
+  expect(rewriting('key1-ab', 403)('rewrite')).toBe('1 a/s3: no answer');
+  expect(['rewrite', 'rewrite', 'rewrite'].map(rewriting('key1-ab')).at(-1)).toBe('1 600 Secrets keep another key than key2-ab');
 });
