@@ -1,13 +1,15 @@
 /** Compares the encryption configuration of a backup with the one that the apiservers have after its restore. */
 
 import type { LocalBackup } from '../../components/backup/read-backup.ts';
-import { keysIn, withoutRetired } from '../../components/kubeadm/security/key-file.ts';
+import { keysIn, keysPath, withoutRetired } from '../../components/kubeadm/security/key-file.ts';
 import { askKeys } from '../../components/kubeadm/security/key-steps.ts';
+import { apiserverManifest, encryptionIn } from '../../components/kubeadm/security/level.ts';
 import { lackingKeys, wantedEncryption } from '../../components/settings/encryption.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import { etcdHosts } from '../../model/cluster.ts';
 import type { ReadFact } from '../../model/fact.ts';
 import { unlessUnreadable } from '../../model/failure.ts';
+import type { Host } from '../../model/host.ts';
 import { reveal } from '../../model/secret.ts';
 import type { RestoreDecision } from './judge-restore.ts';
 import { refused } from './restore-request.ts';
@@ -31,6 +33,30 @@ export function unreadableSecrets(
   const source = stored === '' ? '' : "; the backup's own configuration is in its files.tar";
   if (onto === 'new') throw refused(what, `add it there${source}: docs/settings.md`);
   return `warning: ${what}. They are unreadable until you add it there, and run trivet up${source}\n`;
+}
+
+/** restore.sh brings the keys of a backup, but no flag that makes an apiserver use them. Throws RESTORE_REFUSED. */
+export async function refuseKeylessApiservers(
+  hosts: readonly Host[],
+  { encryption }: Pick<LocalBackup, 'encryption'>,
+  read: ReadFact,
+): Promise<void> {
+  const stored = reveal(encryption ?? '');
+  const hasOurKeys = keysIn(stored)?.some(({ generation }) => generation > 0);
+  if (!hasOurKeys && lackingKeys(stored, '').length === 0) return;
+  const manifests = await Promise.all(hosts.map((host) => read(host, apiserverManifest)));
+  const names = hosts.flatMap(({ name }, index) => (manifests[index] && !encryptionIn(manifests[index]) ? name : [])).join(', ');
+  if (names === '') return;
+  const [first, flags] = hasOurKeys
+    ? ['run trivet secrets rotate', `--encryption-provider-config=${keysPath} and --encryption-provider-config-automatic-reload=true`]
+    : [
+        "apply the configuration from the backup's files.tar by trivet up (docs/settings.md)",
+        '--encryption-provider-config and its volume',
+      ];
+  throw refused(
+    `the backup has encrypted Secrets, which the apiservers on ${names} could not read: they have no encryption configuration`,
+    `first ${first}. If the cluster does not work, add ${flags} to /etc/kubernetes/manifests/kube-apiserver.yaml there. Then run the same command again`,
+  );
 }
 
 /** An external etcd keeps its data, whose key may be newer than the backup. Throws RESTORE_REFUSED. */

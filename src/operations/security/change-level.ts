@@ -2,6 +2,7 @@
 
 import { removeApprover } from '../../addons/metrics-server/approver.ts';
 import { kubernetesState } from '../../components/kubeadm/kubernetes-state.ts';
+import { flagsIn } from '../../components/kubeadm/manifest-flags.ts';
 import { newestOf } from '../../components/kubeadm/security/key-file.ts';
 import { keysByHost } from '../../components/kubeadm/security/key-steps.ts';
 import { apiserverManifests, securityIn, withRunningSecurity } from '../../components/kubeadm/security/level.ts';
@@ -21,7 +22,7 @@ import type { ReadFact } from '../../model/fact.ts';
 import { type Operation, parallel, rolling, type Stage, tenthOfWorkers } from '../../model/operation.ts';
 import type { Phase } from '../../model/phase.ts';
 import { refuse } from '../preflight/run-preflight.ts';
-import { argumentsByHand, isUnfinished, rewriteProblems, securityError, unsignedKubelets } from './obstacles.ts';
+import { argumentsByHand, isUnfinished, oldApiservers, rewriteProblems, securityError, unsignedKubelets } from './obstacles.ts';
 
 interface Secured {
   readonly cluster: Cluster;
@@ -42,9 +43,12 @@ export async function withSecurity(given: Cluster, operation: Operation | undefi
   const changesKeys = texts.some((text) => securityIn(text).encrypts !== usesKeys(cluster));
   const levels = [...new Set(texts.map((text) => securityIn(text).level))];
   const changesLevel = given.security !== undefined && levels.some((level) => level !== given.security);
-  const encrypts = isWhole && operation.name !== 'remove' && usesKeys(cluster) && (changesKeys || isUnfinished(keys));
+  const tooOld = (wish: string): Promise<readonly Problem[]> => oldApiservers([...manifests.keys()], wish, read);
+  // A rotation that cannot end must not hold up other changes.
+  const continues = isUnfinished(keys) && (await tooOld('encrypt Secrets')).length === 0;
+  const encrypts = isWhole && operation.name !== 'remove' && usesKeys(cluster) && (changesKeys || continues);
   const decrypts = changesKeys && !usesKeys(cluster) && [...keys.values()].flat().some((key) => key?.generation);
-  const reorders = changesLevel && texts.some((text) => text.includes('--kubelet-certificate-authority') !== verifiesKubelets(cluster));
+  const reorders = changesLevel && texts.some((text) => flagsIn(text).has('kubelet-certificate-authority') !== verifiesKubelets(cluster));
   const mayChange = isWhole && operation.name === 'up';
   const stop = (problems: readonly Problem[]): void => refuse(problems, 'the security of the cluster cannot change');
   if ((changesLevel || decrypts) && !mayChange)
@@ -58,6 +62,9 @@ export async function withSecurity(given: Cluster, operation: Operation | undefi
     !isWhole &&
     (manifests.size < reachableHosts(cluster, masters(cluster)).length || masters(cluster).some((host) => rejoins(cluster, host)));
   const addsOidc = cluster.oidc && texts.some((text) => !text.includes(authenticationPath(cluster)));
+  if (changesKeys && (encrypts || decrypts)) stop(await tooOld('encrypt Secrets'));
+  // The user's own file has its own version.
+  if (addsOidc && 'authentication-config' in securityArguments(cluster)) stop(await tooOld('set up OIDC'));
   // No other run needs the API here: it may be the one that repairs the endpoint.
   if (changesLevel || changesKeys || joinsBlind || addsOidc) {
     const before = await currentSettings(cluster, master, read);

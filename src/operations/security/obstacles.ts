@@ -4,6 +4,8 @@ import { lines } from '../../components/host/sections.ts';
 import { apiList, itemsOf } from '../../components/kubeadm/api-list.ts';
 import { hasAuthorityWithoutKey } from '../../components/kubeadm/authority-key.ts';
 import type { ClusterSettings } from '../../components/kubeadm/kubeadm-config.ts';
+import { flagsIn } from '../../components/kubeadm/manifest-flags.ts';
+import { apiserverVersion } from '../../components/kubeadm/running-version.ts';
 import type { Key } from '../../components/kubeadm/security/key-file.ts';
 import { askKeys } from '../../components/kubeadm/security/key-steps.ts';
 import { securityArguments, usesKeys } from '../../components/kubeadm/security/level-settings.ts';
@@ -15,6 +17,7 @@ import type { ReadFact } from '../../model/fact.ts';
 import type { Host } from '../../model/host.ts';
 import type { PlanInput } from '../../model/phase.ts';
 import { lastLine } from '../../model/text.ts';
+import { isOlder } from '../../versions/upgrade-path.ts';
 
 export function securityError(message: string, remedy: string, host?: Host): Problem {
   return { severity: 'error', check: 'security', message, remedy, ...(host && { host: host.name }) };
@@ -33,12 +36,21 @@ export function argumentsByHand(cluster: Cluster, before: ClusterSettings, manif
   );
   return [...manifests].flatMap(([host, text]) =>
     added.flatMap(([name, wanted]) => {
-      const value = new RegExp(`^[^#\\n]*--${name}(?:=|["',\\s]+(?:- )?["']?)([^\\s"',\\]]+)`, 'm').exec(text)?.[1] ?? wanted;
+      const value = flagsIn(text).get(name) ?? wanted;
       const remedy = `to keep it, add {name: ${name}, value: ${value}} to spec.kubernetes.kubeadm.clusterConfiguration.apiServer.extraArgs`;
       const isOurs = value === wanted || value.startsWith('/etc/kubernetes/trivet-');
       return isOurs ? [] : securityError(`its apiserver was given --${name} by hand, which trivet would replace`, remedy, host);
     }),
   );
+}
+
+/** Before 1.34, no apiserver reports which keys it has loaded, or reads version 1 of AuthenticationConfiguration. */
+export async function oldApiservers(hosts: readonly Host[], wish: string, read: ReadFact): Promise<readonly Problem[]> {
+  const versions = await Promise.all(hosts.map((host) => read(host, apiserverVersion)));
+  const old = versions.find((version) => version !== undefined && isOlder(version, 'v1.34.0'));
+  if (old === undefined) return [];
+  const remedy = 'leave spec.security and spec.oidc out until the cluster is upgraded: docs/upgrade.md';
+  return [securityError(`trivet can ${wish} only with Kubernetes 1.34 or newer, and the cluster has ${old}`, remedy)];
 }
 
 export async function rewriteProblems(input: PlanInput): Promise<readonly Problem[]> {

@@ -2,8 +2,8 @@
 
 import { backups } from '../../components/backup/backups.ts';
 import { keysPath, newestOf } from '../../components/kubeadm/security/key-file.ts';
-import { askKeys, keysByHost } from '../../components/kubeadm/security/key-steps.ts';
-import { apiserverManifests, securityIn, withRunningSecurity } from '../../components/kubeadm/security/level.ts';
+import { askKeys, countsIn, keysByHost } from '../../components/kubeadm/security/key-steps.ts';
+import { apiserverManifests, encryptionIn, securityIn, withRunningSecurity } from '../../components/kubeadm/security/level.ts';
 import { hasOwnEncryption } from '../../components/kubeadm/security/level-settings.ts';
 import { rotation } from '../../components/security/rotation.ts';
 import { currentSettings } from '../../components/settings/cluster-settings.ts';
@@ -23,7 +23,7 @@ import { type Guarded, guarded } from '../guard.ts';
 import { findControlPlaneNode } from '../kubeconfig/find-control-plane-node.ts';
 import { refuse } from '../preflight/run-preflight.ts';
 import { stateOf } from '../skipped-hosts.ts';
-import { argumentsByHand, isUnfinished, rewriteProblems, securityError } from './obstacles.ts';
+import { argumentsByHand, isUnfinished, oldApiservers, rewriteProblems, securityError } from './obstacles.ts';
 
 export interface SecretsStatus {
   /** own: with the user's configuration. */
@@ -52,12 +52,11 @@ export async function secretsStatus(given: Cluster, read: ReadFact): Promise<Sec
     const { code, stdout, stderr } = await askKeys({ cluster, host, read }, 'count');
     findings.push(`${host.name}: ${lastLine(stderr)}`);
     if (code !== 0) continue;
-    const stored = Object.fromEntries(Array.from(stdout.matchAll(/(\d+) (\S+)/g), ([, count, name]) => [name, Number(count)]));
-    const text = [...manifests.values()].join();
-    const isOurs = securityIn(text).encrypts && ![...keys.values()].includes(undefined);
+    const stored = countsIn(stdout);
+    const isOurs = securityIn([...manifests.values()].join('\n')).encrypts && ![...keys.values()].includes(undefined);
     const hosts = isOurs ? Array.from(keys, ([{ name }, own = []]) => ({ name, keys: own.map((key) => key.name) })) : [];
     const isDone = !isUnfinished(keys) && Object.keys(stored).every((name) => hosts.every((one) => one.keys[0] === name));
-    const other = text.includes('--encryption-provider-config') ? 'own' : 'plain';
+    const other = [...manifests.values()].some(encryptionIn) ? 'own' : 'plain';
     return {
       state: !isOurs ? other : isDone ? 'encrypted' : 'unfinished',
       stored,
@@ -86,6 +85,7 @@ export const decideRotation = guarded(async (site, _: undefined, read): Promise<
       : `${keysPath} is not as trivet wrote it`;
     throw new Failure('USAGE', `${whose}, which trivet does not change`, { remedy: 'docs/settings.md describes how to change its key' });
   }
+  refuse(await oldApiservers([...manifests.keys()], 'encrypt Secrets', read), cannot);
   refuse(await runChecks(servingChecks, { cluster: present, hosts: masters(present), read }), cannot);
   const before = await currentSettings(present, host, read);
   const isOn = [...manifests.values(), JSON.stringify(before)].every((text) => securityIn(text).encrypts);

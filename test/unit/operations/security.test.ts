@@ -6,15 +6,20 @@ import { join } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
 import { packedClusterFile } from '../../../src/archive/packed-cluster-file.ts';
 import { clusterIdPath } from '../../../src/components/host/cluster-traces.ts';
-import { keysPath } from '../../../src/components/kubeadm/security/key-file.ts';
+import { identity, keysPath, keysText, newKey } from '../../../src/components/kubeadm/security/key-file.ts';
+import { batchingFactReader } from '../../../src/engine/fact-reader.ts';
 import { runOperation } from '../../../src/engine/run-operation.ts';
+import { plainSecrets, storedSecrets } from '../../../src/health/security/stored-secrets.ts';
 import type { Bundle } from '../../../src/model/bundle.ts';
+import type { Cluster } from '../../../src/model/cluster.ts';
 import { Secret } from '../../../src/model/secret.ts';
 import type { Site } from '../../../src/operations/decision.ts';
 import { controlPlaneFile } from '../../../src/operations/local-files/control-plane-files.ts';
-import { refuseFormerKeys } from '../../../src/operations/restore/unreadable-secrets.ts';
+import { refuseFormerKeys, refuseKeylessApiservers } from '../../../src/operations/restore/unreadable-secrets.ts';
+import { withSecurity } from '../../../src/operations/security/change-level.ts';
 import { decideRotation } from '../../../src/operations/security/secrets.ts';
 import { decideUp } from '../../../src/operations/up/decide.ts';
+import { up as upOperation } from '../../../src/operations/up.ts';
 import { defaultKubernetesVersion } from '../../../src/versions/versions.ts';
 import { killedAt } from '../../fake-host/crash.ts';
 import { carryOut, largeBundle, largeCluster, largeClusterFile } from '../../fake-host/large-cluster.ts';
@@ -27,7 +32,7 @@ beforeAll(async () => {
   bundle = await largeBundle(mkdtempSync(join(tmpdir(), 'trivet-security-')), defaultKubernetesVersion);
 });
 
-async function created(level?: string) {
+async function created(level?: string, leftOnHosts: Readonly<Record<string, string>> = {}) {
   const { fake, siteOfFile, powerOff } = largeCluster([bundle], (_, run) => {
     // Before every command: each apiserver reads all that is stored, and all that any other writes.
     const known = masters().flatMap((one) =>
@@ -52,6 +57,8 @@ async function created(level?: string) {
   };
   const up = async (...args: Parameters<typeof site>) => carryOut(site(), await decideUp(site(...args), { drainSeconds: 60 }));
   const rotate = async (using = site()) => carryOut(using, await decideRotation(site(), undefined));
+  for (const host of site().cluster.hosts) await site().connect(host);
+  for (const one of masters()) for (const [path, content] of Object.entries(leftOnHosts)) one.put(path, { content });
   await up(level);
   secrets.stored.add(level === 'none' ? 'identity' : 'key1-ab');
   const expectOnly = (key: string) =>
@@ -65,6 +72,12 @@ async function created(level?: string) {
     masters,
     powerOff,
     expectOnly,
+    async problems(check: typeof plainSecrets, security?: string) {
+      const { cluster } = site(security);
+      return (await check.run({ cluster, hosts: cluster.hosts, read: batchingFactReader(site()) })).map(
+        ({ severity, message, remedy }) => `${severity}: ${message}; ${remedy}`,
+      );
+    },
     text: (path: string) => masters()[0]?.files.get(path)?.content ?? '',
   };
 }
@@ -178,4 +191,68 @@ test('the level of the hosts gets into no copy of the cluster file, which an upg
   const { site } = await created();
   const { cluster } = await decideUp(site(), { drainSeconds: 60 });
   expect([cluster.security, packedClusterFile(cluster)]).toEqual(['standard', packedClusterFile(site().cluster)]);
+});
+
+test('a new cluster encrypts on hosts whose former cluster was restored', async () => {
+  const { expectOnly } = await created(undefined, { '/var/lib/trivet-backup/restored': '20261218T165003Z\n' });
+  expectOnly('key1-ab');
+});
+
+test('status fails for plain Secrets, unless the file and the level want them', async () => {
+  const { up, problems, masters, secrets, text, expectOnly } = await created('none');
+  expect(await problems(plainSecrets)).toEqual([]);
+  expect(await problems(plainSecrets, 'standard')).toEqual([expect.stringMatching(/^error: .*plain text by m1, m2, m3; trivet up/)]);
+  await up('standard');
+  expect(await problems(plainSecrets)).toEqual([]);
+  const keys = text(keysPath);
+  // As after the restore of a backup without keys.
+  for (const one of masters()) one.put(keysPath, { content: `${keys}  - identity: {}\n`, mode: 0o600 });
+  secrets.loaded.clear();
+  secrets.stored.add('identity');
+  expect(await problems(plainSecrets)).toEqual([expect.stringMatching(/^error: etcd has 1 Secret as plain text/)]);
+  masters()[1]?.put(keysPath, { content: keys.replace('providers:\n', '$&  - identity: {}\n'), mode: 0o600 });
+  expect(await problems(plainSecrets)).toEqual([expect.stringMatching(/^error: .*plain text by m2;/)]);
+  await up();
+  expectOnly('key1-ab');
+  expect(await problems(plainSecrets)).toEqual([]);
+});
+
+test('doctor names the retired key of Secrets that cannot be read', async () => {
+  const { problems, masters, secrets, text } = await created();
+  expect(await problems(storedSecrets)).toEqual([]);
+  const content = `${text(keysPath)}#  - secretbox: {keys: [{name: key0-cd, secret: "c2VjcmV0"}]}\n`;
+  for (const one of masters()) one.put(keysPath, { content });
+  secrets.stored.add('key0-cd');
+  expect(await problems(storedSecrets)).toEqual([
+    expect.stringMatching(/^error: no apiserver can read 1 Secret .*sed -i '.name: key0-cd,/),
+  ]);
+});
+
+test('a backup with keys is refused for apiservers without an encryption configuration', async () => {
+  const { site, rotate } = await created('none');
+  const restore = (text: string) =>
+    refuseKeylessApiservers(site().cluster.hosts, { encryption: new Secret(text) }, batchingFactReader(site()));
+  const ours = keysText([newKey(1)])
+    .reveal()
+    .replace('*', 'ab')
+    .replace('*', 'c2VjcmV0');
+  const own = 'kind: EncryptionConfiguration\nresources: [{resources: [secrets], providers: [{aescbc: {keys: [{name: a, secret: b}]}}]}]';
+  await restore('');
+  await restore(keysText([identity]).reveal());
+  for (const text of [ours, own])
+    await expect(restore(text)).rejects.toMatchObject({ code: 'RESTORE_REFUSED', message: expect.stringContaining('on m1, m2, m3') });
+  await rotate();
+  await restore(ours);
+});
+
+test('encryption and OIDC are refused before Kubernetes 1.34', async () => {
+  const { site, masters, rotate } = await created('none');
+  for (const one of masters())
+    one.put(manifest, { content: one.files.get(manifest)?.content.replaceAll(defaultKubernetesVersion, 'v1.33.5') ?? '' });
+  const decide = (cluster: Cluster) => withSecurity(cluster, upOperation, batchingFactReader(site()));
+  await decide(site().cluster);
+  await expect(decide(site('standard').cluster)).rejects.toMatchObject(refusal('encrypt Secrets only with Kubernetes 1.34'));
+  const oidc = { issuer: 'https://id.example.org', clientId: 'kubernetes' };
+  await expect(decide({ ...site().cluster, oidc })).rejects.toMatchObject(refusal('OIDC only with Kubernetes 1.34'));
+  await expect(rotate()).rejects.toMatchObject(refusal('encrypt Secrets only with Kubernetes 1.34'));
 });

@@ -11,7 +11,7 @@ import type { Secret } from '../../../model/secret.ts';
 import type { Step } from '../../../model/step.ts';
 import { shellProgram } from '../../shell-program.ts';
 import { hasContent } from '../../steps.ts';
-import { identity, type Key, keyFile, keysIn, keysPath, keysText, newKey } from './key-file.ts';
+import { type Key, keyFile, keysIn, keysPath, keysText } from './key-file.ts';
 import { apiserverManifests, securityIn } from './level.ts';
 
 type Place = Pick<PlanInput, 'cluster' | 'host'>;
@@ -30,6 +30,11 @@ export function askKeys(input: PlanInput, verb: 'loaded' | 'count' | 'try'): Pro
     timeoutSeconds: 600,
     parse: (result) => result,
   });
+}
+
+/** The output of `count`: the number of Secrets by their key. */
+export function countsIn(stdout: string): Readonly<Record<string, number>> {
+  return Object.fromEntries(Array.from(stdout.matchAll(/(\d+) (\S+)/g), ([, count, name]) => [name, Number(count)]));
 }
 
 /** Of the control-plane nodes that have joined, as keysIn(). */
@@ -55,8 +60,8 @@ export function putStep(place: Place, id: string, title: string, keys: readonly 
   };
 }
 
-/** Gives a host the keys of the others before its apiserver needs them; the first host makes one. `isEmpty`: etcd has no Secret yet. */
-export async function firstKeySteps(input: PlanInput, phase: string, isEmpty: boolean): Promise<readonly Step[]> {
+/** Gives a host the keys of the others before its apiserver needs them; the first host gets `first`. */
+export async function firstKeySteps(input: PlanInput, phase: string, first: readonly Key[]): Promise<readonly Step[]> {
   const { cluster, host, read } = input;
   const [manifests, own] = await Promise.all([apiserverManifests(cluster, read), read(host, keyFile)]);
   // What an interrupted join has left may be outdated.
@@ -69,7 +74,7 @@ export async function firstKeySteps(input: PlanInput, phase: string, isEmpty: bo
       remedy: `restart no apiserver. On one node, take it from the newest backup: tar -xzOf BACKUP files.tar | tar -xC / ${keysPath.slice(1)}; then trivet up`,
     });
   }
-  return [putStep(input, `${phase}/keys`, 'install the keys of the Secrets', isEmpty ? [newKey(1)] : [identity, newKey(1)])];
+  return [putStep(input, `${phase}/keys`, 'install the keys of the Secrets', first)];
 }
 
 /** A plan shows the step all the same. A run fails at it, as when --from has skipped a stage. */

@@ -5,16 +5,18 @@ import type { SecurityLevel } from '../../../model/cluster.ts';
 import type { Fact } from '../../../model/fact.ts';
 import type { PlanInput } from '../../../model/phase.ts';
 import type { Step } from '../../../model/step.ts';
+import { restoredMarker } from '../../backup/backup-paths.ts';
 import { fileStep, lastingFile, stepsOf } from '../../steps.ts';
+import { kubernetesState } from '../kubernetes-state.ts';
 import { writeDocument } from '../yaml-documents.ts';
-import { keyFile, keysIn } from './key-file.ts';
+import { identity, type Key, keyFile, keysIn, newKey } from './key-file.ts';
 import { firstKeySteps, onlyIf } from './key-steps.ts';
 import { apiserverManifest, policiesOf, securityIn, withRunningSecurity } from './level.ts';
 import { auditDirectory, hasOwnEncryption, usesKeys } from './level-settings.ts';
 
-const isRestored: Fact<boolean> = {
+const wasRestored: Fact<boolean> = {
   name: 'is-restored',
-  argv: ['test', '-e', '/var/lib/trivet-backup/restored'],
+  argv: ['test', '-e', restoredMarker],
   parse: ({ code }) => code === 0,
 };
 
@@ -42,9 +44,17 @@ export async function securitySteps(input: PlanInput, phase: string): Promise<re
     hasOwnEncryption(cluster) && securityIn(manifest).encrypts && keysIn(keys.reveal())?.some(({ generation }) => generation > 0);
   return [
     ...stepsOf(phase, files),
-    ...(usesKeys(cluster) ? await firstKeySteps(input, phase, phase === 'first-master' && !(await read(host, isRestored))) : []),
+    ...(usesKeys(cluster) ? await firstKeySteps(input, phase, await firstKeys(input, phase)) : []),
     ...(losesKeys ? [onlyIf(false, { id: `${phase}/keys`, host: host.name, title: "give up trivet's keys" })] : []),
   ];
+}
+
+/** A key can encrypt at once only where no other apiserver runs. A restored backup may have plain Secrets. */
+async function firstKeys({ host, read }: PlanInput, phase: string): Promise<readonly Key[]> {
+  if (phase !== 'first-master') return [identity, newKey(1)];
+  // The marker alone may be that of a former cluster.
+  const [{ begun }, restored] = await Promise.all([read(host, kubernetesState), read(host, wasRestored)]);
+  return begun && restored ? [newKey(1), identity] : [newKey(1)];
 }
 
 function admission(level: SecurityLevel): string {

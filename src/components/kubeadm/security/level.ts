@@ -4,6 +4,7 @@ import { type Cluster, masters, reachableHosts, type SecurityLevel } from '../..
 import type { Fact, ReadFact } from '../../../model/fact.ts';
 import type { Host } from '../../../model/host.ts';
 import { kubernetesState } from '../kubernetes-state.ts';
+import { flagsIn } from '../manifest-flags.ts';
 import { keysPath } from './key-file.ts';
 
 export interface Security {
@@ -16,9 +17,15 @@ export interface Security {
 export const policiesOf = (level: SecurityLevel): string => `/etc/kubernetes/trivet-${level}`;
 
 /** `text`: a manifest, kubeadm's settings, or the names of the files in a backup. */
-export function securityIn(text: string): Security {
+export function securityIn(given: string): Security {
+  const text = given.replaceAll(/^\s*#.*/gm, '');
   const level = (['strict', 'standard'] as const).find((one) => text.includes(policiesOf(one).slice(1))) ?? 'none';
   return { level, encrypts: text.includes(keysPath.slice(1)) };
+}
+
+/** The path of an apiserver's encryption configuration; undefined without one. */
+export function encryptionIn(manifest: string): string | undefined {
+  return flagsIn(manifest).get('encryption-provider-config');
 }
 
 /** What the cluster file leaves open stays as it is. */
