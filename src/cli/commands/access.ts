@@ -17,11 +17,14 @@ export const access: Subcommand = {
         flags
           .cluster(command.argument('<name>', 'of the person or pipeline'), 'finds')
           .requiredOption('--role <role>', 'view, edit or admin')
-          .option('-n, --namespace <name>', 'only in this namespace; default: in the whole cluster', (name: string, other?: string) =>
-            [other ?? [], name].flat().join(),
+          .option(
+            '-n, --namespace <name>',
+            'only in this namespace, which edit and admin confine; default: in the whole cluster, not for edit',
+            (name: string, other?: string) => [other ?? [], name].flat().join(),
           )
           .option('--for <duration>', 'how long it works: 10m to 365d', '30d')
           .option('--to <file>', 'a new file, or - for standard output; default: NAME.kubeconfig')
+          .option('-y, --yes', 'do not ask, even if pods of the namespace need privileges')
           .addOption(flags.output())
           .action(async (name, options) => (await actions()).addAccess(name, options)),
     },

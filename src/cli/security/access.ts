@@ -1,19 +1,23 @@
 /** Implements trivet access. */
 
 import { stringify } from 'yaml';
-import { type Grant, revokedIds } from '../../components/access/grants.ts';
+import { type Grant, isValid, revokedIds } from '../../components/access/grants.ts';
 import { batchingFactReader } from '../../engine/fact-reader.ts';
-import { unlessUnreadable } from '../../model/failure.ts';
+import { runOperation } from '../../engine/run-operation.ts';
+import { Failure, unlessUnreadable } from '../../model/failure.ts';
 import { alignColumns, listed, plural } from '../../model/text.ts';
 import { yamlStyle } from '../../model/yaml-style.ts';
 import { refuseOtherCluster } from '../../operations/guard/file-fits.ts';
 import { adminKubeconfig } from '../../operations/kubeconfig/admin-kubeconfig.ts';
 import { withLivingApi } from '../../operations/kubeconfig/living-api.ts';
-import { accessWish, decideRevoke, findGrants, grantAccess } from '../../operations/security/access.ts';
-import { changeCluster, type Report, type RunOptions } from '../change-cluster.ts';
+import { accessWish, findGrants, grantAccess } from '../../operations/security/access.ts';
+import { decideConfining } from '../../operations/security/confine.ts';
+import { decideRevoke } from '../../operations/security/revoke.ts';
+import { changeCluster, operator, type Report, type RunOptions } from '../change-cluster.ts';
 import { fitTerminal } from '../fit-terminal.ts';
 import { clusterAccess } from '../kubeconfig/cluster-access.ts';
 import { printResult, printWarning } from '../print-result.ts';
+import { confirm } from '../prompt.ts';
 import { type Session, withCluster } from '../with-cluster.ts';
 import { refuseExisting, writeNewFile } from '../write-new-file.ts';
 
@@ -31,6 +35,10 @@ export async function addAccess(name: string, options: AddOptions): Promise<void
   await withCluster(options, { bundle: false, finds: true, direct: true }, async (session) => {
     const { cluster, signal } = session;
     await refuseOtherCluster(cluster, batchingFactReader(session));
+    const { operation, concerns } = await decideConfining(cluster, wish, batchingFactReader(session));
+    process.stderr.write(fitTerminal(concerns.map((line) => `${line}\n`).join(''), process.stderr));
+    if (concerns.length > 0 && !options.yes && !(await confirm(`Give ${wish.name} the role ${wish.role} in ${wish.namespace}?`)))
+      throw new Failure('CONFIRMATION', 'not confirmed; nothing was changed');
     await withLivingApi(session, async (client, _, adminConf) => {
       const admin = adminKubeconfig({ adminConf, context: cluster.name, ...(await clusterAccess(cluster, adminConf, signal)) });
       const {
@@ -38,6 +46,7 @@ export async function addAccess(name: string, options: AddOptions): Promise<void
         certificate: _certificate,
         ...grant
       } = await grantAccess(client, wish, async ({ id, certificate, key }) => {
+        if (operation) await runOperation({ ...session, operation, mode: 'apply', operator });
         const user = `${cluster.name}-${id}`;
         const users = [
           { name: user, user: { 'client-certificate-data': certificate, 'client-key-data': Buffer.from(key.reveal()).toString('base64') } },
@@ -47,14 +56,15 @@ export async function addAccess(name: string, options: AddOptions): Promise<void
         if (file === '-') process.stdout.write(text);
         else await writeNewFile(text, file, '--to', 0o600);
       });
-      if (grant.role !== 'view' && (grant.namespace ?? 'kube-system') === 'kube-system')
+      if (grant.role !== 'view' && grant.namespace === undefined)
         printWarning('with this role, its owner can take over the cluster, and make credentials that no revoke ends');
       if (admin.contexts.length > 1) printWarning('each context of this kubeconfig uses one node: if that is down, choose another context');
       const others = (await unlessUnreadable(findGrants(cluster, batchingFactReader(session))))?.grants ?? [];
       for (const other of others)
         if (other.name === grant.name && other.id !== grant.id && isValid(other))
           printWarning(`${other.id} stays valid too, for ${grantLine(other)}`);
-      const text = `${grantLine(grant)}\n  to take it back: trivet access revoke ${grant.id}\n`;
+      const confined = operation ? `  done: ${operation.summary}\n` : '';
+      const text = `${grantLine(grant)}\n${confined}  to take it back: trivet access revoke ${grant.id}\n`;
       if (file === '-') process.stderr.write(text);
       else
         await printResult(options.output, {
@@ -65,11 +75,10 @@ export async function addAccess(name: string, options: AddOptions): Promise<void
   });
 }
 
-function grantLine({ name, role, namespace, until }: Grant): string {
+function grantLine({ id, name, role, namespace, until }: Grant): string {
+  if (role === '') return `${name || id}: has no binding of trivet's now, and no restore will bring one back`;
   return `${name}: ${role} in ${namespace ?? 'the whole cluster'}, until ${until}`;
 }
-
-const isValid = ({ until }: Grant): boolean => !(Date.parse(until) < Date.now());
 
 export async function listAccess(options: RunOptions): Promise<void> {
   await withCluster(options, { bundle: false, finds: true }, async (session) => {

@@ -7,13 +7,12 @@ import type { Host } from '../../model/host.ts';
 import { fieldsOf } from '../../model/json.ts';
 import type { Phase, PlanInput } from '../../model/phase.ts';
 import type { Step } from '../../model/step.ts';
-import { apiList, itemsOf } from '../kubeadm/api-list.ts';
-import { kubectlAt } from '../kubeadm/kubectl.ts';
+import { itemsOf } from '../kubeadm/api-list.ts';
 import { lastingFile } from '../steps.ts';
+import { type Binding, bindingLists, unbindStep } from './bindings.ts';
 
 /** Its value is the id. The annotations are this with -name and -until. */
 export const grantLabel = 'trivet.dev/access';
-export const rbacApi = '/apis/rbac.authorization.k8s.io/v1';
 
 export interface Grant {
   readonly id: string;
@@ -28,15 +27,21 @@ export interface Grant {
 export function grantOf(binding: unknown): Grant {
   const { labels, annotations, namespace } = fieldsOf(fieldsOf(binding).metadata);
   const noted = (key: string): string => String(fieldsOf(annotations)[`${grantLabel}-${key}`] ?? '').replaceAll(/\p{Cc}/gu, '?');
-  const role = String(fieldsOf(fieldsOf(binding).roleRef).name).replace('cluster-admin', 'admin');
+  const role = String(fieldsOf(fieldsOf(binding).roleRef).name ?? '').replace('cluster-admin', 'admin');
   return { id: String(fieldsOf(labels)[grantLabel]), name: noted('name'), role, namespace: namespace?.toString(), until: noted('until') };
 }
 
+export function isValid({ until }: Grant): boolean {
+  return !(Date.parse(until) < Date.now());
+}
+
+export async function readBindings(master: Host, read: ReadFact, query = ''): Promise<readonly Binding[]> {
+  const lists = await Promise.all(bindingLists(master, query).map((fact) => read(master, fact)));
+  return lists.flatMap((list) => itemsOf(list, 'the bindings'));
+}
+
 export async function readGrants(master: Host, read: ReadFact): Promise<readonly Grant[]> {
-  const lists = ['clusterrolebindings', 'rolebindings'].map((kind) =>
-    read(master, apiList(`${rbacApi}/${kind}?labelSelector=${grantLabel}`, master.internalAddress)),
-  );
-  const grants = (await Promise.all(lists)).flatMap((list) => itemsOf(list, 'the bindings')).map(grantOf);
+  const grants = (await readBindings(master, read, `?labelSelector=${grantLabel}`)).map(grantOf);
   return grants.filter(({ id }) => /^[0-9a-f]{12}$/.test(id)).toSorted((one, other) => one.name.localeCompare(other.name));
 }
 
@@ -73,22 +78,12 @@ export function keepRevoked(more: readonly string[]): Phase {
   };
 }
 
-/** Default: all that were ever revoked. */
+/** Default: all that were ever revoked, after a restore. The apiserver on the host must serve. */
 export async function unbindSteps({ cluster, host, read }: PlanInput, phase: string, only?: readonly string[]): Promise<readonly Step[]> {
   const ids = only ?? (await revokedIds(cluster, read));
   if (ids.length === 0) return [];
-  const run = (script: string) => ['sh', '-c', script, 'unbind', `${grantLabel} in (${ids.join()})`];
-  const bindings = 'clusterrolebindings,rolebindings -A -l "$1"';
-  const check = run(`left=$(${kubectlAt(host)} get ${bindings} -o name) && test -z "$left"`);
-  // A finalizer keeps a deleted binding in force.
-  const argv = run(`${kubectlAt(host)} delete ${bindings} --timeout=30s`);
-  const hint = `THEY STILL HAVE ACCESS. Remove the webhook or finalizer that keeps them, and run the same command again: kubectl get clusterrolebindings,rolebindings -A -l ${grantLabel}`;
-  return [
-    {
-      id: `${phase}/unbind`,
-      host: host.name,
-      title: 'delete the bindings of revoked kubeconfigs',
-      action: { kind: 'command', argv, check, timeoutSeconds: 120, hint },
-    },
-  ];
+  // The dry run of a restore cannot know the bindings of the backup.
+  const lists = bindingLists(host).map((fact) => read(host, only ? fact : { ...fact, instead: { kind: 'listed', items: [] } }));
+  const bindings = (await Promise.all(lists)).flatMap((list) => itemsOf(list, 'the bindings'));
+  return bindings.flatMap((binding) => unbindStep(host, phase, binding, ids));
 }

@@ -14,6 +14,7 @@ test.each([
   ['', 'view', undefined, '8h'],
   ['a\nb', 'view', undefined, '8h'],
   ['a', 'cluster-admin', undefined, '8h'],
+  ['a', 'edit', undefined, '8h'],
   ['a', 'view', '', '8h'],
   ['a', 'view', '../nodes', '8h'],
   ['a', 'view', undefined, '8'],

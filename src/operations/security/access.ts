@@ -1,19 +1,16 @@
-/** trivet access: issues a personal certificate, and decides to revoke one. */
+/** trivet access: issues a personal certificate. */
 
 import { randomBytes, X509Certificate } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
-import { type Grant, grantLabel, keepRevoked, rbacApi, readGrants, unbindSteps } from '../../components/access/grants.ts';
+import { accessName, rbacApi } from '../../components/access/bindings.ts';
+import { type Grant, grantLabel, readGrants } from '../../components/access/grants.ts';
 import { asObject } from '../../components/apply-difference.ts';
 import type { KubernetesClient } from '../../kubernetes/client.ts';
 import { type Cluster, masters, reachableHosts } from '../../model/cluster.ts';
 import type { ReadFact } from '../../model/fact.ts';
 import { Failure, isHostFailure } from '../../model/failure.ts';
 import type { Host } from '../../model/host.ts';
-import { parallel } from '../../model/operation.ts';
-import type { Phase } from '../../model/phase.ts';
 import type { Secret } from '../../model/secret.ts';
-import { everyCheck, type Guarded, guarded } from '../guard.ts';
-import { withoutSilent } from './secrets.ts';
 import { signingRequest } from './signing-request.ts';
 
 export interface AccessWish extends Pick<Grant, 'name' | 'role' | 'namespace'> {
@@ -29,11 +26,16 @@ export function accessWish(name: string, role: string, namespace: string | undef
   if (!['view', 'edit', 'admin'].includes(role)) throw usage(`--role is view, edit or admin, not ${JSON.stringify(role)}`);
   if (namespace !== undefined && !/^[a-z0-9][a-z0-9-]{0,62}$/.test(namespace))
     throw usage(`${JSON.stringify(namespace)} is not the name of one namespace`);
+  if (role === 'edit' && namespace === undefined)
+    throw usage('--role edit needs -n: with pods in every namespace, its owner could take over the cluster, as --role admin allows');
   const [, count, unit = ''] = /^(\d+)([mhd])$/.exec(duration) ?? [];
   const seconds = Number(count) * ({ m: 60, h: 3600 }[unit] ?? 86_400);
   if (!(seconds >= 600 && seconds <= 365 * 86_400)) throw usage(`--for is 10m to 365d, in m, h or d, not ${JSON.stringify(duration)}`);
   return { name: name.normalize(), role, namespace, seconds };
 }
+
+/** A ConfigMap for each certificate: its binding may go with a namespace, and return with a restore. */
+export const issuedPath = '/api/v1/namespaces/kube-system/configmaps';
 
 export interface Issued extends Grant {
   /** As the audit log shows it. */
@@ -54,24 +56,26 @@ export async function grantAccess(
   if (namespace !== undefined && (await client.get(`/api/v1/namespaces/${namespace}`)) === undefined)
     throw new Failure('USAGE', `there is no namespace ${namespace}`, { remedy: 'kubectl get namespaces lists them' });
   const apiGroup = 'rbac.authorization.k8s.io';
+  const metadata = (until: string) => ({
+    name: accessName(id),
+    labels: { [grantLabel]: id },
+    annotations: { [`${grantLabel}-name`]: name, [`${grantLabel}-until`]: until },
+  });
   const bind = (until: string, query = '') =>
     client.create(`${rbacApi}/${namespace === undefined ? 'cluster' : `namespaces/${namespace}/`}rolebindings${query}`, {
-      metadata: {
-        name: `trivet-access-${id}`,
-        labels: { [grantLabel]: id },
-        annotations: { [`${grantLabel}-name`]: name, [`${grantLabel}-until`]: until },
-      },
+      metadata: metadata(until),
       roleRef: { apiGroup, kind: 'ClusterRole', name: role === 'admin' && namespace === undefined ? 'cluster-admin' : role },
       subjects: [{ apiGroup, kind: 'User', name: user }],
     });
   await bind('', '?dryRun=All');
   const { key, request } = signingRequest(user);
   // The signer dates a certificate of 8 hours or more back by five minutes, and its end too.
-  const certificate = await signed(client, `trivet-access-${id}`, request, seconds + (seconds < 8 * 3600 ? 0 : 300));
+  const certificate = await signed(client, accessName(id), request, seconds + (seconds < 8 * 3600 ? 0 : 300));
   // The signer may allow less.
   const until = new Date(new X509Certificate(Buffer.from(certificate, 'base64')).validTo).toISOString().replace('.000', '');
   const issued = { id, name, role, namespace, until, user, certificate, key };
   await keep(issued);
+  await client.create(issuedPath, { metadata: metadata(until) });
   await bind(until);
   return issued;
 }
@@ -111,27 +115,3 @@ export async function findGrants(cluster: Cluster, read: ReadFact): Promise<{ re
   }
   throw new Failure('KUBERNETES_UNREACHABLE', 'no apiserver lists who has access', { findings, remedy: 'trivet status' });
 }
-
-/** `wanted`: a name, for all its kubeconfigs, or the id of one. */
-export const decideRevoke = guarded(
-  async (site, wanted: string, read): Promise<Guarded<readonly Grant[]>> => {
-    const cluster = await withoutSilent(site.cluster, site.cluster.hosts, read);
-    const { host, grants } = await findGrants(cluster, read);
-    const outcome = grants.filter(({ id, name }) => id === wanted || name === wanted.normalize());
-    if (outcome.length === 0)
-      throw new Failure('USAGE', `no kubeconfig has the name or id ${JSON.stringify(wanted)}`, { remedy: 'trivet access list' });
-    const ids = outcome.map(({ id }) => id);
-    const unbind: Phase = {
-      name: 'unbind',
-      summary: 'delete their bindings',
-      usualSeconds: 1,
-      hosts: () => [host],
-      adopted: true,
-      plan: (input) => unbindSteps(input, 'unbind', ids),
-    };
-    const stages = [parallel(keepRevoked(ids)), parallel(unbind)];
-    const operation = { name: 'access revoke', summary: 'take personal kubeconfigs back', needs: 'quorum', stages } as const;
-    return { cluster, operation, outcome, exempt: everyCheck('access must end at any time') };
-  },
-  { duringMaintenance: true },
-);
