@@ -9,7 +9,7 @@ import type { Step } from '../../model/step.ts';
 import { lastLine } from '../../model/text.ts';
 import { apiList, itemsOf } from '../kubeadm/api-list.ts';
 import { kubectlAt } from '../kubeadm/kubectl.ts';
-import { enforceLabel, namedPods } from '../security/refused-pods.ts';
+import { enforceLabel, namedPods } from '../kubeadm/security/refused-pods.ts';
 
 export type Confinement =
   | { readonly kind: 'confined' | 'missing' | 'exempt' }

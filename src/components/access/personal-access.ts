@@ -8,7 +8,7 @@ import type { Host } from '../../model/host.ts';
 import type { Phase } from '../../model/phase.ts';
 import { apiList } from '../kubeadm/api-list.ts';
 import { completedMaster } from '../kubeadm/joining.ts';
-import { enforceLabel } from '../security/refused-pods.ts';
+import { enforceLabel } from '../kubeadm/security/refused-pods.ts';
 import { rbacApi } from './bindings.ts';
 import { type Confinement, confinementOf } from './confinement.ts';
 import { type Grant, grantLabel, grantOf, isValid, revokedIds, unbindSteps } from './grants.ts';

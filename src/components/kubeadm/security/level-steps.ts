@@ -5,7 +5,6 @@ import type { SecurityLevel } from '../../../model/cluster.ts';
 import type { Fact } from '../../../model/fact.ts';
 import type { PlanInput } from '../../../model/phase.ts';
 import type { Step } from '../../../model/step.ts';
-import { restoredMarker } from '../../backup/backup-paths.ts';
 import { fileStep, lastingFile, stepsOf } from '../../steps.ts';
 import { kubernetesState } from '../kubernetes-state.ts';
 import { writeDocument } from '../yaml-documents.ts';
@@ -16,7 +15,7 @@ import { auditDirectory, hasOwnEncryption, usesKeys } from './level-settings.ts'
 
 const wasRestored: Fact<boolean> = {
   name: 'is-restored',
-  argv: ['test', '-e', restoredMarker],
+  argv: ['test', '-e', '/var/lib/trivet-backup/restored'],
   parse: ({ code }) => code === 0,
 };
 

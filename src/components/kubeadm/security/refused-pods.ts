@@ -1,11 +1,11 @@
 /** The pods that Pod Security would no longer admit. The apiserver judges them, in a dry run of the namespaces' label. */
 
-import type { ReadFact } from '../../model/fact.ts';
-import { Failure } from '../../model/failure.ts';
-import type { Host } from '../../model/host.ts';
-import { lastLine, listed } from '../../model/text.ts';
-import { apiList, itemsOf } from '../kubeadm/api-list.ts';
-import { kubectlArgv } from '../kubeadm/kubectl.ts';
+import type { ReadFact } from '../../../model/fact.ts';
+import { Failure } from '../../../model/failure.ts';
+import type { Host } from '../../../model/host.ts';
+import { lastLine, listed } from '../../../model/text.ts';
+import { apiList, itemsOf } from '../api-list.ts';
+import { kubectlArgv } from '../kubectl.ts';
 
 export const enforceLabel = 'pod-security.kubernetes.io/enforce';
 
