@@ -53,7 +53,7 @@ async function apiserverOn(host: Host, { cluster, read }: CheckInput): Promise<r
 
 function keyProblem({ keys, retired }: Apiserver, name: string, secrets: string): readonly Problem[] {
   if (keys.some((key) => key.name === name))
-    return name === 'identity' ? [error(`etcd has ${secrets} as plain text`, 'trivet secrets rotate')] : [];
+    return name === 'identity' ? [error(`etcd has ${secrets} as plain text`, 'trivet up encrypts them')] : [];
   const edit = name === 'identity' ? `echo '  - identity: {}' >> ${keysPath}` : `sed -i '/name: ${name},/s/^#//' ${keysPath}`;
   const remedy =
     name === 'identity' || retired(name)

@@ -14,7 +14,7 @@ import { servingChecks } from '../../health/checks.ts';
 import { runChecks } from '../../model/check.ts';
 import { type Cluster, masters } from '../../model/cluster.ts';
 import type { ReadFact } from '../../model/fact.ts';
-import { Failure } from '../../model/failure.ts';
+import { Failure, unlessUnreadable } from '../../model/failure.ts';
 import type { Host } from '../../model/host.ts';
 import { parallel, rolling } from '../../model/operation.ts';
 import { lastLine } from '../../model/text.ts';
@@ -65,6 +65,13 @@ export async function secretsStatus(given: Cluster, read: ReadFact): Promise<Sec
     };
   }
   throw new Failure('KUBERNETES_UNREACHABLE', 'no control-plane node can read etcd', { findings, remedy: 'trivet status' });
+}
+
+/** After a restore: the backup had plain Secrets, the apiservers have a key, and `up` can encrypt them, as every host is on. */
+export async function awaitsEncryption(cluster: Cluster, read: ReadFact): Promise<boolean> {
+  if ((cluster.skipped ?? []).length > 0) return false;
+  const keys = [...((await unlessUnreadable(keysByHost(cluster, read)))?.values() ?? [])].flatMap((own = []) => own);
+  return keys.some(({ generation }) => generation === 0) && keys.some(({ generation }) => generation > 0);
 }
 
 const cannot = 'the key of the Secrets cannot change';

@@ -17,7 +17,7 @@ import type { Site } from '../../../src/operations/decision.ts';
 import { controlPlaneFile } from '../../../src/operations/local-files/control-plane-files.ts';
 import { refuseFormerKeys, refuseKeylessApiservers } from '../../../src/operations/restore/unreadable-secrets.ts';
 import { withSecurity } from '../../../src/operations/security/change-level.ts';
-import { decideRotation } from '../../../src/operations/security/secrets.ts';
+import { awaitsEncryption, decideRotation } from '../../../src/operations/security/secrets.ts';
 import { decideUp } from '../../../src/operations/up/decide.ts';
 import { up as upOperation } from '../../../src/operations/up.ts';
 import { defaultKubernetesVersion } from '../../../src/versions/versions.ts';
@@ -199,16 +199,19 @@ test('a new cluster encrypts on hosts whose former cluster was restored', async 
 });
 
 test('status fails for plain Secrets, unless the file and the level want them', async () => {
-  const { up, problems, masters, secrets, text, expectOnly } = await created('none');
+  const { site, up, problems, masters, secrets, text, expectOnly } = await created('none');
   expect(await problems(plainSecrets)).toEqual([]);
   expect(await problems(plainSecrets, 'standard')).toEqual([expect.stringMatching(/^error: .*plain text by m1, m2, m3; trivet up/)]);
   await up('standard');
   expect(await problems(plainSecrets)).toEqual([]);
   const keys = text(keysPath);
+  const awaits = () => awaitsEncryption(site().cluster, batchingFactReader(site()));
+  expect(await awaits()).toBe(false);
   // As after the restore of a backup without keys.
   for (const one of masters()) one.put(keysPath, { content: `${keys}  - identity: {}\n`, mode: 0o600 });
   secrets.loaded.clear();
   secrets.stored.add('identity');
+  expect(await awaits()).toBe(true);
   expect(await problems(plainSecrets)).toEqual([expect.stringMatching(/^error: etcd has 1 Secret as plain text/)]);
   masters()[1]?.put(keysPath, { content: keys.replace('providers:\n', '$&  - identity: {}\n'), mode: 0o600 });
   expect(await problems(plainSecrets)).toEqual([expect.stringMatching(/^error: .*plain text by m2;/)]);
