@@ -62,7 +62,9 @@ interface Editors {
 /** None if the apiserver does not answer. */
 async function editors(host: Host, read: ReadFact): Promise<readonly Editors[]> {
   const list = await read(host, apiList(`${rbacApi}/rolebindings?labelSelector=${grantLabel}`, host.internalAddress));
-  const grants = (list.kind === 'listed' ? list.items : []).map(grantOf).filter((grant) => grant.namespace && grant.role !== 'view' && isValid(grant));
+  const grants = (list.kind === 'listed' ? list.items : [])
+    .map(grantOf)
+    .filter((grant) => grant.namespace && grant.role !== 'view' && isValid(grant));
   const found = Array.from(
     Map.groupBy(grants, ({ namespace = '' }) => namespace),
     async ([namespace, own]) => {
