@@ -2,6 +2,7 @@
 
 import type { ClusterSpec } from './cluster.ts';
 import type { Host } from './host.ts';
+import { roleWords } from './host-extras.ts';
 import { unknownHost } from './unknown-host.ts';
 
 /** By name, address or role, in the file's order; all without `words`. A name wins over a role. Throws USAGE. */
@@ -12,11 +13,6 @@ export function chosenHosts(cluster: ClusterSpec, words: readonly string[]): rea
     return withRole.length > 0 && !cluster.hosts.some(({ name }) => name === word) ? withRole : [chosenHost(cluster, word, known)];
   });
   return cluster.hosts.filter((host) => words.length === 0 || chosen.includes(host));
-}
-
-/** The spellings that select the hosts of a role. */
-export function roleWords(role: string): readonly string[] {
-  return [role, `${role}s`, ...(role === 'master' ? ['control-plane'] : [])];
 }
 
 /** By name or address. Throws USAGE, which also offers `roles`. */

@@ -1,7 +1,5 @@
 /** What the cluster file adds to hosts beside Kubernetes: a proxy, the user's files, and hooks. */
 
-import { roleWords } from './chosen-hosts.ts';
-import type { Cluster } from './cluster.ts';
 import type { Host, PasswordSource } from './host.ts';
 import type { Secret } from './secret.ts';
 
@@ -67,8 +65,13 @@ export function inheritedBy(heir: readonly string[], former: readonly string[], 
     isChosen || !former.some((word) => words.includes(word)) ? words : [...new Set([...words, ...heir.slice(0, 1)])];
 }
 
+interface WithExtras extends HostExtras {
+  readonly hosts: readonly Host[];
+  readonly extras?: ExtrasContent | undefined;
+}
+
 /** Gives a host the files and hooks that name the one that it replaces. */
-export function withInheritance(cluster: Cluster, old: string, heir: Host): Cluster {
+export function withInheritance<Cluster extends WithExtras>(cluster: Cluster, old: string, heir: Host): Cluster {
   const { files, hooks, extras } = cluster;
   const former = cluster.hosts.find(({ name }) => name === old);
   const entries: readonly ForHosts[] = [...(files ?? []), ...Object.values(hooks ?? {}).flatMap((all = []) => all)];
@@ -85,6 +88,11 @@ export function withInheritance(cluster: Cluster, old: string, heir: Host): Clus
     ...(hooks && { hooks: Object.fromEntries(Object.entries(hooks).map(([event, all]) => [event, changed(all)])) }),
     ...(extras && { extras: { ...extras, files: changed(extras.files) } }),
   };
+}
+
+/** The spellings that select the hosts of a role. */
+export function roleWords(role: string): readonly string[] {
+  return [role, `${role}s`, ...(role === 'master' ? ['control-plane'] : [])];
 }
 
 const ownWords = ({ name, address, internalAddress }: Host): readonly string[] => [name, address, internalAddress];

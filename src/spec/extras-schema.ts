@@ -1,7 +1,7 @@
 /** The schemas of spec.proxy, spec.files and spec.hooks. */
 
 import * as z from 'zod';
-import { roleWords } from '../model/chosen-hosts.ts';
+import { roleWords } from '../model/host-extras.ts';
 import { listOf } from '../model/json.ts';
 import type { Draft, DraftHost } from './draft.ts';
 import { type Finding, formatPath, type Meaning, type Path } from './finding.ts';
