@@ -3,12 +3,14 @@
 import { existsSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { resolve } from 'node:path';
+import { batchingFactReader } from '../../engine/fact-reader.ts';
 import { Failure } from '../../model/failure.ts';
 import type { Decision } from '../../operations/decision.ts';
 import { decideAbandon } from '../../operations/restore/abandon.ts';
 import { decideDeleteOldData, decideRestore, type RestoreOutcome, type RestoreWish } from '../../operations/restore/decide.ts';
 import { fetchedDirectory } from '../../operations/restore/known-backups.ts';
 import { refuseWithoutStorage, type StorageWish, storageWish } from '../../operations/restore/stored-source.ts';
+import { awaitsEncryption } from '../../operations/security/secrets.ts';
 import { up } from '../actions/up.ts';
 import { changeCluster, type Report, type RunOptions } from '../change-cluster.ts';
 import { printWarning } from '../print-result.ts';
@@ -73,6 +75,7 @@ async function restoreFrom(
   // A fetched backup has the keys of the cluster. It stays only while a restore is unfinished.
   let fetched: string | undefined;
   let isNeeded = false;
+  let isPlain = false;
   let objects: RestoredObjects = 'current';
   const starts = () => {
     isNeeded = true;
@@ -99,11 +102,12 @@ async function restoreFrom(
       report: async (decided, { seconds }, session) => {
         isNeeded = false;
         objects = await restoredObjects({ ...session, cluster: decided.cluster });
+        isPlain = await awaitsEncryption(decided.cluster, batchingFactReader(session));
         return withRestoredAccess(report(decided, seconds, session.logFile), { ...session, cluster: decided.cluster });
       },
     },
   ).finally(() => (fetched === undefined || isNeeded ? undefined : rm(fetched, { recursive: true, force: true })));
-  if (!options.dryRun && decision.onto === 'existing' && decision.joining.length > 0) await up(options);
+  if (isPlain || (!options.dryRun && decision.onto === 'existing' && decision.joining.length > 0)) await up(options);
   else await updateObjects(objects, options);
 }
 

@@ -25,7 +25,7 @@ import { type Offer, refused, type Source } from './restore-request.ts';
 import { momentName, refuseLivingCluster, type StorageWish } from './stored-source.ts';
 import { surveyRestore } from './survey-restore.ts';
 import { survivingDisks } from './surviving-disks.ts';
-import { refuseFormerKeys, unreadableSecrets } from './unreadable-secrets.ts';
+import { refuseFormerKeys, refuseKeylessApiservers, unreadableSecrets } from './unreadable-secrets.ts';
 
 export interface RestoreWish {
   /** Of a backup, or the path of its file; undefined: the newest state, in a backup or on a disk. */
@@ -61,6 +61,7 @@ export const decideRestore = guarded(
       restoring.backup.path === '' ? '' : unreadableSecrets({ ...site.cluster, controlPlaneFiles }, restoring.backup, decision);
     const outcome = { ...choice, warning: secrets + (decision.diskWarnings ?? []).map((line) => `warning: ${line}\n`).join('') };
     if (decision.onto === 'existing') {
+      await refuseKeylessApiservers(restoring.hosts, restoring.backup, read);
       const { unreachable } = decision;
       const cluster: Cluster = unreachable.length === 0 ? site.cluster : { ...site.cluster, skipped: unreachable };
       const lockOn = masters(cluster).filter((host) => !wish.lost.includes(host.name));

@@ -30,7 +30,7 @@ import { decidePastRestore } from '../../../src/operations/past/decide.ts';
 import { decideReset } from '../../../src/operations/reset/decide.ts';
 import { decideAbandon } from '../../../src/operations/restore/abandon.ts';
 import { decideDeleteOldData, decideRestore } from '../../../src/operations/restore/decide.ts';
-import { decideRevoke } from '../../../src/operations/security/access.ts';
+import { decideRevoke } from '../../../src/operations/security/revoke.ts';
 import { decideRotation } from '../../../src/operations/security/secrets.ts';
 import { decideUp } from '../../../src/operations/up/decide.ts';
 import { decideRollback, decideUpgrade } from '../../../src/operations/upgrade/decide.ts';
