@@ -8,6 +8,7 @@ import { notCreated } from '../health/not-created.ts';
 import { outOfSupport } from '../health/out-of-support.ts';
 import { backedUp } from '../health/recent-backup.ts';
 import { dormantPolicies } from '../health/security/network-policies.ts';
+import { plainSecrets } from '../health/security/stored-secrets.ts';
 import { starved } from '../health/starved.ts';
 import { unfinished } from '../health/unfinished.ts';
 import { webhooks } from '../health/webhooks.ts';
@@ -17,16 +18,18 @@ import type { Connect } from '../model/connection.ts';
 export async function readStatus(cluster: Cluster, connect: Connect, signal = new AbortController().signal): Promise<ClusterStatus> {
   const read = batchingFactReader({ connect, signal });
   const input = { cluster, hosts: cluster.hosts, read };
-  const [facts, begun, refusing, busy, dormant, backups, { problems, ...addons }] = await Promise.all([
+  const [facts, begun, refusing, busy, dormant, backups, secrets, { problems, ...addons }] = await Promise.all([
     clusterFacts(input),
     unfinished.run(input),
     webhooks.run(input),
     starved.run(input),
     dormantPolicies.run(input),
     backedUp.run(input),
+    plainSecrets.run(input),
     addonStatus(input),
   ]);
-  const status = { ...clusterStatus(cluster, facts, [...begun, ...refusing, ...busy, ...dormant, ...backups, ...problems]), ...addons };
+  const more = [...begun, ...refusing, ...busy, ...dormant, ...backups, ...secrets, ...problems];
+  const status = { ...clusterStatus(cluster, facts, more), ...addons };
   const missing = begun.length > 0 ? undefined : await notCreated(cluster, facts, read);
   if (missing !== undefined) return { ...status, problems: [missing.message], findings: [missing] };
   return { ...status, findings: [...(status.findings ?? []), ...outOfSupport(cluster.kubernetes.version, Date.now())] };

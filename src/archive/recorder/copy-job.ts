@@ -3,6 +3,7 @@
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { backupSuffix, snapshotDirectory, timeOf } from '../../components/backup/backup-paths.ts';
 import { backupServiceName } from '../../components/backup/backup-units.ts';
+import { flagsIn } from '../../components/kubeadm/manifest-flags.ts';
 import { runLocal } from '../../local/run-local.ts';
 import { messageOf } from '../../model/failure.ts';
 import { isRecord, parseJson } from '../../model/json.ts';
@@ -71,7 +72,7 @@ function ownBackups({ settings }: RecorderContext): readonly string[] {
 /** Later changes are of no use without the cluster file, the version and the keys for Secrets of their time. Waits until those have settled. */
 function isOutdated(newest = ''): boolean {
   if (!existsSync(manifestPath)) return false;
-  const encryption = /--encryption-provider-config=(\S+)/.exec(readFileSync(manifestPath, 'utf8'))?.[1] ?? [];
+  const encryption = flagsIn(readFileSync(manifestPath, 'utf8')).get('encryption-provider-config') ?? [];
   const changed = Math.max(
     ...[manifestPath, filesPath, encryption].flat().map((path) => statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0),
   );
