@@ -1,6 +1,6 @@
 /** The phases of reset: undo the changes in the receipt, check that nothing is left, and delete the receipt. */
 
-import { recoveredSnapshot, restoreDirectory, restoredMarker } from '../../components/backup/backup-paths.ts';
+import { backupDirectory, recoveredSnapshot, restoreDirectory, restoredMarker } from '../../components/backup/backup-paths.ts';
 import { firstMaster } from '../../components/kubeadm/first-master.ts';
 import { joinMasters } from '../../components/kubeadm/join-masters.ts';
 import { joinWorkers } from '../../components/kubeadm/join-workers.ts';
@@ -51,7 +51,7 @@ export function undoEverything(hosts: Phase['hosts']): { readonly undo: Phase; r
 
 /** These are beside the backups, which stay. The next cluster on the host would take them for its own. */
 function forgetRestores({ name: host }: Host): readonly Step[] {
-  return [restoredMarker, restoreDirectory, recoveredSnapshot].map((path) => ({
+  return [restoredMarker, `${backupDirectory}/restores`, restoreDirectory, recoveredSnapshot].map((path) => ({
     id: `undo/${path}`,
     host,
     title: `remove ${path}`,
