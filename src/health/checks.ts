@@ -3,6 +3,7 @@
  * for status, in doctor/subjects.ts for doctor.
  */
 
+import { unconfinedAccess } from '../components/access/personal-access.ts';
 import { expiredCertificates } from '../components/certificates/expired-certificates.ts';
 import { proxyServes } from '../components/containerd/proxy.ts';
 import { dataDirectories } from '../components/data-directories/data-directories.ts';
@@ -63,6 +64,7 @@ import type { Survey } from './preflight/survey.ts';
 import { backedUp, backupRoom } from './recent-backup.ts';
 import { benchmark } from './security/benchmark.ts';
 import { dormantPolicies, enforcedPolicies } from './security/network-policies.ts';
+import { storedSecrets } from './security/stored-secrets.ts';
 import { starved } from './starved.ts';
 import { unfinished } from './unfinished.ts';
 import { webhooks } from './webhooks.ts';
@@ -95,6 +97,8 @@ export const doctorChecks: readonly Check[] = [
   podTrafficInFull,
   dormantPolicies,
   enforcedPolicies,
+  storedSecrets,
+  unconfinedAccess,
   ...checksOf(
     (input) => examine(input, Object.assign({}, ...Object.values(subjects).map(({ reads }) => reads))),
     Object.fromEntries(
@@ -162,6 +166,7 @@ export const componentChecks: readonly Check[] = [
   proxyMode,
   dataDirectories,
   backupRoom,
+  unconfinedAccess,
 ];
 
 /** What trivet installs has requirements; on adopted hosts it installs nothing. */

@@ -5,6 +5,7 @@ import { approver } from '../addons/metrics-server/approver.ts';
 import { metrics, monitoringNodes } from '../addons/monitoring/phases.ts';
 import { offSite } from '../archive/recorder/phase.ts';
 import { keepRevoked } from '../components/access/grants.ts';
+import { personalAccess } from '../components/access/personal-access.ts';
 import { backups } from '../components/backup/backups.ts';
 import { recentBackup } from '../components/backup/recent-backup.ts';
 import { binaries } from '../components/binaries/binaries.ts';
@@ -85,7 +86,7 @@ export const up: Operation = {
     parallel(joinersFencing, joinMasters, joinWorkers, registeredNodes, addons),
     parallel(podNetwork, fencing, certificateRenewal, backups, clusterId, fileModes, replaceablePods),
     parallel(restoredKernelState, fencedBalancers, movableVip, networkAddons),
-    parallel(finish, clusterFile, monitoringNodes, listLimit, kubeletCertificates, keepRevoked([]), recentBackup),
+    parallel(finish, clusterFile, monitoringNodes, listLimit, kubeletCertificates, keepRevoked([]), personalAccess, recentBackup),
     rolling([foundedOnce], [etcdRedundancy, ...joinedServe]),
     parallel(metrics, offSite),
     parallel(installAddons),

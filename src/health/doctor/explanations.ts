@@ -82,6 +82,8 @@ const ofStatus: Readonly<Record<string, Explanation>> = {
     means: 'The cluster lacks a protection of docs/security.md, or its level or key cannot change now.',
     see: 'trivet secrets status; cat /etc/kubernetes/manifests/*.yaml',
   },
+  secrets: { means: 'A copy of etcd reveals Secrets, or the apiservers cannot read some.', see: 'trivet secrets status' },
+  'personal-access': { means: 'Whoever may create a privileged pod is root on its node.', see: 'trivet access list' },
   leaders: { means: 'No new pods are scheduled, or no controllers work.', see: 'kubectl -n kube-system get leases' },
 };
 
