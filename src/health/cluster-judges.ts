@@ -90,6 +90,22 @@ export const clusterJudges: Readonly<Record<string, Judge<Observed>>> = {
           ],
     ),
 
+  // An apiserver keeps its caches when its etcd, which had founded an empty cluster, gets the real data again.
+  'same-data': ({ cluster, hosts }) => {
+    const serving = healthOf(masters(cluster), hosts).filter(({ health }) => serves(health.apiserver) && health.servesSince);
+    const [oldest] = serving.map(({ health }) => health.servesSince).sort();
+    return serving
+      .filter(({ health }) => health.servesSince !== oldest)
+      .map(({ host, health }) =>
+        error(
+          'same-data',
+          host,
+          `the apiserver serves another cluster than the others: one from ${health.servesSince}, not from ${oldest}`,
+          `on that host: pkill -x kube-apiserver; if that does not help: trivet replace ${host.name}`,
+        ),
+      );
+  },
+
   // The others do the work, so this is no error: after a fault they restart for some minutes.
   controllers: ({ cluster, hosts }) =>
     healthOf(masters(cluster), hosts).flatMap(({ host: { name }, health }) =>

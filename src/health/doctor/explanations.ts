@@ -28,6 +28,11 @@ const ofStatus: Readonly<Record<string, Explanation>> = {
     means: 'The host is off or cut off, or SSH refuses the login. Nothing else there was examined.',
     see: 'ping -c 3 HOST; ssh HOST',
   },
+  'same-data': {
+    means:
+      'The etcd on this host has lost its data and founded an empty cluster. Clients that reach this apiserver see none of your objects.',
+    see: 'kubectl --kubeconfig /etc/kubernetes/kubelet.conf get service kubernetes -o yaml',
+  },
   nodes: {
     means: 'Kubernetes starts no pods on a node that is missing or NotReady. Without an apiserver, the state of the nodes is unknown.',
     see: 'kubectl get nodes; kubectl describe node NAME',
