@@ -171,6 +171,12 @@ describe('clusterStatus', () => {
     expect(clusterStatus({ ...vip, hosts }, gathered({ w1: old })).findings).toEqual([]);
   });
 
+  test('an apiserver that serves a younger cluster than the others is an error', () => {
+    const [real, empty] = [{ servesSince: '2026-01-01T00:00:00Z' }, { servesSince: '2027-01-01T00:00:00Z' }];
+    expect(clusterStatus(vip, gathered({ m1: real, m2: real })).healthy).toBe(true);
+    expect(clusterStatus(vip, gathered({ m1: empty, m2: real, m3: real })).findings).toMatchObject([{ check: 'same-data', host: 'm1' }]);
+  });
+
   test('a holder that was not to be checked is not missed: the gate before it leaves it out', () => {
     const seen = gathered();
     const others = new Map([...seen.hosts].filter(([name]) => name !== 'm1'));
