@@ -38,6 +38,7 @@ function linesFor(action: Action, file: string, restarts: ReadonlySet<string>): 
     case 'link':
       return [`mkdir -p ${quote([dirname(action.path)])}`, `ln -sfn ${quote([action.target])} ${quote([action.path])}`];
     case 'upload':
+    case 'transfer':
       return [];
     case 'service':
       return serviceLines(action.unit, action.enabled, action.active, restarts.has(action.unit));
