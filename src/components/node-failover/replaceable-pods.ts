@@ -88,7 +88,7 @@ function retimeSteps(host: Host, all: readonly Retimed[]): readonly Step[] {
   const program = shellProgram('components/node-failover/retime-pods.sh', { address: host.internalAddress });
   const groups = Map.groupBy(all, ({ seconds }, index) => `${seconds}-${Math.floor(index / podsInStep)}`);
   return [...groups].map(([id, pods]) => {
-    const words = pods.flatMap((pod) => [`${pod.namespace}/pods/${pod.name}`, String(pod.seconds), pod.patch]);
+    const words = pods.flatMap((pod) => [`${pod.namespace}/pods/${pod.name}`, pod.patch]);
     const names = pods.slice(0, 3).map((pod) => `${pod.namespace}/${pod.name}`);
     return {
       id: `replaceable-pods/pods-${id}`,
