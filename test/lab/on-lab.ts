@@ -1,10 +1,12 @@
 /** Shared by the tests on the lab: runs the CLI as users do, runs commands on hosts, and waits for conditions. */
 
 import { spawn } from 'node:child_process';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { realClock } from '../../src/engine/clock.ts';
 import { patiently } from '../../src/engine/patience.ts';
+import { labDirectories } from '../../src/lab/lab-directories.ts';
 import { requireHost, requireLab } from '../../src/lab/lab-file.ts';
 import { labSshCommand } from '../../src/lab/lab-ssh.ts';
 import { runInLab } from '../../src/lab/run-in-lab.ts';
@@ -27,8 +29,17 @@ export interface TrivetOptions {
 /** The standard error of every run so far, which has what operations announce. */
 export const printedByTrivet: string[] = [];
 
+const usedFiles: string[] = [];
+
+/** The file of this lab with which trivet has run last. */
+export function lastClusterFile(lab: string): string {
+  const isOfLab = (file: string) => existsSync(file) && new RegExp(`^ +lab: ${lab}$`, 'm').test(readFileSync(file, 'utf8'));
+  return usedFiles.findLast(isOfLab) ?? labDirectories(lab).clusterFile;
+}
+
 /** Runs ./trivet ARGS without a terminal. */
 export async function trivet(args: readonly string[], options: TrivetOptions = {}): Promise<RunResult> {
+  if (args.includes('-f')) usedFiles.push(args[args.indexOf('-f') + 1] ?? '');
   const child = spawn(join(packageRoot(), 'trivet'), args, {
     env: { ...process.env, ...options.env },
     stdio: ['ignore', 'pipe', 'pipe'],

@@ -44,7 +44,9 @@ test('the README covers creation, use and reset of a cluster', () => {
 
 for (const command of commands) {
   before[command]?.();
-  test(command, () => type(command));
+  // The drill cuts the power of a control-plane node of its choice.
+  if (command.includes(' drill run ')) step(command, () => type(command), { dead: ['m1', 'm2', 'm3'] });
+  else test(command, () => type(command));
 }
 
 async function reboot(): Promise<void> {

@@ -73,11 +73,11 @@ test('up that has to start the cluster first names the member without data, and 
 
 test('two have lost their data: up refuses, and the third has everything that restore needs', async () => {
   await outputOf(name, 'm1', `${admin} create configmap two`);
-  // As at a boot with empty disks, where m3 comes last. If it is there first, it may fill the member on m1 again: then only m2 is lost.
+  // As at a boot with empty disks, where m3 comes last.
   await Promise.all(['m1', 'm2', 'm3'].map(stopControlPlane));
   await Promise.all(['m1', 'm2'].map((host) => outputOf(name, host, 'rm -r /var/lib/etcd/member && systemctl start kubelet')));
-  // The founder serves an empty cluster.
-  await outputOf(name, 'm1', "timeout 120 sh -c 'until curl -skf https://192.0.2.11:6443/readyz; do sleep 1; done'");
+  const refusal = 'grep -qs "cannot fetch cluster info" /var/log/pods/kube-system_etcd-*/etcd/*.log';
+  await outputOf(name, 'm1', `timeout 120 sh -c 'until ${refusal}; do sleep 1; done'`);
   await outputOf(name, 'm3', "systemctl start kubelet; timeout 120 sh -c 'until pgrep -x etcd; do sleep 1; done' && sleep 10");
   const refused = await trivet(['up', '-f', file, '-y']);
   expect([refused.code, refused.stderr]).toEqual([1, expect.stringContaining('trivet restore')]);

@@ -72,26 +72,20 @@ export function backupSuite(lab: string, step: Step): void {
 export function totalLossSuite(lab: string, step: Step): void {
   const { file, on, ok, write, written, healthy, deleteOldData, destroy } = backupLab(lab);
 
-  step(
-    'restore: after all members lost their data, and a kill in the middle',
-    async () => {
-      await write('before');
-      await write('between');
-      await ok('backup', 'now');
-      await write('after');
-      // The first member then founds an empty cluster.
-      await destroy(masters, 'systemctl start kubelet');
-      const killed = await trivet(['restore', '-y', '-f', file], {
-        started: (pid) => setTimeout(() => process.kill(pid, 'SIGKILL'), 6000),
-      });
-      expect(killed.code).toBe(137);
-      await ok('restore', '-y');
-      expect(await written()).toEqual(['before', 'between']);
-      await healthy();
-    },
-    // Kubelets end their pods when they reach the empty cluster.
-    { dead: [...masters, 'w1'] },
-  );
+  step('restore: after all members lost their data, and a kill in the middle', async () => {
+    await write('before');
+    await write('between');
+    await ok('backup', 'now');
+    await write('after');
+    await destroy(masters, 'systemctl start kubelet');
+    const killed = await trivet(['restore', '-y', '-f', file], {
+      started: (pid) => setTimeout(() => process.kill(pid, 'SIGKILL'), 6000),
+    });
+    expect(killed.code).toBe(137);
+    await ok('restore', '-y');
+    expect(await written()).toEqual(['before', 'between']);
+    await healthy();
+  });
 
   step('controllers and kubelets work after the restore, and up has nothing to change', async () => {
     await on('m1', `${admin} create deployment restored --image=trivet.dev/hello:v1 --replicas=2 || ${admin} get deployment restored`);

@@ -1,22 +1,11 @@
-/** Proves that work on a filled cluster violates no disruption budget, and changes nothing that is not trivet's. */
+/** Proves that work on a filled cluster violates no disruption budget, and keeps the invariants. */
 
 import { expect } from 'vitest';
-import { type Difference, describeDifference, differences, type Inventory, readInventory } from '../../../src/lab/fill/inventory.ts';
-import { openLabCluster } from '../../../src/lab/fill/lab-cluster.ts';
-import { printedByTrivet, trivetOk, until } from '../on-lab.ts';
+import { printedByTrivet, trivetOk } from '../on-lab.ts';
+import { checkInvariants, type Losses, observe } from './invariants.ts';
 import { type WatchedBudgets, watchBudgets } from './watch-budgets.ts';
 
-/** What a test does to hosts on purpose. */
-export interface Losses {
-  /** They are off, or lose power: their pods are lost. */
-  readonly dead?: readonly string[];
-  /** They leave the cluster, with the labels and taints of their Nodes. */
-  readonly removed?: readonly string[];
-  /** They get an empty disk. */
-  readonly reinstalled?: readonly string[];
-  /** NAMESPACE/NAME of objects that it deletes. */
-  readonly deleted?: readonly string[];
-}
+export type { Losses };
 
 export interface Compared extends WatchedBudgets {
   readonly compared: number;
@@ -31,9 +20,10 @@ export function fill(lab: string): Promise<string> {
 /** The API must serve before and after the work. A pod without a controller, or an emptyDir, may be gone only if trivet has named the pod. */
 export async function harmingNothing(lab: string, work: () => Promise<unknown>, losses: Losses = {}): Promise<Compared> {
   const { dead = [], reinstalled = [] } = losses;
-  const before = await inventoryOf(lab);
+  const before = await observe(lab);
+  const { items } = before.inventory;
   expect(
-    before.items.map(({ name }) => name),
+    items.map(({ name }) => name),
     `trivet lab fill --name ${lab}`,
   ).toContain('shop/web');
   const stop = await watchBudgets(lab, [...dead, ...reinstalled]);
@@ -43,29 +33,8 @@ export async function harmingNothing(lab: string, work: () => Promise<unknown>, 
     throw error;
   });
   const budgets = await stop();
-  const printed = printedByTrivet.slice(start).join('\n');
-  const found = differences(before, await inventoryOf(lab));
-  const harmed = found.filter((difference) => !isAccepted(difference, losses, printed));
-  const harm = [...harmed.map(describeDifference), ...budgets.violations];
+  const { violations, accepted } = await checkInvariants(lab, before, { ...losses, printed: printedByTrivet.slice(start).join('\n') });
+  const harm = [...violations, ...budgets.violations];
   expect(harm, harm.join('; ')).toEqual([]);
-  return { ...budgets, compared: before.items.length, accepted: found.map(describeDifference) };
-}
-
-function isAccepted({ kind, name, host = '', change }: Difference, losses: Losses, printed: string): boolean {
-  const { dead = [], removed = [], reinstalled = [] } = losses;
-  if (losses.deleted?.includes(name)) return true;
-  if (change === 'unknown') return dead.includes(host);
-  if (kind === 'label' || kind === 'taint') return removed.includes(host);
-  if (kind === 'Pod' || kind === 'emptyDir') return dead.includes(host) || reinstalled.includes(host) || printed.includes(name);
-  return reinstalled.includes(host);
-}
-
-/** Only the reading is repeated: an apiserver may still be starting. */
-async function inventoryOf(lab: string): Promise<Inventory> {
-  let inventory: Inventory = { hosts: [], items: [] };
-  await until('the inventory can be read', 30, async () => {
-    inventory = await readInventory(await openLabCluster(lab));
-    return true;
-  });
-  return inventory;
+  return { ...budgets, compared: items.length, accepted };
 }
