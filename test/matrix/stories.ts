@@ -85,6 +85,12 @@ export const stories: readonly Story[] = [
     source: [...restore, 'addons', 'health', '**/security', 'care', 'components/{access,node-failover,settings}'],
   },
   {
+    name: 'random-life',
+    proves: '40 commands, faults and interruptions at random keep the invariants of a cluster in use',
+    files: ['random-life'],
+    source: ['operations', 'engine'],
+  },
+  {
     name: 'schemes',
     proves: 'on stripped hosts, every scheme survives the loss of an apiserver and leaves nothing after a reset',
     files: ['stripped-schemes'],

@@ -1,0 +1,89 @@
+/**
+ * A life at random: commands, faults, interruptions and the work of users on a filled cluster with default settings, and the invariants after
+ * each step. A step takes about a minute.
+ *
+ *   TRIVET_SEED=7              replays that life; default: a new one
+ *   TRIVET_LIFE_STEPS=40       its length
+ *   TRIVET_LIFE_FROM_ONLY=12   with TRIVET_KEEP_LAB=1, resumes at this step; what earlier steps have forbidden is no longer checked
+ */
+
+import { beforeAll, expect, test } from 'vitest';
+import { labDown } from '../../src/lab/lab-down.ts';
+import { labUp } from '../../src/lab/lab-up.ts';
+import { emit, expectNothingToChange, healthyStatus, printedByTrivet, trivet, trivetOk } from '../lab/on-lab.ts';
+import { addonLab } from '../lab/parts/addon-lab.ts';
+import { endLabAfterAll, keptLab } from '../lab/parts/end-lab.ts';
+import { fill } from '../lab/parts/in-use.ts';
+import { checkInvariants, observe } from '../lab/parts/invariants.ts';
+import { runKilledAfter } from '../lab/parts/kill-often.ts';
+import { type LifeStep, planLife, stepText } from '../lab/parts/life/plan-life.ts';
+import { lifeSteps } from '../lab/parts/life/steps.ts';
+import { twoPatches } from '../lab/parts/two-patches.ts';
+
+const name = 'randomlife';
+const seed = Number(process.env.TRIVET_SEED ?? Date.now() % 1_000_000);
+const life = planLife(seed, Number(process.env.TRIVET_LIFE_STEPS ?? 40));
+const from = Number(process.env.TRIVET_LIFE_FROM_ONLY ?? 1);
+const { file, run } = addonLab(name);
+const doings = lifeSteps(name);
+
+beforeAll(async () => {
+  if ((await keptLab(name)) !== undefined) return;
+  await labDown(name, { emit });
+  await labUp({ name, shape: { masters: 3, workers: 2, etcd: 0, lb: 0 }, bundle: await twoPatches(), emit });
+  await run('up');
+  await fill(name);
+}, 90 * 60_000);
+endLabAfterAll(name, file);
+
+test('a life at random keeps the invariants', { timeout: life.length * 10 * 60_000 }, async () => {
+  for (const [index, step] of life.entries()) {
+    if (index + 1 < from) continue;
+    console.log(`TRIVET_SEED=${seed}, step ${index + 1}: ${stepText(step)}`);
+    await live(step, index).catch((cause: unknown) => {
+      const steps = life.slice(0, index + 1).map((one, at) => `${at + 1}. ${stepText(one)}`);
+      throw new Error(`TRIVET_SEED=${seed} failed at step ${index + 1}: ${String(cause)}\n${steps.join('\n')}`, { cause });
+    });
+  }
+});
+
+async function live(step: LifeStep, index: number): Promise<void> {
+  const { host, absent } = step;
+  const doing = doings[step.name] ?? expect.fail(`no step ${step.name}`);
+  const [before, start] = [await observe(name), printedByTrivet.length];
+  const args = await doing.run(host, index);
+  const failed = args ? await command(args, step, index) : false;
+  const losses = doing.losses?.(host) ?? {};
+  const dead = [...(losses.dead ?? []), ...(absent === undefined ? [] : [absent])];
+  const printed = printedByTrivet.slice(start).join('\n');
+  const { violations, accepted } = await checkInvariants(name, before, { ...losses, dead, printed, failed });
+  expect(violations, violations.join('; ')).toEqual([]);
+  const isComplete = !/^(power off|maintenance start)$/.test(step.name) && (absent === undefined || absent === host);
+  if (!isComplete) return;
+  await healthyStatus(file);
+  if (args?.[0] === 'up') await expectNothingToChange(file);
+  if (accepted.length > 0 || step.name === 'join') await fill(name);
+}
+
+/** Returns whether it has failed, which it may while another host is missing. */
+async function command(args: readonly string[], { host, absent, interruption }: LifeStep, index: number): Promise<boolean> {
+  if (absent !== undefined && absent !== host) return !(await attempt(args));
+  if (interruption !== undefined) {
+    const { killed, complete, last } = await runKilledAfter(name, [...args, '-f', file], { events: interruption.events, delayMs: 100 });
+    console.log(killed ? `killed at ${last}` : 'it ended before the kill');
+    const other = await doings[interruption.other]?.run('', index);
+    if (other) await attempt(other);
+    if (complete) return false;
+  }
+  // 4: doctor has only warnings.
+  if (args[0] === 'doctor') expect([0, 4]).toContain((await trivet([...args, '-f', file, '-y'])).code);
+  else await trivetOk(...args, '-f', file, '-y');
+  return false;
+}
+
+/** A refusal must be one that trivet can explain. */
+async function attempt(args: readonly string[]): Promise<boolean> {
+  const { code, stderr } = await trivet([...args, '-f', file, '-y']);
+  expect(stderr).not.toContain('INTERNAL');
+  return code === 0;
+}

@@ -1,0 +1,10 @@
+import { expect, test } from 'vitest';
+import { planLife } from '../lab/parts/life/plan-life.ts';
+import { lifeSteps } from '../lab/parts/life/steps.ts';
+
+test('planLife: a seed gives the same life, and lives have every step that there is', () => {
+  expect(planLife(7, 40)).toEqual(planLife(7, 40));
+  expect(planLife(7, 40)).not.toEqual(planLife(8, 40));
+  const names = planLife(1, 2000).flatMap(({ name, interruption }) => [name, ...(interruption ? [interruption.other] : [])]);
+  expect(new Set(names)).toEqual(new Set(Object.keys(lifeSteps('none'))));
+});
