@@ -29,7 +29,8 @@ const figures: Record<string, unknown> = {};
 const step = (what: string, work: () => Promise<void>, losses?: Losses) =>
   test(what, async () => void (await harmingNothing(name, work, losses)));
 const curl = async (...args: string[]) => (await runInLab(name, ['curl', '-sk', '--noproxy', '*', '-m', '3', ...args])).stdout;
-const addonStates = async () => (await healthyStatus(file)).addons.map(({ state }: { state: string }) => state);
+const addonStates = async () =>
+  (await healthyStatus(file)).addons.flatMap(({ state, inFile }: { state: string; inFile: boolean }) => (inFile ? state : []));
 const expectReady = () => expect.poll(addonStates, patiently).toEqual(named.map(() => 'ready'));
 const expectTop = () => expect.poll(async () => (await kubectl('top nodes')).match(/^\w+(?= +\d+m)/gm), patiently).toEqual(hosts);
 

@@ -285,12 +285,12 @@ echo 'flush ruleset' >> /etc/nftables.conf; systemctl enable nftables`,
   {
     group: 'running',
     on: 'w1',
-    plant: "nft add table ip filter; nft 'add chain ip filter FORWARD { type filter hook forward priority 0; policy drop; }'",
-    undo: 'nft delete table ip filter',
+    plant: "nft add table ip closed; nft 'add chain ip closed FORWARD { type filter hook forward priority 0; policy drop; }'",
+    undo: 'nft delete table ip closed',
     check: 'forwarding',
     // The webhook of lab fill runs there.
     also: ['pod-traffic', 'webhooks'],
-    says: /the firewall drops forwarded packets \(ip filter FORWARD\)/,
+    says: /the firewall drops forwarded packets \(ip closed FORWARD\)/,
   },
   {
     group: 'running',
