@@ -394,7 +394,7 @@ mkdir -p /etc/cloud/templates; printf '## template:jinja\\n127.0.0.1 localhost\\
 
 /** The chains of Docker and ufw, which drop by default. */
 const closedFirewall = `nft -f - << END
-table ip filter {
+table ip firewall {
   chain INPUT {
     type filter hook input priority 0; policy drop;
     iif lo accept
