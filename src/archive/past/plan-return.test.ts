@@ -83,3 +83,42 @@ test('planReturn mixes no former revision into a release that was installed anew
   const past = [revision('v1', 'a'), revision('v2', 'b')];
   expect(['new', 'a'].map((release) => planReturn(past, [revision('v1', release)]).create.length)).toEqual([0, 1]);
 });
+
+const ownedBy = (uid: string) => ({ ownerReferences: [{ uid, kind: 'Owner', name: 'a', controller: true }] });
+const dataClaim = (volumeName: string, metadata = {}) =>
+  object('PersistentVolumeClaim', { spec: { volumeName } }, { name: 'data-a-0', uid: volumeName, ...metadata });
+const templates = { spec: { volumeClaimTemplates: [{ metadata: { name: 'data' } }] } };
+const mounts = { spec: { template: { spec: { volumes: [{ persistentVolumeClaim: { claimName: 'data-a-0' } }] } } } };
+
+test.each([
+  ['a StatefulSet', [object('StatefulSet.apps', templates)]],
+  ['a Deployment', [object('Deployment.apps', mounts)]],
+  ['a custom resource', [object('Database.example.org'), object('StatefulSet.apps', templates, { uid: '2', ...ownedBy('1') })]],
+])('planReturn reports that %s would start without its data', (_, workloads) => {
+  const past = [...workloads, dataClaim('former')];
+  for (const named of [undefined, workloads[0]]) {
+    expect(planReturn(past, [], named).withoutData).toEqual([expect.stringContaining('the volume former is deleted')]);
+    expect(planReturn(past, [dataClaim('new')], named).withoutData).toEqual([expect.stringContaining('has been made anew')]);
+    expect(planReturn(past, [dataClaim('former')], named).withoutData).toEqual([]);
+  }
+  expect(planReturn(past, [...workloads, dataClaim('new')]).withoutData).toEqual([]);
+});
+
+test('planReturn brings back a claim that was being deleted while its workload still used it', () => {
+  const past = [object('StatefulSet.apps', templates), dataClaim('former', { deletionTimestamp: '2026-12-18T14:03:00Z' })];
+  expect(planReturn(past, []).create.map((one) => one.past)).toEqual(past.toReversed());
+});
+
+test('planReturn creates the ReplicaSets that ran before their paused Deployment', () => {
+  const set = (name: string, replicas: number) =>
+    object('ReplicaSet.apps', { spec: { replicas } }, { name, uid: name, ...ownedBy('1'), annotations: revision(name) });
+  const revision = (value: string) => ({ 'deployment.kubernetes.io/revision': value });
+  const deployment = (paused: boolean) => object('Deployment.apps', { spec: { paused } }, { annotations: revision('3') });
+  const sets = [set('1', 0), set('2', 1), set('3', 1)];
+  const created = (...given: Parameters<typeof planReturn>) => planReturn(...given).create.map(({ past }) => objectName(past));
+  const paused = deployment(true);
+  for (const named of [undefined, paused])
+    expect(created([paused, ...sets], [], named)).toEqual(['replicaset.apps/2', 'replicaset.apps/3', 'deployment.apps/a']);
+  expect(created([deployment(false), ...sets], [])).toEqual(['deployment.apps/a']);
+  expect(created([paused, ...sets], [paused])).toEqual([]);
+});

@@ -4,6 +4,7 @@ import { isIP } from 'node:net';
 import { grantLabel } from '../../components/access/grants.ts';
 import { Failure } from '../../model/failure.ts';
 import { balancerAddresses } from '../../model/readiness.ts';
+import { claimsOf, isClaim, isEphemeral, replicaSetsOf } from './companions.ts';
 import { isCustom, isFinished, ordersRestore } from './finished.ts';
 import { type ApiObject, objectName } from './resources.ts';
 
@@ -16,6 +17,8 @@ export interface Return {
   readonly releases?: ApiObject;
   /** A Service that asks for its former address, until it has one. */
   readonly isPinned?: true;
+  /** A claim that gets a new volume. */
+  readonly isEmpty?: true;
 }
 
 export interface ReturnPlan {
@@ -25,6 +28,8 @@ export interface ReturnPlan {
   readonly awaited: readonly ApiObject[];
   /** Claims that exist without their former data, each with the way back. */
   readonly strayed: readonly string[];
+  /** All claims that would have another volume in place of their data, each with the reason. */
+  readonly withoutData: readonly string[];
 }
 
 /** Policies and data come before the pods that need them; a quota refuses everything until it has been counted. */
@@ -39,6 +44,7 @@ const order = [
   'LimitRange',
   'PersistentVolumeClaim',
   'Service',
+  'ReplicaSet',
   '',
   'ResourceQuota',
 ];
@@ -47,24 +53,43 @@ export function stageOf({ resource }: ApiObject): number {
   return order.indexOf(order.includes(resource.kind) ? resource.kind : '');
 }
 
-/** `present`: the objects of the namespace now, and all volumes. `named`: brought back whoever owns it. Throws KUBERNETES. */
-export function planReturn(past: readonly ApiObject[], present: readonly ApiObject[], named?: ApiObject): ReturnPlan {
+/**
+ * `all`: the namespace in the past. `present`: its objects now, and all volumes. `named`: brought back whoever owns it, with only what it
+ * needs. Throws KUBERNETES.
+ */
+export function planReturn(all: readonly ApiObject[], present: readonly ApiObject[], named?: ApiObject): ReturnPlan {
   const living = new Map(present.map((one) => [objectName(one), one]));
-  refuseEndingClaims(past, living);
-  const releases = newerReleases(past, present);
+  const releases = newerReleases(all, present);
+  const chosen = named === undefined ? all : [...all.filter(({ resource }) => !resource.namespaced), named];
+  const whyOut = (one: ApiObject): string | undefined => (one === named ? undefined : whyNot(one, all, releases));
+  const missing = chosen.filter((one) => !living.has(objectName(one)) && whyOut(one) === undefined);
+  const claims = claimsOf(missing, all);
+  const needed = new Set([...claims, ...replicaSetsOf(missing, all)]);
+  const past = [...new Set([...chosen, ...needed, ...claimsOf(named === undefined ? [] : [named], all)])];
+  refuseEndingClaims(
+    past.filter((one) => needed.has(one) || !one.body.metadata.deletionTimestamp),
+    living,
+  );
   const judged = past.map((one) => {
     const found = living.get(objectName(one));
     const exists = found && (found.body.metadata.deletionTimestamp ? 'still being deleted; run this again when it is gone' : 'exists');
-    const against = one === named ? undefined : whyNot(one, past, releases);
+    const against = needed.has(one) ? undefined : whyOut(one);
     return { one, reason: exists ?? against, isNew: against === undefined && found?.body.metadata.uid !== one.body.metadata.uid };
   });
+  const create = judged
+    .flatMap(({ one, reason }) => (reason === undefined ? [returned(one, living)] : []))
+    .sort((one, other) => stageOf(one.past) - stageOf(other.past));
+  const strayed = past.flatMap((one) => strayedClaim(one, living));
   return {
-    create: judged
-      .flatMap(({ one, reason }) => (reason === undefined ? [returned(one, living)] : []))
-      .sort((one, other) => stageOf(one.past) - stageOf(other.past)),
+    create,
     leftOut: judged.flatMap(({ one, reason }) => (reason === undefined ? [] : [{ object: objectName(one), reason }])),
     awaited: judged.flatMap(({ one, isNew }) => (isNew ? one : [])),
-    strayed: past.flatMap((one) => strayedClaim(one, living)),
+    strayed,
+    withoutData: [
+      ...create.flatMap(({ past: one, note, isEmpty }) => (isEmpty ? `${objectName(one)} would come back ${note}` : [])),
+      ...strayed,
+      ...claims.flatMap((one) => (strayedClaim(one, living).length === 0 ? replacedClaim(one, living) : [])),
+    ],
   };
 }
 
@@ -78,14 +103,11 @@ function newerReleases(past: readonly ApiObject[], present: readonly ApiObject[]
   return new Set(present.filter((one) => releaseOf(one) && !known.has(Object(one.body.data).release)).map(releaseOf));
 }
 
-const isEphemeral = ({ resource, body }: ApiObject): boolean =>
-  resource.kind === 'PersistentVolumeClaim' && body.metadata.ownerReferences?.some(({ kind }) => kind === 'Pod') === true;
-
 const retain = (volume: string): string => `kubectl patch pv ${volume} -p '{"spec":{"persistentVolumeReclaimPolicy":"Retain"}}'`;
 
 /** A StatefulSet or an operator has made a new claim of the same name, and the volume of the former one is still there. */
 function strayedClaim(past: ApiObject, living: ReadonlyMap<string, ApiObject>): readonly string[] {
-  const now = past.resource.kind === 'PersistentVolumeClaim' && !isEphemeral(past) ? living.get(objectName(past)) : undefined;
+  const now = isClaim(past) && !isEphemeral(past) ? living.get(objectName(past)) : undefined;
   const [former, other] = [past, now].map((one) => Object(one?.body.spec).volumeName);
   const volume = living.get(`persistentvolume/${former}`)?.body;
   const { claimRef } = Object(volume?.metadata.deletionTimestamp ? {} : volume?.spec);
@@ -97,11 +119,16 @@ function strayedClaim(past: ApiObject, living: ReadonlyMap<string, ApiObject>): 
   ];
 }
 
+function replacedClaim(past: ApiObject, living: ReadonlyMap<string, ApiObject>): readonly string[] {
+  const now = living.get(objectName(past));
+  const [former, other] = [past, now].map((one) => Object(one?.body.spec).volumeName);
+  if (now === undefined || former === undefined || former === other) return [];
+  return [`the claim ${past.body.metadata.name} has been made anew, and the volume ${former} is deleted, or has another claim`];
+}
+
 /** Once they are gone, a StatefulSet or an operator that has come back would make empty ones. */
 function refuseEndingClaims(past: readonly ApiObject[], living: ReadonlyMap<string, ApiObject>): void {
-  const claims = past.filter(
-    (one) => one.resource.kind === 'PersistentVolumeClaim' && !one.body.metadata.deletionTimestamp && !isEphemeral(one),
-  );
+  const claims = past.filter((one) => isClaim(one) && !isEphemeral(one));
   const ending = claims.map(objectName).filter((name) => living.get(name)?.body.metadata.deletionTimestamp);
   if (ending.length === 0) return;
   throw new Failure('KUBERNETES', 'claims are still being deleted, and would be replaced by empty ones; nothing was changed', {
@@ -156,6 +183,9 @@ function returned(past: ApiObject, living: ReadonlyMap<string, ApiObject>): Retu
       spec.loadBalancerIP = address;
       return { past, body, isPinned: true, note: `with the address ${address}, if that is free` };
     }
+    case 'statefulset.apps':
+      if ((Object(status).updatedReplicas ?? 0) >= (Object(status).replicas ?? 0)) break;
+      return { past, body, note: 'whose update was unfinished: ALL its pods get the newer template' };
     case 'secret':
       if (body.type !== 'kubernetes.io/service-account-token') break;
       drop(annotations, /service-account\.uid$/);
@@ -174,19 +204,14 @@ function returned(past: ApiObject, living: ReadonlyMap<string, ApiObject>): Retu
         return {
           past,
           body,
+          isEmpty: true,
           note: `WITHOUT ITS DATA, although the volume ${former} still exists. To get them back, first: ${retain(former)}`,
         };
       }
-      if (former !== undefined) return { past, body, note: `WITHOUT ITS DATA: the volume ${former} is deleted, or has another claim` };
+      if (former !== undefined)
+        return { past, body, isEmpty: true, note: `WITHOUT ITS DATA: the volume ${former} is deleted, or has another claim` };
     }
   }
   if (ordersRestore(past) || isFinished(past)) return { past, body, note: 'which RUNS AGAIN' };
   return { past, body, ...(isCustom(past) && status !== undefined && { note: 'which its operator takes for new' }) };
-}
-
-/** A StatefulSet that comes back without its claims would make empty ones. */
-export function claimsOf({ body }: ApiObject, past: readonly ApiObject[]): readonly ApiObject[] {
-  const templates: readonly ApiObject['body'][] = body.kind === 'StatefulSet' ? (Object(body.spec).volumeClaimTemplates ?? []) : [];
-  const names = templates.map(({ metadata }) => `persistentvolumeclaim/${metadata.name}-${body.metadata.name}-`);
-  return past.filter((one) => names.includes(objectName(one).replace(/\d+$/, '')));
 }

@@ -61,6 +61,7 @@ const restore: Subcommand = {
       .workloads(flags.storage(flags.cluster(command.argument('[object]', 'KIND/NAME (default: all that the namespace lacks)'))))
       .requiredOption('-n, --namespace <name>', 'the namespace; it is created if necessary')
       .requiredOption(...at)
+      .option('--empty-volumes', 'go on even if claims have lost their data')
       .option('--dry-run', 'show the plan; change nothing')
       .option('-y, --yes', 'do not ask for confirmation')
       .addOption(flags.output())

@@ -14,10 +14,11 @@ import { confirm } from '../prompt.ts';
 import { type Session, withCluster } from '../with-cluster.ts';
 import { type PastOptions, pastSpec, withPast } from './past.ts';
 
-type Options = PastOptions & Pick<RunOptions, 'yes' | 'dryRun'> & { readonly namespace: string; readonly workloadTimeout: number };
+type Options = PastOptions &
+  Pick<RunOptions, 'yes' | 'dryRun'> & { readonly namespace: string; readonly workloadTimeout: number; readonly emptyVolumes?: boolean };
 
 export async function pastRestore(wanted: string | undefined, options: Options): Promise<void> {
-  const { namespace } = options;
+  const { namespace, emptyVolumes = false } = options;
   const spec = await pastSpec(options);
   const at = momentFlag(options.at);
   if (wanted !== undefined) kindAndName(wanted);
@@ -32,7 +33,7 @@ export async function pastRestore(wanted: string | undefined, options: Options):
       const past = await withPast(options, spec, [authority], (archive) =>
         objectsAt(archive, at, query, ({ name }, why) => unread.push(`${name} cannot be read in the past: ${why}`)),
       );
-      const decision = await decidePastRestore({ ...session, emit }, { client, namespace, wanted, past, unread });
+      const decision = await decidePastRestore({ ...session, emit }, { client, namespace, wanted, past, unread, emptyVolumes });
       const { plan } = decision.outcome;
       const create = plan.create.map(({ past: one, note }) => ({ object: objectName(one), note }));
       const data = { namespace, create, leftOut: plan.leftOut, strayed: plan.strayed };

@@ -2,7 +2,7 @@
 
 import { awaitReturn } from '../../archive/past/await-return.ts';
 import { bringBack } from '../../archive/past/bring-back.ts';
-import { claimsOf, planReturn, type ReturnPlan } from '../../archive/past/plan-return.ts';
+import { planReturn, type ReturnPlan } from '../../archive/past/plan-return.ts';
 import { type ApiObject, findResource, kindAndName, objectsOf, type Resource, unknownKind } from '../../archive/past/resources.ts';
 import type { KubernetesClient } from '../../kubernetes/client.ts';
 import type { Emit } from '../../model/event.ts';
@@ -19,6 +19,8 @@ interface PastRequest {
   readonly past: { readonly resources: readonly Resource[]; readonly objects: readonly ApiObject[] };
   /** Why kinds are missing from it. */
   readonly unread: readonly string[];
+  /** Claims may have new volumes in place of their data. */
+  readonly emptyVolumes?: boolean;
 }
 
 interface PastOutcome extends PastRequest {
@@ -43,7 +45,13 @@ export const decidePastRestore = guarded(
     }
     const present = await presentObjects(request, emit);
     const whole = named === undefined || named === own;
-    const plan = planReturn(whole ? past.objects : [own, named, ...claimsOf(named, past.objects)], present, named);
+    const plan = planReturn(past.objects, present, whole ? undefined : named);
+    if (plan.withoutData.length > 0 && !request.emptyVolumes) {
+      throw new Failure('KUBERNETES', `${namespace} would not have its former data; nothing was changed`, {
+        findings: plan.withoutData,
+        remedy: 'if the data still exist, do as shown, and run the same command again. To go on without them, add --empty-volumes',
+      });
+    }
     const outcome = { ...request, plan, present, unread: whole ? unread : [] };
     for (const message of outcome.unread) emit({ kind: 'warning', message });
     return { cluster, operation: undefined, outcome, exempt: everyCheck('it changes no host') };
@@ -69,12 +77,6 @@ export async function restorePast(
       remedy,
     );
   }
-  if (plan.strayed.length > 0)
-    throw failure(
-      `${namespace} does not have its former data`,
-      plan.strayed,
-      'do that, run the same command again, and scale the workload up. If you want the new volume, nothing is left to do: all else is back',
-    );
   const waitsFor = (what: string) => emit({ kind: 'progress', task: 'workloads', message: `waiting at most ${seconds} s for ${what}` });
   const { running, unready, warnings: moved } = await awaitReturn(client, plan.awaited, { namespace, seconds, signal, waitsFor });
   for (const message of moved) emit({ kind: 'warning', message });
