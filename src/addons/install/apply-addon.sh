@@ -53,6 +53,19 @@ revoke() {
   done < revoked
 }
 
+# A StatefulSet waits for ever for a pod of its former template. Each is deleted once for each revision. Succeeds when the run has ended.
+replace_stuck() {
+  while read -r place pod set; do
+    revision=$(admin_kubectl -n "$place" get statefulset "$set" -o 'jsonpath={.status.updateRevision}') && [ -n "$revision" ] &&
+      [ ! -e "replaced.$place.$pod.$revision" ] || continue
+    state=$(admin_kubectl -n "$place" get pod "$pod" \
+      -o 'jsonpath={.metadata.labels.controller-revision-hash} {.status.conditions[?(@.type=="Ready")].status}') || continue
+    case $state in "$revision "* | *' True') continue ;; esac
+    admin_kubectl -n "$place" delete pod "$pod" --wait=false && : > "replaced.$place.$pod.$revision"
+  done < stuck
+  [ ! -e stuck ]
+}
+
 # The engine shows the last 15 lines.
 explain() {
   head -n 3 unready | while read -r kind place workload state; do echo "$kind $workload $state"; done
@@ -69,6 +82,8 @@ explain() {
 apply pending 30 || exit 1
 [ -s chart.tgz ] || revoke '' || exit 1
 [ ! -s repeated ] || admin_kubectl delete -f repeated --ignore-not-found --request-timeout=0 --timeout=60s > /dev/null || exit 1
+# In the background, as a hook of the chart may wait for such a pod.
+[ ! -s stuck ] || retry "$((2 * seconds))" 2 replace_stuck > /dev/null 2>&1 &
 if apply first 30 && apply second "$seconds" && install_chart && retry "$seconds" 1.5 has_result && [ ! -s unready ]; then
   apply ready 30
   exit

@@ -1,5 +1,6 @@
 /** What neither Helm nor kubectl apply would change, although the files of an add-on have changed. */
 
+import { isDeepStrictEqual } from 'node:util';
 import { fieldsOf, recordsOf } from '../../model/json.ts';
 import { isSame, type KubeObject } from '../objects.ts';
 
@@ -21,6 +22,14 @@ export function revokedKeys(wanted: readonly KubeObject[], before: readonly Kube
     const keys = keysOf(secret.data).filter((key) => former.includes(key) && !kept.includes(key));
     return keys.length === 0 ? [] : [{ secret, keys }];
   });
+}
+
+/** The live StorageClasses that differ in an immutable field. Volumes and claims outlast their class. */
+export function outdatedClasses(wanted: readonly KubeObject[], live: readonly KubeObject[]): readonly KubeObject[] {
+  const fixed = (one?: KubeObject): readonly unknown[] => [one?.provisioner, one?.parameters, one?.reclaimPolicy, one?.volumeBindingMode];
+  return live.filter(
+    (found) => found.kind === 'StorageClass' && !isDeepStrictEqual(fixed(found), fixed(wanted.find((one) => isSame(one, found)))),
+  );
 }
 
 export interface Outdated {

@@ -5,11 +5,12 @@ import { gunzipSync } from 'node:zlib';
 import { kubectlArgv } from '../../components/kubeadm/kubectl.ts';
 import type { RunResult } from '../../model/connection.ts';
 import { Failure } from '../../model/failure.ts';
-import { fieldsOf } from '../../model/json.ts';
+import { fieldsOf, recordsOf } from '../../model/json.ts';
 import { Secret } from '../../model/secret.ts';
 import type { AddonInput } from '../named-addon.ts';
 import { type KubeObject, ownerKey, readObjects, referenceTo } from '../objects.ts';
 import type { AddonRecord } from '../records.ts';
+import { type HelmAction, hooksIn } from './chart-hooks.ts';
 
 /** In a new cluster, every answer is empty. */
 export async function askKubectl(
@@ -82,14 +83,35 @@ export async function isForeignRelease(input: AddonInput, release: Release): Pro
   return revisions.length > 0 && revisions.every(({ metadata }) => metadata.labels?.[ownerKey] !== release.name);
 }
 
+/** What `helm upgrade --install` does next. After an interrupted installation, that depends on what Helm has recorded. */
+export async function nextActions(input: AddonInput, release: Release): Promise<readonly HelmAction[]> {
+  const states = (await revisionsOf(input, release)).map(({ metadata }) => metadata.labels?.status);
+  return states.length === 0 ? ['install'] : states.includes('deployed') ? ['upgrade'] : ['install', 'upgrade'];
+}
+
 /** What Helm counts to a release: the objects of its deployed revision, and of failed ones since. */
-export async function releasedObjects(input: AddonInput, release: Release): Promise<readonly KubeObject[]> {
+export function releasedObjects(input: AddonInput, release: Release): Promise<readonly KubeObject[]> {
+  return inRevisions(input, release, ({ manifest = '' }) =>
+    readObjects(String(manifest), `the release ${release.name}`, release.namespace),
+  );
+}
+
+export function releasedHooks(input: AddonInput, release: Release): Promise<readonly KubeObject[]> {
+  return inRevisions(input, release, ({ hooks }) =>
+    recordsOf(hooks).flatMap(({ manifest }) => hooksIn(String(manifest), release.namespace)),
+  );
+}
+
+async function inRevisions(
+  input: AddonInput,
+  release: Release,
+  objectsOf: (revision: Readonly<Record<string, unknown>>) => readonly KubeObject[],
+): Promise<readonly KubeObject[]> {
   const number = ({ metadata }: KubeObject) => Number(metadata.labels?.version);
   const all = (await revisionsOf(input, release)).toSorted((one, other) => number(one) - number(other));
   const deployed = all.findLastIndex(({ metadata }) => metadata.labels?.status === 'deployed');
-  const objects = all.slice(Math.max(0, deployed)).flatMap(({ data }) => {
-    const { manifest = '' } = JSON.parse(gunzipSync(Buffer.from(atob(String(fieldsOf(data).release)), 'base64')).toString());
-    return readObjects(manifest, `the release ${release.name}`, release.namespace);
-  });
+  const objects = all
+    .slice(Math.max(0, deployed))
+    .flatMap(({ data }) => objectsOf(JSON.parse(gunzipSync(Buffer.from(atob(String(fieldsOf(data).release)), 'base64')).toString())));
   return [...new Map(objects.map((object) => [JSON.stringify(referenceTo(object)), object])).values()];
 }

@@ -11,17 +11,21 @@ import { fieldsOf, recordsOf } from '../../model/json.ts';
 import { quote } from '../../model/quote.ts';
 import { listed, plural } from '../../model/text.ts';
 import { findHelm } from '../helm.ts';
+import { abandonedData } from '../local-path/abandoned-data.ts';
+import { movedAddresses } from '../metallb/moved-addresses.ts';
 import { type AddonInput, addonProblem } from '../named-addon.ts';
 import { definitionOf } from '../named-addons.ts';
 import { isSame, type KubeObject, ownerKey, referenceTo, titleOf } from '../objects.ts';
 import { openAddon, unlistedImages } from '../open-addon.ts';
 import type { AddonRecord } from '../records.ts';
-import { goesWith, isKeptByHelm } from './held-data.ts';
+import { isChartHook, replacedIn } from './chart-hooks.ts';
+import { deletedByHooks, goesWith, isKeptByHelm } from './held-data.ts';
 import { bundledImages, imageProblems } from './image-problems.ts';
-import { outdatedDefinitions, revokedKeys } from './left-behind.ts';
-import { belongsTo, liveObjects, releasedObjects, servedApis } from './live-objects.ts';
+import { outdatedClasses, outdatedDefinitions, revokedKeys } from './left-behind.ts';
+import { belongsTo, liveObjects, nextActions, releasedObjects, servedApis } from './live-objects.ts';
 import { ownerProblems, refusals } from './object-problems.ts';
 import { type Installation, isHook } from './steps.ts';
+import { findStuck } from './stuck-pods.ts';
 
 type PlanningInput = AddonInput & { readonly emit: Emit };
 
@@ -41,6 +45,12 @@ export async function planInstall(input: PlanningInput, records: readonly AddonR
       plan.problems.push(addonProblem('error', addon.name, error.message, error.remedy ?? ''));
     });
   }
+  const moved = await movedAddresses(input, {
+    wanted: plan.installations.flatMap(({ objects }) => objects),
+    deleted: plan.installations.flatMap(({ deleted }) => deleted),
+  });
+  plan.destroys.push(...moved.destroys);
+  plan.problems.push(...moved.problems);
   return plan;
 }
 
@@ -87,7 +97,10 @@ async function addTo(plan: InstallPlan, input: PlanningInput, { addon, former, i
   const foreign = [...existing.filter((object) => !belongsTo(owner, object)), ...earlier];
   const objects = wanted.filter((object) => kind === 'chart' || object.kind !== 'Namespace' || !among(foreign, object));
   const live = existing.filter((object) => among(objects, object));
-  const dropped = existing.filter((object) => among(gone, object) && (kind === 'chart' || belongsTo(owner, object)));
+  const replaced = chart === undefined ? [] : await replacedByHooks(input, owner, chart);
+  const dropped = existing.filter(
+    (object) => among(gone, object) && !among(replaced, object) && (kind === 'chart' || belongsTo(owner, object)),
+  );
   const record: AddonRecord = {
     ...owner,
     objects: [...objects.map(recorded), ...dropped.map((object) => ({ ...referenceTo(object), dropped: true }))],
@@ -96,11 +109,19 @@ async function addTo(plan: InstallPlan, input: PlanningInput, { addon, former, i
   };
   // A Job may have completed a webhook that the failed attempt has deleted.
   const lostHooks = former?.worked === false && objects.some(isHook);
-  const repeated = live.filter(
+  const jobs = live.filter(
     (object) => object.kind === 'Job' && (lostHooks || recordsOf(fieldsOf(object.status).conditions).some(({ type }) => type === 'Failed')),
   );
+  const stuck = await findStuck(input, live, objects);
+  const classes = kind === 'named' ? outdatedClasses(objects, live) : [];
+  const repeated = [...new Set([...jobs, ...stuck.objects, ...classes])];
   const found = await Promise.all([
-    ownerProblems(input, record, [...live, ...dropped.filter((object) => !isKeptByHelm(object))]),
+    ownerProblems(input, record, [
+      ...live,
+      ...dropped.filter((object) => !isKeptByHelm(object)),
+      ...replaced.filter((object) => !isChartHook(object)),
+    ]),
+    abandonedData(input, name, objects),
     imageProblems(input, addon, images),
     unlistedImages(addon, { objects, images }).map((message) => addonProblem('warning', name, message, '')),
     kind === 'chart'
@@ -121,7 +142,9 @@ async function addTo(plan: InstallPlan, input: PlanningInput, { addon, former, i
     ...found.flat(),
     ...twice.map((object) => addonProblem('error', name, `${titleOf(object)} is defined twice`, 'keep one of them')),
   );
-  await noteDropped(plan, input, record, dropped);
+  const deleted = await noteDropped(plan, input, record, dropped);
+  const lost = await deletedByHooks(input, replaced);
+  plan.destroys.push(...lost.map((what) => `${what}: a hook of the chart of ${name} replaces it`));
   plan.destroys.push(...(await goesWith(input, { deleted: [], live, wanted: objects })).values());
   const revoked = revokedKeys(objects, before, live);
   plan.destroys.push(
@@ -131,7 +154,11 @@ async function addTo(plan: InstallPlan, input: PlanningInput, { addon, former, i
     ),
   );
   const definitions = chart === undefined ? [] : await newDefinitions(plan, input, { addon, former }, chart);
-  const summary = former === undefined ? plural(objects.length, 'object') : changesSince(former, record, live, definitions);
+  const summary = [
+    former === undefined ? plural(objects.length, 'object') : changesSince(former, record, live, definitions),
+    ...repeated.map((object) => `create ${object.kind} ${object.metadata.name} again`),
+    ...stuck.pods.map(({ pod }) => `replace the pod ${pod.metadata.name}, which does not start, if it is outdated`),
+  ].join('; ');
   plan.installations.push({
     record,
     digest,
@@ -140,12 +167,24 @@ async function addTo(plan: InstallPlan, input: PlanningInput, { addon, former, i
     summary,
     former,
     live,
+    deleted,
     repeated,
+    stuck: stuck.pods,
     revoked,
     definitions,
     apis,
     seconds: addon.timeoutSeconds ?? 300,
   });
+}
+
+/** As the cluster has them. */
+async function replacedByHooks(
+  input: AddonInput,
+  release: Pick<AddonRecord, 'name' | 'namespace'>,
+  { hooks }: NonNullable<Installation['chart']>,
+): Promise<readonly KubeObject[]> {
+  const actions = await nextActions(input, release);
+  return liveObjects(input, replacedIn(actions, await hooks(actions.includes('upgrade'))));
 }
 
 /** Returns those of the folder crds that trivet applies, and names the others. */
@@ -199,19 +238,21 @@ function changesSince(
   );
 }
 
-/** Helm deletes what a chart no longer has; trivet does not. */
+/** Helm deletes what a chart no longer has; trivet does not. Returns what is deleted. */
 async function noteDropped(
   plan: InstallPlan,
   input: AddonInput,
   { name, kind }: AddonRecord,
   dropped: readonly KubeObject[],
-): Promise<void> {
-  const data = await goesWith(input, { deleted: kind === 'chart' ? dropped.filter((object) => !isKeptByHelm(object)) : [] });
+): Promise<readonly KubeObject[]> {
+  const deleted = kind === 'chart' ? dropped.filter((object) => !isKeptByHelm(object)) : [];
+  const data = await goesWith(input, { deleted });
   for (const object of dropped) {
     const stays = `${titleOf(object)} is no longer in its files, and stays until you delete it with kubectl`;
     if (kind !== 'chart' || isKeptByHelm(object)) plan.problems.push(addonProblem('warning', name, stays, ''));
     else plan.destroys.push(`${data.get(object) ?? titleOf(object)}: the chart of ${name} no longer has it`);
   }
+  return deleted;
 }
 
 /** An interrupted run may have started the nginx of monitoring. */

@@ -2,12 +2,16 @@
 
 import { Failure } from '../../model/failure.ts';
 import { listed } from '../../model/text.ts';
+import { volumesOf } from '../local-path/volumes.ts';
+import { movedAddresses } from '../metallb/moved-addresses.ts';
 import type { AddonInput } from '../named-addon.ts';
 import { definitionOf } from '../named-addons.ts';
-import { type KubeObject, titleOf } from '../objects.ts';
+import { isSame, type KubeObject, titleOf } from '../objects.ts';
 import type { AddonRecord } from '../records.ts';
+import { isSpent, replacedIn } from './chart-hooks.ts';
+import { readDeletedWith } from './deleted-with.ts';
 import { goesWith, isForData, isKeptByHelm, lastingClaims } from './held-data.ts';
-import { belongsTo, isForeignRelease, liveObjects, releasedObjects } from './live-objects.ts';
+import { belongsTo, getObjects, isForeignRelease, liveObjects, releasedHooks, releasedObjects } from './live-objects.ts';
 import type { Removal } from './steps.ts';
 
 export interface RemovalPlan extends Removal {
@@ -23,6 +27,7 @@ export async function planRemoval(input: AddonInput, record: AddonRecord, delete
       record,
       byHelm: false,
       objects: [],
+      freed: [],
       destroys: [],
       stays: [`the Helm release ${name}, which someone else has installed since`],
     };
@@ -35,7 +40,11 @@ export async function planRemoval(input: AddonInput, record: AddonRecord, delete
     )
   ).filter((object) => kind === 'chart' || belongsTo(record, object));
   const claims = (await Promise.all(found.map((object) => lastingClaims(input, object)))).flat();
-  const own = [...claims, ...found];
+  // Helm leaves the objects of hooks, except those that its removal runs.
+  const hooks = kind === 'chart' ? await releasedHooks(input, record) : [];
+  const hooked = (await liveObjects(input, hooks)).filter((object) => !found.some((other) => isSame(object, other)));
+  const replaced = hooked.filter((object) => replacedIn(['delete'], hooks).some((hook) => isSame(hook, object)));
+  const own = [...claims, ...replaced, ...found];
   const data = await goesWith(input, { deleted: own });
   const canStay = (object: KubeObject) => (kind === 'chart' ? claims.includes(object) : isForData(object));
   const lost = [...data].filter(([object]) => deleteData || !canStay(object)).map(([, held]) => held);
@@ -46,12 +55,23 @@ export async function planRemoval(input: AddonInput, record: AddonRecord, delete
     });
   }
   const plain = own.filter((object) => !data.has(object));
-  const further = (kind === 'named' && (await definitionOf({ name })?.destroys?.(input))) || [];
+  const further =
+    kind === 'named'
+      ? ((await definitionOf({ name })?.destroys?.(input)) ?? [])
+      : (await movedAddresses(input, { wanted: [], deleted: own })).destroys;
+  const left = [...known.filter(isKeptByHelm), ...hooked.filter((object) => !replaced.includes(object) && !isSpent(object))];
   return {
     record,
     byHelm: kind === 'chart',
     objects: (deleteData ? own : plain).filter((object) => kind !== 'chart' || claims.includes(object)),
+    freed: deleteData && data.size > 0 ? await retainedWith(input, own) : [],
     destroys: [...(plain.length === 0 ? [] : [`of ${name}: ${listed(plain.toReversed().map(titleOf), 8)}`]), ...lost, ...further],
-    stays: [...(deleteData ? [] : data.values()), ...known.filter(isKeptByHelm).map(titleOf)],
+    stays: [...(deleteData ? [] : data.values()), ...left.map(titleOf)],
   };
+}
+
+/** The volumes of local-path whose claims go with these objects. */
+async function retainedWith(input: AddonInput, deleted: readonly KubeObject[]): Promise<readonly KubeObject[]> {
+  const all = [...deleted, ...deleted.flatMap(await readDeletedWith(input))];
+  return volumesOf(all, await getObjects(input, ['persistentvolumes', '--show-managed-fields']), 'Retain');
 }

@@ -2,6 +2,7 @@
 # Deletes the objects of an add-on, and then its record. steps.ts names the files.
 # uses: ../addons/install/addon-input.sh
 set -eu
+[ ! -s freed ] || admin_kubectl patch -f freed --field-manager=trivet -p '{"spec":{"persistentVolumeReclaimPolicy":"Delete"}}'
 [ ! -s release ] || run_helm uninstall "${name:?}" --ignore-not-found --timeout 300s
 for file in first second; do
   [ ! -s $file ] || admin_kubectl delete -f $file --ignore-not-found --request-timeout=0 --timeout=150s

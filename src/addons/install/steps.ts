@@ -17,6 +17,7 @@ import { type AddonRecord, recordObject } from '../records.ts';
 import { isForData, isKeptByHelm } from './held-data.ts';
 import type { Revoked } from './left-behind.ts';
 import { objectsText } from './live-objects.ts';
+import type { Stuck } from './stuck-pods.ts';
 
 export interface Installation {
   readonly record: AddonRecord;
@@ -28,8 +29,11 @@ export interface Installation {
   readonly former: AddonRecord | undefined;
   /** Those of its objects that exist. */
   readonly live: readonly KubeObject[];
-  /** Jobs that are deleted first, to run again. */
+  /** What Helm deletes for good. */
+  readonly deleted: readonly KubeObject[];
+  /** Deleted first: Jobs that run again, and what cannot be changed in place. */
   readonly repeated: readonly KubeObject[];
+  readonly stuck: Stuck['pods'];
   readonly revoked: readonly Revoked[];
   /** Of a chart's folder crds: they are applied before Helm runs. */
   readonly definitions: readonly KubeObject[];
@@ -42,6 +46,8 @@ export interface Removal {
   readonly record: AddonRecord;
   readonly byHelm: boolean;
   readonly objects: readonly KubeObject[];
+  /** Retained volumes that go with their claims. */
+  readonly freed: readonly KubeObject[];
 }
 
 const helm = '/opt/trivet/bin/helm';
@@ -55,7 +61,7 @@ const isCustom = (object: KubeObject): boolean => groupOf(object).includes('.') 
 const references = (objects: readonly KubeObject[]): string => objectsText(objects.map(referenceTo));
 
 export function installStep(installation: Installation): ClusterStep {
-  const { record, digest, objects, chart, summary, former, live, repeated, revoked, definitions, seconds } = installation;
+  const { record, digest, objects, chart, summary, former, live, repeated, stuck, revoked, definitions, seconds } = installation;
   const { name, namespace } = record;
   // The digest would not tell a repeated application from the former one.
   const run = randomUUID();
@@ -71,6 +77,7 @@ export function installStep(installation: Installation): ClusterStep {
       ? { first: objectsText(objects.filter(isBase)), second: objectsText(objects.filter((object) => !isBase(object))) }
       : { first: objectsText(definitions), 'chart.tgz': chart.archive, values: chart.values }),
     repeated: references(repeated),
+    stuck: stuck.map(({ pod, set }) => `${placeOf(pod)} ${set.metadata.name}\n`).join(''),
     awaited: references(objects.filter(isAwaited)),
     custom: references(objects.filter((object) => isCustom(object) && !broken.some((other) => isSame(object, other)))),
     jobs: objects
@@ -92,10 +99,11 @@ export function installStep(installation: Installation): ClusterStep {
 }
 
 /** Custom resources go first, while their controller can still finalize them. */
-export function removalStep({ record, byHelm, objects }: Removal): ClusterStep {
+export function removalStep({ record, byHelm, objects, freed }: Removal): ClusterStep {
   const { name, namespace } = record;
   const isFirst = (object: KubeObject) => isHook(object) || isCustom(object);
   const files = {
+    freed: references(freed),
     release: byHelm ? name : '',
     first: references(objects.filter(isFirst)),
     second: references(objects.filter((object) => !isFirst(object) && object.kind !== 'Namespace').toReversed()),

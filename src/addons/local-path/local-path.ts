@@ -3,6 +3,7 @@
 import * as z from 'zod';
 import { getObjects } from '../install/live-objects.ts';
 import { addonProblem, type NamedAddon, type NamedImage } from '../named-addon.ts';
+import { removeEphemeralVolumes } from './phases.ts';
 
 const version = 'v0.0.37';
 const error = 'an absolute path for lasting data that nothing else uses, such as /data/volumes';
@@ -44,6 +45,7 @@ export const localPath: NamedAddon = {
       nodePathMap: [{ node: 'DEFAULT_PATH_FOR_NON_LISTED_NODES', paths: [addon.directory ?? '/opt/local-path-provisioner'] }],
     }),
   }),
+  removal: removeEphemeralVolumes,
   problems: async (addon, input) =>
     (addon.default === false ? [] : await getObjects(input, ['storageclasses']))
       .filter(

@@ -53,6 +53,12 @@ kind: StorageClass
 metadata: { name: local-path, annotations: { storageclass.kubernetes.io/is-default-class: <<isDefault>>, defaultVolumeType: local } }
 provisioner: rancher.io/local-path
 volumeBindingMode: WaitForFirstConsumer
+reclaimPolicy: Retain
+# Once its claim is gone, only the directory's name shows that a volume was ephemeral: see ephemeral-volumes.sh.
+parameters:
+  pathPattern: '{{ range .PVC.OwnerReferences }}{{ if eq .Kind "Pod" }}ephemeral_{{ end }}{{ end }}{{ .PVName }}_{{ .PVC.Namespace }}_{{ .PVC.Name }}'
+  # A "safe" pattern leaves empty parent directories behind. This one has only names that the apiserver has validated.
+  allowUnsafePathPattern: "true"
 ---
 apiVersion: apps/v1
 kind: Deployment
