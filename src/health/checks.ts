@@ -62,6 +62,7 @@ import { virtualRouterId } from './preflight/checks/virtual-router-id.ts';
 import { gatherSurvey } from './preflight/gather-survey.ts';
 import type { Survey } from './preflight/survey.ts';
 import { backedUp, backupRoom } from './recent-backup.ts';
+import { releasedVolumes } from './released-volumes.ts';
 import { benchmark } from './security/benchmark.ts';
 import { dormantPolicies, enforcedPolicies } from './security/network-policies.ts';
 import { storedSecrets } from './security/stored-secrets.ts';
@@ -94,6 +95,7 @@ export const doctorChecks: readonly Check[] = [
   webhooks,
   starved,
   addonCheck,
+  releasedVolumes,
   podTrafficInFull,
   dormantPolicies,
   enforcedPolicies,

@@ -1,6 +1,7 @@
 /** trivet up: creates a highly available cluster, or brings an existing one to the state in the cluster file. */
 
 import { installAddons, networkAddons } from '../addons/install/phases.ts';
+import { ephemeralVolumes, retainedVolumes } from '../addons/local-path/phases.ts';
 import { approver } from '../addons/metrics-server/approver.ts';
 import { metrics, monitoringNodes } from '../addons/monitoring/phases.ts';
 import { offSite } from '../archive/recorder/phase.ts';
@@ -88,7 +89,8 @@ export const up: Operation = {
     parallel(restoredKernelState, fencedBalancers, movableVip, networkAddons),
     parallel(finish, clusterFile, monitoringNodes, listLimit, kubeletCertificates, keepRevoked([]), personalAccess, recentBackup),
     rolling([foundedOnce], [etcdRedundancy, ...joinedServe]),
-    parallel(metrics, offSite),
+    parallel(metrics, offSite, ephemeralVolumes),
     parallel(installAddons),
+    parallel(retainedVolumes),
   ],
 };

@@ -67,6 +67,16 @@ export const units: Readonly<Record<string, UnitExplanation>> = {
     hosts: 'control-plane nodes and workers, with `nodeFailover: fast`',
     stopped: 'For two minutes after a dead pod has left its Service, a few new connections still go to it.',
   },
+  'trivet-ephemeral-volumes.service': {
+    does: 'lets Kubernetes delete the ephemeral volumes of local-path',
+    hosts: 'control-plane nodes, with the add-on local-path',
+    stopped: 'The timer starts it again within a minute.',
+  },
+  'trivet-ephemeral-volumes.timer': {
+    does: 'lets Kubernetes delete the ephemeral volumes of local-path',
+    hosts: 'control-plane nodes, with the add-on local-path',
+    stopped: 'If it is stopped on all of them, new ephemeral volumes stay on the disks after their pods.',
+  },
   'trivet-etcd.service': {
     does: 'etcd member',
     hosts: 'hosts with the role `etcd`',

@@ -15,6 +15,10 @@ const ofStatus: Readonly<Record<string, Explanation>> = {
     means: 'An add-on cannot be applied, or does not work fully. The control plane does not depend on it.',
     see: 'trivet addon list',
   },
+  'released-volumes': {
+    means: 'Its files stay on the node until you erase them. trivet past restore gives them back to the claim.',
+    see: 'kubectl get persistentvolumes',
+  },
   alerts: { means: 'Prometheus has sent this to the receivers of the cluster file.', see: 'trivet dashboard' },
   unfinished: {
     means: 'A command was interrupted, or has failed. The hosts may differ from one another until it is finished.',

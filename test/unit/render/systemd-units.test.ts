@@ -76,6 +76,7 @@ describe('trivet explain and docs/reference/units.md', () => {
     'control-plane nodes and workers, with `nodeFailover: fast`': (host, { nodeFailover }) => isNode(host) && nodeFailover === 'fast',
     'control-plane nodes, with `nodeFailover: fast`': (host, { nodeFailover }) => isMaster(host) && nodeFailover === 'fast',
     'control-plane nodes, with a security level or the add-on metrics-server': isMaster,
+    'control-plane nodes, with the add-on local-path': (host, cluster) => isMaster(host) && hasAddon(cluster, 'local-path'),
     'all hosts, with the add-on monitoring': (_, cluster) => hasAddon(cluster, 'monitoring'),
     'control-plane nodes, if there are several': (host, cluster) => isMaster(host) && masters(cluster).length > 1,
     'control-plane nodes and workers, with the built-in pod network': (host, { network }) =>
