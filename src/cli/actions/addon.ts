@@ -89,8 +89,9 @@ export async function addonAdd(
     const listed = addons.find((one) => one.name === name);
     const nearby = (path: string) => (relative(dirname(file), path) || '.').replace(/^\.\.\/\.\.\/.*/, () => resolve(path));
     const fromFile = (path: string) => (isAbsolute(path) || /^$|:\/\//.test(path) ? path : nearby(path));
-    if (listed === undefined) return [(text) => withAddon(text, withPaths(entry, fromFile))];
-    if (isTurnedOff(listed)) return [(text) => withAddon(withoutAddon(text, name), withPaths(entry, fromFile))];
+    const add: Edit = (text) => withAddon(text, withPaths(entry, fromFile));
+    if (listed === undefined) return [add];
+    if (isTurnedOff(listed)) return [(text) => withoutAddon(text, name), add];
     if (isDeepStrictEqual({ ...listed, ...withPaths(entry, resolve) }, listed)) return [];
     throw new Failure('USAGE', `${file} has ${name} already, with other settings`, { remedy: 'change its entry there, and run trivet up' });
   });
