@@ -1,7 +1,8 @@
 /** Edits spec.kubernetes, and the bundle of its version, in the text of a cluster file. undefined: as for editSpec(). */
 
+import { isRecord } from '../model/json.ts';
 import { editSpec } from './edit-spec.ts';
-import { isRecord, record } from './record.ts';
+import { record } from './record.ts';
 
 /** `bundle`: path of a bundle of that version. */
 export function withVersion(text: string, version: string, bundle: string | undefined): string | undefined {

@@ -367,3 +367,9 @@ test('a file below another file is refused', () => {
   const problems = problemsOf(`${good}  files: [{path: /etc/x, source: a}, {path: /etc/xy, source: a}, {path: /etc/x/y, source: a}]\n`);
   expect(problems).toMatchObject([{ path: 'spec.files[2].path', message: expect.stringContaining('a file and a directory') }]);
 });
+
+test('a file that was copied with its code fence has one problem', () => {
+  expect(parseClusterFile('```yaml\n# Ours.\nkind: Cluster\nspec: {}\n```\n', { path: 'c', directory: '/' })).toMatchObject({
+    problems: [{ line: 1, message: expect.stringContaining('a code fence') }],
+  });
+});

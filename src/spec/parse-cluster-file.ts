@@ -129,9 +129,12 @@ export function placer(text: string, file: string) {
   const counter = new LineCounter();
   counter.addNewLine(0);
   for (const { index, 0: end } of text.matchAll(/\r\n|\n|\r/g)) counter.addNewLine(index + end.length);
+  // A minified file has all its problems in one line.
+  const shown: string[] = [];
   return (span: Span, path: string, message: string, expected: string): Problem => {
     const { line, col } = counter.linePos(Math.min(span.start, text.length));
-    const source = { text: withoutPasswords(lines[line - 1] ?? ''), length: Math.max(1, span.end - span.start) };
+    shown[line] ??= withoutPasswords(lines[line - 1] ?? '');
+    const source = { text: shown[line], length: Math.max(1, span.end - span.start) };
     return { code: 'CLUSTER_FILE', file, line, column: col, path, message, expected, source };
   };
 }

@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { largeClusterFile } from '../../test/fake-host/large-cluster.ts';
 import { withoutHosts } from './edit-hosts.ts';
 import { parseClusterFile } from './parse-cluster-file.ts';
+import { problemsFailure } from './problem.ts';
 import { decodeClusterFile } from './read-spec.ts';
 
 const options = { path: 'cluster.yaml', directory: '/clusters', home: '/home/operator' };
@@ -32,6 +33,16 @@ test.each([
   const start = 'apiVersion: trivet.dev/v1alpha1\nkind: Cluster\nspec:\n  hosts:\n    - name: m1\n      labels:\n        a: b\n';
   const text = start + Array.from({ length: 20_000 }, (__, index) => line.replace('N', String(index))).join('');
   expect(cpuSeconds(() => expect(parseClusterFile(text, options).kind).toBe('problems'))).toBeLessThan(10);
+});
+
+test('of 20,000 problems in one line, the first 100 are shown', () => {
+  const spec = Object.fromEntries(Array.from({ length: 19_999 }, (_, index) => [`key-${index}`, 1]));
+  const text = JSON.stringify({ apiVersion: 'trivet.dev/v1alpha1', kind: 'Cluster', metadata: { name: 'a' }, spec });
+  const seconds = cpuSeconds(() => {
+    const result = parseClusterFile(text, options);
+    expect(result.kind === 'problems' && problemsFailure(result.problems).findings.slice(100)).toEqual(['and 19900 more']);
+  });
+  expect(seconds).toBeLessThan(10);
 });
 
 test('a file of 48 MB is refused by its size alone', () => {

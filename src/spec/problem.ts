@@ -72,11 +72,14 @@ function visible(text: string): string {
   return text.replaceAll(/\p{Cc}/gu, ' ');
 }
 
+const mostShown = 100;
+
 /** One Failure for all problems: EVEN_MASTERS or EVEN_ETCD if there is no other kind, else CLUSTER_FILE, or USAGE for flags. */
 export function problemsFailure(problems: readonly Problem[]): Failure {
   const [first] = problems;
   const place = first === undefined || first.file === '' ? 'the command line' : first.file;
-  const findings = problems.map(formatProblem);
+  const more = problems.length > mostShown ? [`and ${problems.length - mostShown} more`] : [];
+  const findings = [...problems.slice(0, mostShown).map(formatProblem), ...more];
   const only = (code: Problem['code']) => problems.length > 0 && problems.every((problem) => problem.code === code);
   if (only('EVEN_MASTERS')) {
     const remedy = 'add or remove a control-plane node, or accept the risk with --allow-even';

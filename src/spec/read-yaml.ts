@@ -64,6 +64,8 @@ function withoutEchoes(text: string, problems: readonly YamlProblem[]): readonly
   if (conflict >= 0) {
     return [{ message: 'a merge conflict; keep one version, and delete the markers', breaks: true, start: conflict, end: conflict + 7 }];
   }
+  const fence = problems.length > 0 ? text.search(/^```/m) : -1;
+  if (fence >= 0) return [{ message: 'a code fence of Markdown; delete the lines with ```', breaks: true, start: fence, end: fence + 3 }];
   const tab = problems.some((problem) => problem.breaks) ? /^ *\t/m.exec(text) : null;
   if (tab !== null) {
     const start = tab.index + tab[0].length - 1;

@@ -1,10 +1,7 @@
 /** Access to data of unknown shape. */
 
+import { isRecord } from '../model/json.ts';
 import type { Path } from './finding.ts';
-
-export function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
-}
 
 /** The value as a map; anything else as an empty one. */
 export function record(value: unknown): Readonly<Record<string, unknown>> {

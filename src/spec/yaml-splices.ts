@@ -2,9 +2,9 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { isAlias, isCollection, isMap, isNode, isPair, isScalar, isSeq, type Pair, stringify, type YAMLMap, type YAMLSeq } from 'yaml';
-import { listOf } from '../model/json.ts';
+import { isRecord, listOf } from '../model/json.ts';
 import { yamlStyle } from '../model/yaml-style.ts';
-import { isRecord, record } from './record.ts';
+import { record } from './record.ts';
 
 /** Offsets into the text, and what replaces that part. */
 export interface Splice {

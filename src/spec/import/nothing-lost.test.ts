@@ -122,3 +122,10 @@ test('importCluster names the other inventory files of a folder', async () => {
 test('importCluster hides the password in an address', async () => {
   await expect(imported(sealosNode('["root:secret@192.0.2.21"]'))).rejects.toMatchObject({ findings: ['root:***@192.0.2.21'] });
 });
+
+test('importCluster finds the hosts of a Clusterfile whose kind is mistyped', async () => {
+  const { text } = await imported({
+    Clusterfile: sealos('apiVersion: kubeadm.k8s.io/v1beta3').Clusterfile.replace('Cluster\n', 'CLUSTER\n'),
+  });
+  expect(text).toContain('192.0.2.11');
+});

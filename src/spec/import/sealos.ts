@@ -14,8 +14,8 @@ import { podNetworkNote } from './kubespray.ts';
 import { explain, type Hints, notNeeded, type Settings, settings } from './settings.ts';
 
 const isCluster = (document: unknown) => {
-  const { apiVersion, kind } = record(document);
-  return /^apps\.sealos\.io\/|^zlink\.cloud\.sealos\.io\//.test(String(apiVersion)) && kind === 'Cluster';
+  const { apiVersion, kind, spec } = record(document);
+  return /^apps\.sealos\.io\/|^zlink\.cloud\.sealos\.io\//.test(String(apiVersion)) && (kind === 'Cluster' || 'hosts' in record(spec));
 };
 /** sealos 3 has no apiVersion. */
 const isConfig3 = (document: unknown) => {

@@ -4,24 +4,25 @@ import { globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, wr
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { expect, onTestFinished, test } from 'vitest';
+import { parse } from 'yaml';
 import { forwarderDirectory } from '../../../src/cli/kubeconfig/forwarder-files.ts';
 import { enterLab } from '../../../src/lab/run-in-lab.ts';
 import { isRunning } from '../../../src/local/is-running.ts';
 import { packageRoot } from '../../../src/local/package-root.ts';
 import { runLocal } from '../../../src/local/run-local.ts';
-import { testBundle, until } from '../../lab/on-lab.ts';
+import { until } from '../../lab/on-lab.ts';
 import { defaultsLab } from '../../lab/parts/defaults-lab.ts';
 import { object } from '../../lab/parts/outcome-lab.ts';
 
 const { name, file, kubectl, given, run, write } = defaultsLab();
 
 /** An empty directory with a kubeconfig of its own, and a shell there that reaches the lab. `trivet` has the cluster file. */
-async function computer() {
+function computer() {
   // Another user must be able to enter it.
   const top = mkdtempSync('/tmp/trivet-operator-');
   const [cwd = '', bin = ''] = ['work', 'bin'].map((part) => join(top, part));
   for (const path of [cwd, bin]) mkdirSync(path);
-  symlinkSync(join(await testBundle(), 'binaries', 'kube'), join(bin, 'kubectl'));
+  symlinkSync(join(parse(readFileSync(file, 'utf8')).spec.bundle, 'binaries', 'kube'), join(bin, 'kubectl'));
   writeFileSync(join(bin, 'trivet'), '#!/bin/sh\nexec "$T" "$@" -f "$FILE"\n', { mode: 0o755 });
   const env = { KUBECONFIG: join(cwd, 'config'), PATH: `${bin}:${process.env.PATH}`, T: join(packageRoot(), 'trivet'), FILE: file };
   const forwarder = forwarderDirectory(env.KUBECONFIG, name, name);
@@ -40,7 +41,7 @@ async function computer() {
 const pidOf = (forwarder: string) => Number(readFileSync(join(forwarder, 'pid'), 'utf8'));
 
 test("the administrator's key is printed only with -o -, and git add -A takes no key", async () => {
-  const { cwd, sh } = await computer();
+  const { cwd, sh } = computer();
   const { stdout, stderr } = await sh('git init -q; trivet kubeconfig > job.txt; trivet kubeconfig | cat');
   expect([stdout, readFileSync(join(cwd, 'job.txt'), 'utf8'), stderr]).toEqual(['', '', expect.stringContaining('-o FILE')]);
   expect((await sh('trivet kubeconfig -o -')).stdout).toContain('client-key-data');
@@ -50,7 +51,7 @@ test("the administrator's key is printed only with -o -, and git add -A takes no
 });
 
 test('kubectl --token works at once, and kubectl as root leaves the forwarder to its user', async () => {
-  const { cwd, forwarder, sh } = await computer();
+  const { cwd, forwarder, sh } = computer();
   writeFileSync(join(cwd, 'token'), await kubectl('create token default'));
   const { stdout } = await sh('trivet kubeconfig; kubectl --token "$(cat token)" auth whoami');
   expect(stdout).toContain('system:serviceaccount:default:default');
@@ -68,7 +69,7 @@ test('kubectl --token works at once, and kubectl as root leaves the forwarder to
 });
 
 test("a watch through the forwarder outlasts pauses of this computer's network", async () => {
-  const { start, sh } = await computer();
+  const { start, sh } = computer();
   await given(object('v1', 'ConfigMap', 'operator-watch'));
   await sh('trivet kubeconfig');
   const lines: string[] = [];
@@ -103,8 +104,8 @@ test('addon add and addon remove keep the comments, anchors and line ends of the
     rmSync(manifest);
   });
   const own = original
-    .replace('roles: [master]}', 'roles: &first [master]} # the founder')
-    .replaceAll('roles: [master]', 'roles: *first')
+    .replace(/roles: \[ ?master ?\](.*)/, 'roles: &first [master]$1 # the founder')
+    .replaceAll(/roles: \[ ?master ?\]/g, 'roles: *first')
     .replaceAll('\n', '\r\n');
   expect(own).toContain('*first');
   writeFileSync(file, own);
