@@ -102,7 +102,7 @@ describe.concurrent('a mistake on the command line', () => {
     expect(await trivet.run([], { shell })).toEqual({
       code: 0,
       stdout: expect.stringContaining('name: m3'),
-      stderr: 'created cluster.yaml\nnext: trivet up\n',
+      stderr: 'created cluster.yaml\nnext: trivet up\nfor another file than cluster.yaml: trivet init … -o FILE; to only print it: -o -\n',
     });
   });
 
