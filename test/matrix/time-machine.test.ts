@@ -171,7 +171,7 @@ test("a new Helm release gets none of the old one's history, and a volume that s
   const restore = ['past', 'restore', '-n', namespace, '--at', await archivedNow(file)];
   await kubectl(`-n ${namespace} delete pvc,secrets --all`);
   await given(release(1, 'anew'));
-  await follow(/still exists. To get them back, first: (kubectl.*')/.exec(await run(...restore, '--dry-run'))?.[1]);
+  await follow(/still exists. To get them back, first: (kubectl.*')/.exec(await refusal(...restore))?.[1]);
   await run(...restore);
   expect([await bound(), await kubectl(`-n ${namespace} get secrets -o name`)]).toEqual([namespace, 'secret/sh.helm.release.v1.db.v1']);
 });
