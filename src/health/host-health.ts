@@ -2,7 +2,6 @@
 
 import { recorderStatusPath } from '../archive/recorder/paths.ts';
 import { backupServiceName } from '../components/backup/backup-units.ts';
-import { moveRecordPath } from '../components/host/endpoint-as-built.ts';
 import { absenceOf, type MaintenanceRecord, maintenancePath } from '../components/host/maintenance-record.ts';
 import { lines, readSections, sections } from '../components/host/sections.ts';
 import { kernelStateUnit } from '../components/kernel-state/kernel-state.ts';
@@ -33,8 +32,6 @@ export interface HostHealth {
   readonly recorder?: readonly string[];
   /** Absent: unknown. */
   readonly cpu?: CpuTime;
-  /** The host has the record of a move of the endpoint. */
-  readonly moving?: true;
   /** Absent: the host is in service. */
   readonly absence?: MaintenanceRecord['state'];
 }
@@ -57,7 +54,6 @@ curl $flags --noproxy '*' --max-time 3 -w 'endpoint %{http_code}\\n' "https://$2
         addresses: "hostname -I | tr ' ' '\\n'",
         // Listening sockets at the ports 10257 and 10259, which also a slow process keeps.
         controllers: "echo ports; grep -hoE ':281[13] [0:]+ 0A' /proc/net/tcp /proc/net/tcp6",
-        move: `[ ! -e ${moveRecordPath} ] || echo yes`,
         maintenance: `[ ! -e ${maintenancePath} ] || cat ${maintenancePath}`,
         recorder: `[ ! -e ${recorderStatusPath} ] || cat ${recorderStatusPath}`,
         cpu: cpuTimeCommand,
@@ -93,7 +89,6 @@ curl $flags --noproxy '*' --max-time 3 -w 'endpoint %{http_code}\\n' "https://$2
         kernel: missingState(section('kernel')),
         backup: section('backup'),
         ...(section('recorder') && { recorder: lines(section('recorder')) }),
-        ...(section('move') === '' ? {} : { moving: true }),
         ...(cpu === undefined ? {} : { cpu }),
       };
     },

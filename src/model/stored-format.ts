@@ -81,12 +81,3 @@ export function recordFact<T>(name: string, definition: RecordDefinition<T>): Fa
 export function recordText(record: object): string {
   return `${JSON.stringify({ formatVersion: 1, ...record })}\n`;
 }
-
-/** Of recordText(), or without a marker. undefined: the text is empty. */
-export function parseRecord<T>(path: string, text = ''): T | undefined {
-  if (text.trim() === '') return undefined;
-  const value = JSON.parse(text);
-  const { formatVersion, ...record } = value;
-  refuseNewerFormat(path, formatVersion);
-  return formatVersion === undefined ? value : record;
-}

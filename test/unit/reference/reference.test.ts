@@ -1,11 +1,21 @@
 /** docs/reference/ is generated from the code. `TRIVET_UPDATE_GOLDEN=1 npx vitest run test/unit/reference` updates it. */
 
 import { test } from 'vitest';
+import { storedAddon } from '../../../src/addons/records.ts';
 import { describeSchemes, everyFault, type Outcome, type SchemeDescription } from '../../../src/cli/describe-schemes.ts';
+import { storedRestore } from '../../../src/components/backup/restore-record.ts';
+import { storedLeftEndpoint, storedMove } from '../../../src/components/endpoint-move/move-record.ts';
+import { storedMaintenance } from '../../../src/components/host/maintenance-record.ts';
+import { storedUpgrade } from '../../../src/components/kubeadm/upgrade-record.ts';
+import { storedDns } from '../../../src/components/kubeadm-addons/dns.ts';
+import { storedOperation } from '../../../src/components/records/operation-record.ts';
+import { givenProxySettings, givenSettings } from '../../../src/components/settings/cluster-settings.ts';
+import { appliedSettings } from '../../../src/components/settings/settings-steps.ts';
 import { explanations } from '../../../src/health/doctor/explanations.ts';
 import { safeFixes } from '../../../src/health/doctor/fixes.ts';
 import { failureCodes } from '../../../src/model/failure-codes.ts';
 import type { Operation } from '../../../src/model/operation.ts';
+import type { RecordDefinition } from '../../../src/model/stored-format.ts';
 import { remove, replace } from '../../../src/operations/remove.ts';
 import { renewCertificates } from '../../../src/operations/renew-certificates.ts';
 import { reset } from '../../../src/operations/reset.ts';
@@ -35,6 +45,30 @@ test('doctor.md lists every check of doctor, and its fixes', () => {
   expectDocument(
     'doctor.md',
     `# Checks of trivet doctor\n\nRun the commands with \`kubectl\` and \`trivet\` on your computer, after \`trivet kubeconfig\`, and all others as root on the host of the finding. Replace HOST and NAME. An etcd outside the control plane has its certificates elsewhere: [etcd.md](../etcd.md).\n\n| check | what a finding means | how to see it |\n|---|---|---|\n${rows.join('\n')}\n\n## What --fix may do\n\n| fix | undo |\n|---|---|\n${fixes.join('\n')}\n`,
+  );
+});
+
+test('records.md lists every record with its place, format and remedy', () => {
+  const table = (records: readonly RecordDefinition<unknown>[]) => {
+    const code = (text: string) =>
+      text.replaceAll(/(?<!\S)(\/var\S+|\{\S+\}|trivet-addon-\*)|(?:kubectl|trivet (?=[a-z]+( [a-zA-Z]+)*$))[^;]*/g, '`$&`');
+    const rows = records.map(({ place, purpose, version, remedy }) => `| ${code(place)} | ${purpose} | ${version} | ${code(remedy)} |`);
+    return `| place | holds | format | if it is damaged |\n|---|---|---|---|\n${rows.join('\n')}`;
+  };
+  expectDocument(
+    'records.md',
+    `# Records
+
+trivet validates each record when it reads it. A damaged one is the error \`DAMAGED_RECORD\`, and one of a later release \`NEWER_FORMAT\`.
+
+## Operations that are under way
+\`status\`, \`doctor\` and every command that changes the cluster name these first: [what runs meanwhile](../in-use.md#unfinished-operations).
+
+${table([storedRestore, storedUpgrade, storedMove, storedMaintenance, storedOperation])}
+
+## What was applied
+${table([givenSettings, givenProxySettings, appliedSettings, storedDns, storedAddon, storedLeftEndpoint])}
+`,
   );
 });
 
