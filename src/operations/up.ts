@@ -17,7 +17,6 @@ import { foundersImages, images } from '../components/containerd/images.ts';
 import { mountDirectories } from '../components/data-directories/data-directories.ts';
 import { etcdAccess, etcdAuthority, etcdCertificates, etcdMembers } from '../components/etcd/etcd-phases.ts';
 import { etcdRedundancy } from '../components/etcd/etcd-redundancy.ts';
-import { foundedOnce } from '../components/etcd/stacked/founded-once.ts';
 import { fencedBalancers } from '../components/fencing/balancer-fencing.ts';
 import { fencing, joinersFencing } from '../components/fencing/fencing.ts';
 import { beforeJoin, ownFiles } from '../components/hooks/hooks.ts';
@@ -47,6 +46,7 @@ import { controlPlaneSettings, etcdSettings, kubeletSettings, workerSettings } f
 import { publishSettings } from '../components/settings/publish-settings.ts';
 import { reservedMemory, workersMemory } from '../components/settings/reserved-memory.ts';
 import { replacedTools } from '../components/tools/tools.ts';
+import { foundedOnce } from '../components/upgrade/founded-once.ts';
 import { joinedServe, settledChecks } from '../health/checks.ts';
 import { podTraffic } from '../health/pod-traffic.ts';
 import { enforcedPolicies } from '../health/security/network-policies.ts';

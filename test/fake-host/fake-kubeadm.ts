@@ -1,7 +1,7 @@
 /** Simulates kubeadm: its preflight checks, the files that it writes, and crashes between its stages. */
 
 import { z } from 'zod';
-import { existingPatchPath } from '../../src/components/etcd/stacked/founded-once.ts';
+import { existingPatchPath } from '../../src/components/kubeadm/found-etcd.ts';
 import { reservationPatchPath } from '../../src/components/kubeadm/kubeadm-patches.ts';
 import { merge } from '../../src/components/kubeadm/merge.ts';
 import type { JsonObject } from '../../src/model/cluster.ts';

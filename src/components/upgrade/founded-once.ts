@@ -1,0 +1,64 @@
+/** Phase: keeps the first member of a running etcd from founding another cluster. */
+
+import { type JsonObject, masters } from '../../model/cluster.ts';
+import type { Fact } from '../../model/fact.ts';
+import type { Phase } from '../../model/phase.ts';
+import { asList, asObject, keyOf } from '../apply-difference.ts';
+import { existingFlag as flag } from '../kubeadm/found-etcd.ts';
+import { kubernetesState } from '../kubeadm/kubernetes-state.ts';
+import { readDocument, writeDocument } from '../kubeadm/yaml-documents.ts';
+import { areReplaced, replaceProgram, replaceSeconds } from '../settings/replace-file.ts';
+import { restartProgram } from './restart-program.ts';
+import { successorOf } from './successor.ts';
+import { manifest } from './upgrade-control-plane.ts';
+
+/** For a rolling stage, and a member that was founded otherwise. It restarts with its apiserver, so the others must have a quorum. */
+export const foundedOnce: Phase = {
+  name: 'etcd-founded',
+  summary: 'keep the first member of etcd from founding another cluster if it loses its data',
+  usualSeconds: 1,
+  hosts: (cluster) => {
+    const control = masters(cluster);
+    return cluster.etcd.name === 'stacked' && control.length > 2 && !control.some((host) => cluster.skipped?.includes(host)) ? control : [];
+  },
+  plan: async ({ cluster, host, read }) => {
+    const [{ completed }, text] = await Promise.all([read(host, kubernetesState), read(host, manifestText)]);
+    const pod = completed && text !== '' ? asExisting(readDocument(text)) : undefined;
+    if (pod === undefined) return [];
+    const content = writeDocument(pod);
+    const programs = [manifest('kube-apiserver'), manifest('etcd')].map((file) => replaceProgram(host, file));
+    return [
+      {
+        id: 'etcd-founded/manifest',
+        host: host.name,
+        title: `restart etcd with ${flag}, and the apiserver beside it`,
+        action: {
+          kind: 'command',
+          argv: [
+            'sh',
+            '-c',
+            restartProgram('replace-behind.sh', { successor: await successorOf(cluster, host, read) }),
+            'upgrade',
+            ...programs,
+          ],
+          stdin: `\n${Buffer.from(content).toString('base64')}\n`,
+          check: areReplaced([{ ...manifest('etcd'), content }]),
+          timeoutSeconds: replaceSeconds + 100,
+          once: true,
+          hint: 'its former manifest was restored. On that host: tail /var/log/pods/kube-system_etcd-*/*/*.log',
+        },
+      },
+    ];
+  },
+};
+
+const manifestText: Fact<string> = { name: 'etcd-manifest-text', argv: ['cat', manifest('etcd').path], parse: ({ stdout }) => stdout };
+
+/** undefined: it has the flag, with a value from kubeadm join, the patch or the user. */
+function asExisting(pod: JsonObject): JsonObject | undefined {
+  const spec = asObject(pod.spec);
+  const [etcd = {}, ...others] = asList(spec.containers).map(asObject);
+  const command = asList(etcd.command);
+  if ([...command, ...asList(etcd.args)].some((word) => keyOf(word) === keyOf(flag))) return undefined;
+  return { ...pod, spec: { ...spec, containers: [{ ...etcd, command: [...command, flag] }, ...others] } };
+}
