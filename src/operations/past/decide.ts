@@ -4,12 +4,14 @@ import { awaitReturn } from '../../archive/past/await-return.ts';
 import { bringBack } from '../../archive/past/bring-back.ts';
 import { planReturn, type ReturnPlan } from '../../archive/past/plan-return.ts';
 import { type ApiObject, findResource, kindAndName, objectsOf, type Resource, unknownKind } from '../../archive/past/resources.ts';
+import { revokedIds } from '../../components/access/grants.ts';
 import type { KubernetesClient } from '../../kubernetes/client.ts';
 import type { Emit } from '../../model/event.ts';
 import { Failure } from '../../model/failure.ts';
 import { quote } from '../../model/quote.ts';
 import type { Decision, Site } from '../decision.ts';
 import { everyCheck, type Guarded, guarded } from '../guard.ts';
+import { withoutRevoked } from '../security/revoked-in-past.ts';
 
 interface PastRequest {
   readonly client: KubernetesClient;
@@ -29,7 +31,7 @@ interface PastOutcome extends PastRequest {
 }
 
 export const decidePastRestore = guarded(
-  async ({ cluster, emit }, request: PastRequest): Promise<Guarded<PastOutcome>> => {
+  async ({ cluster, emit }, request: PastRequest, read): Promise<Guarded<PastOutcome>> => {
     const { namespace, wanted, past, unread } = request;
     const only = wanted === undefined ? undefined : kindAndName(wanted);
     const resource = only && findResource(past.resources, only.kind);
@@ -45,7 +47,7 @@ export const decidePastRestore = guarded(
     }
     const present = await presentObjects(request, emit);
     const whole = named === undefined || named === own;
-    const plan = planReturn(past.objects, present, whole ? undefined : named);
+    const plan = withoutRevoked(planReturn(past.objects, present, whole ? undefined : named), await revokedIds(cluster, read));
     if (plan.withoutData.length > 0 && !request.emptyVolumes) {
       throw new Failure('KUBERNETES', `${namespace} would not have its former data; nothing was changed`, {
         findings: plan.withoutData,
