@@ -5,6 +5,7 @@ import { backupProgram, backupSeconds } from '../../components/backup/backup-pro
 import { backupState } from '../../components/backup/recent-backup.ts';
 import { chooseHost, readiness } from '../../components/backup/take-backup.ts';
 import { hostPhase } from '../../components/maintenance/maintenance-program.ts';
+import { keptKeys } from '../../components/security/kept-keys.ts';
 import { isAdopted, masters } from '../../model/cluster.ts';
 import type { ReadFact } from '../../model/fact.ts';
 import { unlessUnreadable } from '../../model/failure.ts';
@@ -22,7 +23,8 @@ interface LastBackup {
 /** From etcd; from a member's disk if that holds the newest state. An adopted cluster outlives a reset. */
 export async function lastBackup({ cluster, emit }: Site, read: ReadFact): Promise<LastBackup> {
   const none = { stages: [], destroys: [] };
-  if (cluster.etcd.name === 'foreign' || cluster.backup.everyHours === undefined || isAdopted(cluster)) return none;
+  if (cluster.etcd.name === 'foreign') return { ...none, stages: [parallel(keptKeys)] };
+  if (cluster.backup.everyHours === undefined || isAdopted(cluster)) return none;
   const states = await Promise.all(masters(cluster).map((host) => unlessUnreadable(read(host, backupState))));
   const hosts = masters(cluster).filter((_, index) => states[index]?.isInstalled);
   if (hosts.length === 0) return none;
