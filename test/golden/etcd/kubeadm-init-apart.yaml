@@ -64,9 +64,9 @@ apiServer:
       value: /etc/kubernetes/pki/ca.crt
   extraEnvs:
     - name: HTTP2_READ_IDLE_TIMEOUT_SECONDS
-      value: "3"
+      value: "1"
     - name: HTTP2_PING_TIMEOUT_SECONDS
-      value: "3"
+      value: "5"
   extraVolumes:
     - name: trivet-policies
       hostPath: /etc/kubernetes/trivet-standard
@@ -80,18 +80,18 @@ apiServer:
 controllerManager:
   extraEnvs:
     - name: HTTP2_READ_IDLE_TIMEOUT_SECONDS
-      value: "3"
+      value: "1"
     - name: HTTP2_PING_TIMEOUT_SECONDS
-      value: "3"
+      value: "5"
   extraArgs:
     - name: profiling
       value: "false"
 scheduler:
   extraEnvs:
     - name: HTTP2_READ_IDLE_TIMEOUT_SECONDS
-      value: "3"
+      value: "1"
     - name: HTTP2_PING_TIMEOUT_SECONDS
-      value: "3"
+      value: "5"
   extraArgs:
     - name: profiling
       value: "false"

@@ -90,7 +90,7 @@ test("the user's own reservation wins, and cannot be given twice", async () => {
   await run(own('kubeReserved'));
   expect(text('w1', '/var/lib/kubelet/config.yaml')).not.toContain('systemReserved');
   expect(() => specOf(own('systemReserved', 'reservedMemory: auto'))).toThrow(/spec.reservedMemory sets this too/);
-  for (const bad of ['2G', '0Mi', '-1Gi', '512', '"10%"'])
+  for (const bad of ['2 apples', '0Mi', '-1Gi', '512', '"10%"'])
     expect(() => specOf(fileWith(`reservedMemory: ${bad}`))).toThrow(/auto, none, or a size/);
 });
 
