@@ -29,12 +29,17 @@ export function causesFirst(problems: readonly Problem[]): readonly Problem[] {
   ];
 }
 
+/** Whether the problem is that of an operation that has stopped the control plane, or a part of it. */
+export function isHalting({ explains }: Problem): boolean {
+  return explains === nearlyAll;
+}
+
 /** None for an operation that has ended. `operator`: who holds the lock. */
 export function unfinishedProblems(one: Unfinished, operator: string | undefined, now: number): readonly Problem[] {
   const problem = (message: string, remedy: string, explains?: Problem['explains']): readonly Problem[] => {
     const found = { severity: 'error', check, message, remedy, ...(explains && { explains }) } as const;
     if (operator === undefined) return [found];
-    const severity = explains === nearlyAll ? 'error' : 'warning';
+    const severity = isHalting(found) ? 'error' : 'warning';
     return [{ ...found, severity, remedy: `wait: ${operator} is working on this cluster. If it remains, ${remedy}` }];
   };
   switch (one.kind) {

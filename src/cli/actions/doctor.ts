@@ -2,10 +2,10 @@
 
 import { setTimeout as delay } from 'node:timers/promises';
 import { batchingFactReader } from '../../engine/fact-reader.ts';
-import { doctorChecks, securityChecks } from '../../health/checks.ts';
+import { clusterChecks, doctorChecks, securityChecks } from '../../health/checks.ts';
 import { clusterFacts } from '../../health/cluster-facts.ts';
 import { notCreated } from '../../health/not-created.ts';
-import { causesFirst, unfinished } from '../../health/unfinished.ts';
+import { causesFirst, isHalting, unfinished } from '../../health/unfinished.ts';
 import { runChecks } from '../../model/check.ts';
 import { Failure } from '../../model/failure.ts';
 import { decideFix } from '../../operations/fix/decide.ts';
@@ -60,16 +60,19 @@ async function fixCluster(options: RunOptions): Promise<void> {
 /** Repeats the checks after errors: a host that is busy for a moment is not a failure. */
 export async function diagnose(
   { cluster, connect, signal }: Pick<Session, 'cluster' | 'connect' | 'signal'>,
-  checks = doctorChecks,
+  wanted = doctorChecks,
 ): Promise<Diagnosis> {
   const begun = performance.now();
+  // Half a control plane lets the other checks wait for minutes, and explains what they would find.
+  const halted = (await unfinished.run({ cluster, hosts: cluster.hosts, read: batchingFactReader({ connect, signal }) })).some(isHalting);
+  const checks = halted ? [unfinished, ...clusterChecks] : wanted;
   const look = async (): Promise<Diagnosis['problems']> => {
     const input = { cluster, hosts: cluster.hosts, read: batchingFactReader({ connect, signal }) };
     const [found, facts] = await Promise.all([runChecks(checks, input), clusterFacts(input)]);
     const missing = found.some(({ check }) => check === unfinished.name) ? undefined : await notCreated(cluster, facts, input.read);
     return missing === undefined ? causesFirst(found) : [missing];
   };
-  const problems = await lastingAfter(look, (ms) => delay(ms, undefined, { signal }));
+  const problems = halted ? await look() : await lastingAfter(look, (ms) => delay(ms, undefined, { signal }));
   return {
     cluster: cluster.name,
     problems,

@@ -4,6 +4,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
+import { diagnose } from '../../../src/cli/actions/doctor.ts';
 import { restoredMarker, timeStamp } from '../../../src/components/backup/backup-paths.ts';
 import { restoreRecordPath, stoppedMarker } from '../../../src/components/backup/restore-record.ts';
 import { storedBackups } from '../../../src/components/backup/stored-backups.ts';
@@ -113,6 +114,9 @@ test('a restore that a node has missed comes first, and hides what follows from 
     },
     other('reachable'),
   ]);
+  const site = living.siteOfFile(file);
+  const slow = { name: 'slow', run: () => expect.fail('doctor has asked half a control plane') };
+  expect((await diagnose(site, [slow])).problems[0]?.check).toBe('unfinished');
   const remove = () => decideRemove(living.siteOfFile(file), { names: ['worker-5'], drainSeconds });
   await expect(remove()).rejects.toMatchObject(refusal('a restore of b-m1'));
   // Repairs run once no host has the former data.
