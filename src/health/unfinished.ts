@@ -15,7 +15,9 @@ export const unfinished: Check = {
   name: check,
   run: async ({ hosts, read, now = Date.now }) => {
     const { operations, operator } = await underWay(hosts, read);
-    return operations.flatMap((one) => (one.kind === 'maintenance' ? [] : unfinishedProblems(one, operator, now())));
+    const problems = operations.flatMap((one) => (one.kind === 'maintenance' ? [] : unfinishedProblems(one, operator, now())));
+    // Hosts may each have a record of their own.
+    return [...new Map(problems.map((problem) => [`${problem.host} ${problem.message}`, problem])).values()];
   },
 };
 

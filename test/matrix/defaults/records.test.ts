@@ -115,10 +115,28 @@ test('a damaged record is named, and never taken for an absent one', async () =>
   expect(await refusal('up')).toContain(`${path} is damaged`);
 });
 
-test('after a restore of a backup from before a move, the API has the new endpoint, and up repairs a certificate without it', async () => {
+test('a backup with another address: restore stores the present one again, and up repairs a certificate that lacks it', async () => {
+  const { address } = (await healthyStatus(file)).endpoint;
+  const admin = 'kubectl --kubeconfig /etc/kubernetes/admin.conf';
+  await kubectl(`-n kube-system get configmap kubeadm-config -o json | sed s/${address}/${labNetwork.vip}/g | ${admin} replace -f -`);
+  await kubectl('-n kube-system annotate --overwrite secret trivet-cluster trivet.dev/sha256=earlier');
+  expect(await run('restore', await backup(), '--discard-changes')).toContain('follow the cluster file again');
+  expect(await kubectl('-n kube-system get configmap kubeadm-config -o jsonpath={.data}')).toContain(address);
+
+  // As on a node that has joined with the settings of the backup.
+  const pki = '/etc/kubernetes/pki';
+  const flags =
+    '--kubernetes-version $(kubeadm version -o short) --control-plane-endpoint apiserver.cluster.local --apiserver-advertise-address 192.0.2.13';
+  await outputOf(name, 'm3', `rm ${pki}/apiserver.* && kubeadm init phase certs apiserver ${flags}`);
+  const found = await findings().finally(() => run('up'));
+  const message = `the apiserver's certificate is not valid for ${address}`;
+  expect(found).toContainEqual(expect.objectContaining({ host: 'm3', message, remedy: 'trivet up' }));
+  await healthyStatus(file);
+});
+
+test('after a restore of a backup from before a move, the API has the new endpoint', async () => {
   const before = readFileSync(file, 'utf8');
   const made = await backup();
-  await outputOf(name, 'm3', 'mkdir -p /run/former && cp /etc/kubernetes/pki/apiserver.* /run/former');
   onTestFinished(async () => {
     writeFileSync(file, before);
     await run('endpoint', 'move', '--keep-old');
@@ -132,13 +150,6 @@ test('after a restore of a backup from before a move, the API has the new endpoi
   expect(server).not.toMatch(/:6443$/);
   for (const map of ['-n kube-system kube-proxy', '-n kube-public cluster-info'])
     expect(await kubectl(`get configmap ${map} -o jsonpath={.data}`)).toContain(server);
-  await healthyStatus(file);
-
-  // As a node has it that joined with the settings of the backup.
-  await outputOf(name, 'm3', 'cp /run/former/* /etc/kubernetes/pki && rm -r /run/former');
-  const message = `the apiserver's certificate is not valid for ${labNetwork.vip}`;
-  expect(await findings()).toContainEqual(expect.objectContaining({ host: 'm3', message, remedy: 'trivet up' }));
-  await run('up');
   await healthyStatus(file);
   await expectNothingToChange(file);
 });

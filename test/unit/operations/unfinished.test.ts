@@ -187,6 +187,14 @@ test('a record on a host that has missed the end of its operation does not count
   expect(living.fake.machines.get('m3')?.files.has(path)).toBe(false);
 });
 
+test('objects that a restore has taken back are one problem, until up has run', async () => {
+  for (const host of controlPlane)
+    put([host], '/var/lib/trivet/unfinished-restored.json', { kind: 'restored', command: 'trivet up', on: [host] });
+  expect(await lines()).toEqual([expect.stringMatching(/^since a restore.*: trivet up$/)]);
+  await up();
+  expect(await lines()).toEqual([]);
+});
+
 test('up refuses hosts that are half reset', async () => {
   put(['worker-4'], '/var/lib/trivet/unfinished-reset.json', { kind: 'reset', command: 'trivet reset', on: ['worker-4'] });
   await expect(up()).rejects.toMatchObject(refusal('the reset of worker-4 is unfinished'));
