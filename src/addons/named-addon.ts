@@ -41,6 +41,8 @@ export interface NamedImage {
   readonly reference: string;
   /** Absent: only its registry has it. */
   readonly source?: ImageSource;
+  /** What a bundle from source or of an earlier release has in its place. */
+  readonly older?: NamedImage;
 }
 
 /**

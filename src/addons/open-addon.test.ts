@@ -56,3 +56,14 @@ test.each([
   ['host:5000/b', 'host:5000/b:latest'],
   ['quay.io/a:1@sha256:0', 'quay.io/a@sha256:0'],
 ])('fullImageName: %s', (image, full) => expect(fullImageName(image)).toBe(full));
+
+test('image: replaces the first image of a named add-on, or each by its key', async () => {
+  const imagesOf = async (image: unknown) => {
+    const { render } = await openAddon({ name: 'metallb', addresses: ['192.0.2.240'], image }, () => Promise.reject(new Error('no Helm')));
+    const { images, objects } = await render('v1.37.0', []);
+    return images.flatMap((one) => (one.image.includes('own/') && JSON.stringify(objects).includes(one.image) ? one.image : 'usual'));
+  };
+  expect(await imagesOf('own/controller:1')).toEqual(['docker.io/own/controller:1', 'usual']);
+  expect(await imagesOf({ speaker: 'example.org/own/speaker:1' })).toEqual(['usual', 'example.org/own/speaker:1']);
+  await expect(imagesOf({ loud: 'a:1' })).rejects.toMatchObject({ code: 'ADDON', remedy: 'use controller, speaker' });
+});

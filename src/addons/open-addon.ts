@@ -83,7 +83,7 @@ async function named(addon: Addon, { name, namespace, images, options = {}, secr
       issue.path.length === 0 ? `it may only have ${secret.join(', ')}` : `${issue.path.join('.')}: expected ${issue.message}`;
     throw new Failure('ADDON', `${addon.valuesFiles?.join(', ')}: ${problem}`, { remedy: `trivet explain spec.addons.${secret[0]}` });
   }
-  const references = Object.entries(images).map(([key, { reference }]): [string, string] => [key, reference]);
+  const references = imagesOf(addon, images);
   const values = new Map([...references, ...Object.entries(parameters?.({ ...data, ...addon }) ?? {})]);
   const text = hostScript(`addons/${name}/objects.yaml`).replaceAll(/<<(\w+)>>/g, (_, key) => JSON.stringify(values.get(key)));
   return {
@@ -93,6 +93,15 @@ async function named(addon: Addon, { name, namespace, images, options = {}, secr
       return { objects, apis: definedApis(objects), images: references.map(([, image]) => ({ image, always: false })) };
     },
   };
+}
+
+/** By their keys, with those that the entry replaces. Throws ADDON for an unknown key. */
+function imagesOf({ image }: Addon, images: NamedAddon['images']): readonly (readonly [string, string])[] {
+  const keys = Object.keys(images);
+  const own = typeof image === 'string' ? { [String(keys[0])]: image } : fieldsOf(image);
+  const unknown = Object.keys(own).find((key) => !keys.includes(key));
+  if (unknown !== undefined) throw new Failure('ADDON', `it has no image with the key ${unknown}`, { remedy: `use ${keys.join(', ')}` });
+  return Object.entries(images).map(([key, { reference }]) => [key, key in own ? fullImageName(String(own[key])) : reference]);
 }
 
 async function manifests({ manifests: paths = [] }: Addon, namespace: string): Promise<Source> {

@@ -2,7 +2,7 @@
 
 import { existsSync } from 'node:fs';
 import { findHelm, runnable } from '../addons/helm.ts';
-import { definitionOf } from '../addons/named-addons.ts';
+import { definitionOf, olderImages } from '../addons/named-addons.ts';
 import { networkPolicy } from '../addons/network-policy/network-policy.ts';
 import { openAddon, unlistedImages } from '../addons/open-addon.ts';
 import { runsHere } from '../local/platform.ts';
@@ -20,7 +20,7 @@ import { archivedImages, type ImageOrigin, registryImage } from './official/othe
 import type { Sources } from './official/sources.ts';
 import { imageFile, type SourceFile, sourceFile } from './source-file.ts';
 
-const helmVersion = 'v4.3.2';
+export const helmVersion = 'v4.3.2';
 
 export interface AddonContents extends Pick<ImageOrigin, 'registries'> {
   readonly addons: readonly Addon[];
@@ -78,9 +78,12 @@ export async function withAddonFiles(
     const rendered = await render(kubernetesVersion, apis);
     for (const text of unlistedImages(addon, rendered)) context.emit({ kind: 'warning', message: `${addon.name}: ${text}` });
     apis.push(...rendered.apis);
-    wanted.push(...rendered.images.map(({ image }) => image));
+    const has = (image: string) => wanted.includes(image) || [...files.values()].some(({ file }) => file.images?.includes(image));
+    const older = sources === undefined ? olderImages(addon, (image) => !has(image)) : [];
+    for (const one of older) context.emit({ kind: 'warning', message: `${addon.name}: ${one.warning}` });
+    wanted.push(...rendered.images.map(({ image }) => older.find(({ newest }) => newest === image)?.reference ?? image));
   }
-  const named = contents.addons.flatMap((addon) => Object.values(definitionOf(addon)?.images ?? {}));
+  const named = contents.addons.flatMap((addon) => Object.values(definitionOf(addon)?.images ?? {})).map((one) => one.older ?? one);
   for (const reference of wanted) {
     if (!imagePattern.test(reference))
       throw new Failure('ADDON', `${JSON.stringify(reference)} is not the name of an image`, {

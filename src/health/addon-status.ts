@@ -1,10 +1,12 @@
-/** The state of the add-ons, and the alerts that fire. Both are warnings: the control plane is healthy without them. */
+/** The state of the add-ons, and the alerts that fire. Both are warnings: the control plane is healthy without them. A dead port of ingress is an error. */
 
+import { ingress } from '../addons/ingress/ingress.ts';
 import { type Alert, firingAlerts } from '../addons/monitoring/queries.ts';
 import { addonProblem } from '../addons/named-addon.ts';
 import { isTurnedOff, networkPolicy } from '../addons/network-policy/network-policy.ts';
 import { isWorkload, type KubeObject, titleOf } from '../addons/objects.ts';
 import { type AddonRecord, addonRecords } from '../addons/records.ts';
+import { reachable } from '../components/host/reachable.ts';
 import { apiFunction, jsonLines } from '../components/kubeadm/api-curl.ts';
 import { type AddonKind, hasAddon, kindOf } from '../model/addon.ts';
 import type { Check, CheckInput, Problem } from '../model/check.ts';
@@ -43,10 +45,11 @@ export async function addonStatus(all: CheckInput): Promise<AddonStatus & { read
   const alive = healthOf(all.hosts, hosts);
   const unreachable = nodes(cluster).flatMap(({ name }) => (typeof hosts.get(name) === 'string' ? [name] : []));
   const input = { ...all, hosts: alive.filter(({ health }) => serves(health.endpoint)).map(({ host }) => host) };
-  const [addons, alerts, serviceAddresses] = await Promise.all([
+  const [addons, alerts, serviceAddresses, dead] = await Promise.all([
     addonStates(input),
     hasAddon(cluster, 'monitoring') ? firingAlerts({ ...all, hosts: alive.map(({ host }) => host) }) : undefined,
     hasAddon(cluster, 'metallb') ? announced(input) : undefined,
+    hasAddon(cluster, 'ingress') ? deadPorts(input) : [],
   ]);
   const firing = (alerts ?? []).map(
     ({ name, summary, remedy }): Problem => ({ severity: 'warning', check: 'alerts', message: `alert ${name}: ${summary}`, remedy }),
@@ -55,7 +58,7 @@ export async function addonStatus(all: CheckInput): Promise<AddonStatus & { read
     addons,
     ...(alerts && { alerts }),
     ...(serviceAddresses && { serviceAddresses }),
-    problems: [...addons.flatMap((addon) => problemsOf(addon, unreachable)), ...firing],
+    problems: [...addons.flatMap((addon) => problemsOf(addon, unreachable)), ...firing, ...dead],
   };
 }
 
@@ -115,6 +118,23 @@ function problemsOf({ name, namespace, state, inFile, details }: AddonState, unr
       ? `make ${unreachable.join(', ')} reachable first, where its pods may be: kubectl -n ${namespace} get pods -o wide`
       : `kubectl -n ${namespace} get pods,events; to restore its objects: trivet addon add ${name} --again`,
   );
+}
+
+/** Each node asks its own ports, which a firewall lets it do. Kubernetes probes only the pod. */
+async function deadPorts(input: CheckInput): Promise<readonly Problem[]> {
+  const [pods = []] = (await apiItems(input, [`/api/v1/namespaces/${ingress.namespace}/pods?labelSelector=app%3Dtraefik`])) ?? [];
+  const each = pods.map(async ({ metadata, spec, status }): Promise<readonly Problem[]> => {
+    const host = input.hosts.find(({ name }) => name === fieldsOf(spec).nodeName);
+    const [[container], [state]] = [recordsOf(fieldsOf(spec).containers), recordsOf(fieldsOf(status).containerStatuses)];
+    const ports = recordsOf(container?.ports).flatMap(({ hostPort }) => (hostPort ? Number(hostPort) : []));
+    if (host === undefined || ports.length === 0 || !state?.ready || fieldsOf(metadata).deletionTimestamp) return [];
+    const found = await valueOrReason(input.read(host, reachable(ports.map((port) => ({ address: host.internalAddress, port })))));
+    const dead = (typeof found === 'string' ? [] : found).flatMap(({ port, outcome }) => (outcome === 'open' ? [] : port));
+    const remedy = `kubectl -n ${ingress.namespace} delete pod ${fieldsOf(metadata).name}; its successor gets new rules`;
+    const problem = addonProblem('error', ingress.name, `Traefik is ready, but port ${dead.join(' and ')} does not lead to it`, remedy);
+    return dead.length === 0 ? [] : [{ ...problem, host: host.name }];
+  });
+  return (await Promise.all(each)).flat();
 }
 
 async function announced(input: CheckInput): Promise<AddonStatus['serviceAddresses']> {

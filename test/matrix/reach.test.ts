@@ -88,6 +88,9 @@ test('the tunnel of the running cluster gets another port', async () => {
   expect(await on('w1', 'ip -d link show vxlan.trivet')).toContain('dstport 8475');
 });
 
+/** What a bundle from source has pushed to the registry. */
+const image = 'traefik:v3.7.1';
+
 test('ingress names ports in use, and definitions of another owner', async () => {
   await on('w1', 'systemd-run --collect --unit=web -p RuntimeMaxSec=300 socat TCP-LISTEN:443,fork STDOUT');
   const all = JSON.parse(readFileSync(join(mac.own, 'src/addons/ingress/gateway-api.yaml'), 'utf8').replace(/.*/, ''));
@@ -95,7 +98,7 @@ test('ingress names ports in use, and definitions of another owner', async () =>
   await kubectl('create -f theirs.json');
   const refused = await refusal('addon add ingress -y');
   for (const text of ['where socat listens', 'gatewayApi: existing']) expect(refused).toContain(text);
-  set('addons', [{ name: 'ingress', gatewayApi: 'existing' }]);
+  set('addons', [{ name: 'ingress', image, gatewayApi: 'existing' }]);
   expect(await refusal('up -y')).toContain('the cluster lacks GatewayClass, HTTPRoute');
   await on('w1', 'systemctl stop web');
   await kubectl('delete -f theirs.json');
@@ -103,7 +106,7 @@ test('ingress names ports in use, and definitions of another owner', async () =>
 
 test('an application answers through an Ingress and an HTTPRoute, on host ports and then on an address', async () => {
   await kubectl('label --overwrite node m1 w1 edge=yes');
-  set('addons', [{ name: 'ingress', nodeSelector }]);
+  set('addons', [{ name: 'ingress', image, nodeSelector }]);
   await trivet('up -y');
   expect(proxyLog()).toContain('registry.example:5000/v2/addons/library/traefik/blobs');
   write(
@@ -140,7 +143,7 @@ spec: { parentRefs: [{ name: traefik, namespace: trivet-ingress }], hostnames: [
   for (const address of ['192.0.2.11', '192.0.2.21']) await expectServed(address);
   set('addons', [
     { name: 'metallb', addresses: ['192.0.2.220-192.0.2.239'] },
-    { name: 'ingress', nodeSelector, address: edge },
+    { name: 'ingress', image, nodeSelector, address: edge },
   ]);
   await trivet('up -y');
   await expectServed(edge);

@@ -5,10 +5,10 @@ import { hostScript } from '../../local/host-script.ts';
 import type { Addon } from '../../model/addon.ts';
 import { listOf } from '../../model/json.ts';
 import { listed } from '../../model/text.ts';
-import { getObjects } from '../install/live-objects.ts';
 import { nodeSelector } from '../metallb/metallb.ts';
 import type { NamedAddon } from '../named-addon.ts';
-import { gatewayVersion, ingressProblems, namespace } from './problems.ts';
+import { hostProblems } from './host-problems.ts';
+import { gatewayVersion, ingressesOf, ingressProblems, namespace } from './problems.ts';
 
 const entryPoints = Object.entries({ web: 80, websecure: 443 });
 const [count, flags] = [{ error: 'a number, 1–100' }, { error: 'a list of flags such as [--accesslog]' }];
@@ -24,6 +24,10 @@ export const ingress: NamedAddon = {
       .describe('ingress: one of the addresses of metallb. Default: ports 80 and 443 of the nodes that it runs on.'),
     replicas: z.int(count).min(1, count).max(100, count).optional().describe('ingress: each runs on another node. Default: 2.'),
     nodeSelector,
+    restricted: z
+      .boolean({ error: 'true or false' })
+      .optional()
+      .describe("ingress: the nodes' firewalls are meant to refuse some or all clients at ports 80 and 443. Default: false."),
     gatewayApi: z
       .enum(['install', 'existing', 'none'], { error: 'install, existing or none' })
       .optional()
@@ -35,11 +39,14 @@ export const ingress: NamedAddon = {
   },
   images: {
     image: {
-      reference: 'docker.io/library/traefik:v3.7.1',
-      source: {
-        conda: 'traefik-3.7.1-h1266ff2_0',
-        sha256: '3b807f754028a8c3df7e3f3abc88c441b33dc6d85601ec14faaca91b106a448a',
-        path: 'bin/traefik',
+      reference: 'docker.io/library/traefik:v3.7.23',
+      older: {
+        reference: 'docker.io/library/traefik:v3.7.1',
+        source: {
+          conda: 'traefik-3.7.1-h1266ff2_0',
+          sha256: '3b807f754028a8c3df7e3f3abc88c441b33dc6d85601ec14faaca91b106a448a',
+          path: 'bin/traefik',
+        },
       },
     },
   },
@@ -62,14 +69,13 @@ export const ingress: NamedAddon = {
         ...(gatewayApi === 'none' ? [] : gateway),
       ],
       args: argumentsOf(addon),
-      retry: 'http: { middlewares: { retry: { retry: { attempts: 50, initialInterval: 25ms } } } }',
+      routes: hostScript('addons/ingress/routes.yaml').replaceAll(/^ *#.*\n/gm, ''),
     };
   },
   problems: ingressProblems,
+  hostProblems,
   destroys: async (input) => {
-    const names = (await getObjects(input, ['ingresses.networking.k8s.io', '--all-namespaces']))
-      .filter(({ spec }) => (Object(spec).ingressClassName ?? 'traefik') === 'traefik')
-      .map(({ metadata }) => `${metadata.namespace}/${metadata.name}`);
+    const names = (await ingressesOf(input)).own;
     return [`access from outside through Traefik${names.length === 0 ? '' : `, as for the Ingresses ${listed(names, 20)}`}`];
   },
 };
@@ -80,7 +86,7 @@ const gateway = [
   { kind: 'Gateway', spec: { gatewayClassName: 'traefik', listeners } },
 ].map((object) => ({ apiVersion: gatewayVersion, metadata: { name: 'traefik' }, ...object }));
 
-function argumentsOf({ gatewayApi, arguments: own }: Addon): readonly unknown[] {
+function argumentsOf({ address, gatewayApi, arguments: own }: Addon): readonly unknown[] {
   const status = 'providers.kubernetesgateway.statusaddress.service';
   const settings = [
     ...entryPoints.flatMap(([name, port]) =>
@@ -98,7 +104,13 @@ function argumentsOf({ gatewayApi, arguments: own }: Addon): readonly unknown[] 
     'serverstransport.forwardingtimeouts.dialtimeout=150ms',
     'providers.file.filename=/config/retry.yaml',
     'providers.file.watch=false',
-    `providers.kubernetesingress.ingressendpoint.publishedservice=${namespace}/traefik`,
+    // See routes.yaml. As a middleware of the entry point, it also comes before a router that an Ingress attaches there.
+    'entrypoints.kubernetes.address=127.0.0.1:8079',
+    'entrypoints.kubernetes.http.middlewares=own-class@file,apiserver@file',
+    'providers.kubernetesingress.endpoint=http://127.0.0.1:8079',
+    // Without an address, it would erase the status that another controller has written.
+    ...(address ? [`providers.kubernetesingress.ingressendpoint.publishedservice=${namespace}/traefik`] : []),
+    'providers.kubernetesingress.strictprefixmatching=true',
     'providers.kubernetesingress.allowemptyservices=true',
     ...(gatewayApi === 'none' ? [] : [`${status}.name=traefik`, `${status}.namespace=${namespace}`]),
     'ping=true',

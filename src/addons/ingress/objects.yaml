@@ -27,8 +27,7 @@ subjects: [{ kind: ServiceAccount, name: traefik, namespace: trivet-ingress }]
 # Not the default class, which would take new Ingresses from another controller. Traefik serves those without a class anyway.
 { apiVersion: networking.k8s.io/v1, kind: IngressClass, metadata: { name: traefik }, spec: { controller: traefik.io/ingress-controller } }
 ---
-# The pods of a dead node stay in their Services for 12 s or more. Only a request that has not been sent is repeated.
-{ apiVersion: v1, kind: ConfigMap, metadata: { name: traefik }, data: { retry.yaml: <<retry>> } }
+{ apiVersion: v1, kind: ConfigMap, metadata: { name: traefik }, data: { retry.yaml: <<routes>> } }
 ---
 { apiVersion: v1, kind: Service, metadata: { name: traefik, annotations: <<annotations>> }, spec: <<service>> }
 ---
@@ -48,7 +47,7 @@ spec:
   selector: { matchLabels: &labels { app: traefik } }
   template:
     # Traefik reads its file once, so a change must replace the pods.
-    metadata: { labels: *labels, annotations: { trivet.dev/retry: <<retry>> } }
+    metadata: { labels: *labels, annotations: { trivet.dev/routes: <<routes>> } }
     spec:
       serviceAccountName: traefik
       priorityClassName: system-cluster-critical
@@ -75,7 +74,7 @@ spec:
           env: [{ name: HTTP2_READ_IDLE_TIMEOUT_SECONDS, value: "2" }, { name: HTTP2_PING_TIMEOUT_SECONDS, value: "5" }]
           ports: <<ports>>
           # It answers before it has read the routes.
-          readinessProbe: { httpGet: { path: /ping, port: 8080 }, initialDelaySeconds: 5, periodSeconds: 1, timeoutSeconds: 3 }
+          readinessProbe: { httpGet: { path: /ping, port: 8080 }, initialDelaySeconds: 7, periodSeconds: 1, timeoutSeconds: 3 }
           livenessProbe: { httpGet: { path: /ping, port: 8080 }, periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 6 }
           resources: { requests: { cpu: 100m, memory: 96Mi } }
           securityContext: { allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: { drop: [ALL] } }

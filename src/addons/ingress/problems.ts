@@ -1,6 +1,5 @@
-/** What would keep Traefik from serving: too few nodes, ports or an address in use, and other definitions of the Gateway API. */
+/** What would keep Traefik from serving: too few nodes, an address in use, and other definitions of the Gateway API. */
 
-import { hostListeners } from '../../components/host/listeners.ts';
 import type { Addon } from '../../model/addon.ts';
 import type { Problem } from '../../model/check.ts';
 import { nodes, reachableHosts } from '../../model/cluster.ts';
@@ -8,14 +7,14 @@ import type { Host } from '../../model/host.ts';
 import { fieldsOf } from '../../model/json.ts';
 import { balancerAddresses } from '../../model/readiness.ts';
 import { listed, plural } from '../../model/text.ts';
-import { askKubectl, getObjects, servedApis } from '../install/live-objects.ts';
+import { getObjects, servedApis } from '../install/live-objects.ts';
 import { type AddonInput, addonProblem } from '../named-addon.ts';
-import { ownerKey, titleOf } from '../objects.ts';
+import { type KubeObject, ownerKey, titleOf } from '../objects.ts';
 
 export const namespace = 'trivet-ingress';
 export const gatewayVersion = 'gateway.networking.k8s.io/v1';
 
-const error = (message: string, remedy: string): Problem => addonProblem('error', 'ingress', message, remedy);
+export const error = (message: string, remedy: string): Problem => addonProblem('error', 'ingress', message, remedy);
 
 export async function ingressProblems(addon: Addon, input: AddonInput): Promise<readonly Problem[]> {
   const { address, replicas = 2, gatewayApi = 'install' } = addon;
@@ -25,13 +24,14 @@ export async function ingressProblems(addon: Addon, input: AddonInput): Promise<
     hosts.length < Number(replicas)
       ? error(few, 'set replicas or nodeSelector in its entry, as in spec.addons: [{name: ingress, replicas: 1}]')
       : [],
-    address === undefined ? portProblems(hosts, input) : addressProblems(String(address), input),
+    address === undefined ? [] : addressProblems(String(address), input),
+    changedIngresses(input),
     gatewayApi === 'none' ? [] : gatewayProblems(gatewayApi === 'existing', input),
   ]);
   return found.flat();
 }
 
-async function eligibleHosts({ nodeSelector }: Addon, input: AddonInput): Promise<readonly Host[]> {
+export async function eligibleHosts({ nodeSelector }: Addon, input: AddonInput): Promise<readonly Host[]> {
   const live = nodeSelector === undefined ? [] : await getObjects(input, ['nodes']);
   return reachableHosts(input.cluster, nodes(input.cluster)).filter(({ name, labels, taints }) => {
     const node = live.find(({ metadata }) => metadata.name === name);
@@ -43,31 +43,26 @@ async function eligibleHosts({ nodeSelector }: Addon, input: AddonInput): Promis
   });
 }
 
-/** A host port would silently take the traffic of a program that listens there. */
-async function portProblems(hosts: readonly Host[], input: AddonInput): Promise<readonly Problem[]> {
-  const format =
-    'jsonpath={range .items[*]}{.spec.nodeName} {.metadata.namespace}/{.metadata.name} {.spec.containers[*].ports[*].hostPort}{"\\n"}{end}';
-  const { stdout } = await askKubectl(input, [
-    'get',
-    'pods',
-    '-A',
-    `--field-selector=status.phase=Running,metadata.namespace!=${namespace}`,
-    '-o',
-    format,
+/** NAMESPACE/NAME. `own`: Traefik serves them. `others`: of another class with its controller's name. */
+export async function ingressesOf(input: AddonInput): Promise<Readonly<Record<'own' | 'others', readonly string[]>>> {
+  const [all, classes] = await Promise.all([
+    getObjects(input, ['ingresses.networking.k8s.io', '--all-namespaces']),
+    getObjects(input, ['ingressclasses.networking.k8s.io']),
   ]);
-  const pods = stdout
-    .split('\n')
-    .filter((line) => / (80|443)( |$)/.test(line))
-    .map((line) => line.split(' '));
-  const remedy = 'stop that, choose other nodes with nodeSelector, or give ingress an address of metallb';
-  const each = hosts.map(async (host) => {
-    const programs = (await input.read(host, hostListeners([80, 443]))).map(({ process = 'another program' }) => process);
-    const users = [...new Set(programs), ...pods.flatMap(([node, pod]) => (node === host.name ? `the pod ${pod}` : []))];
-    return users.length === 0
-      ? []
-      : { ...error(`it needs ports 80 and 443, where ${users.join(' and ')} listens`, remedy), host: host.name };
-  });
-  return (await Promise.all(each)).flat();
+  const classOf = ({ spec, metadata }: KubeObject): unknown =>
+    fieldsOf(spec).ingressClassName ?? (metadata.annotations?.['kubernetes.io/ingress.class'] || 'traefik');
+  const similar = classes.filter(({ spec }) => fieldsOf(spec).controller === 'traefik.io/ingress-controller');
+  const named = (name: string) => all.flatMap((one) => (classOf(one) === name ? `${one.metadata.namespace}/${one.metadata.name}` : []));
+  return { own: named('traefik'), others: similar.flatMap(({ metadata: { name } }) => (name === 'traefik' ? [] : named(name))) };
+}
+
+/** Names the Ingresses that a new Traefik publishes, or that one of an earlier release has published although they are not its own. */
+async function changedIngresses(input: AddonInput): Promise<readonly Problem[]> {
+  const [{ own, others }, [live]] = await Promise.all([ingressesOf(input), getObjects(input, ['deployment', 'traefik', '-n', namespace])]);
+  const warning = (names: readonly string[], what: string) =>
+    names.length === 0 ? [] : [addonProblem('warning', 'ingress', `these Ingresses ${what}: ${listed(names, 50)}`, '')];
+  if (live === undefined) return warning(own, 'become reachable from outside, as they have the class traefik or none');
+  return JSON.stringify(live.spec).includes('own-class@file') ? [] : warning(others, 'are no longer served, as their class is not traefik');
 }
 
 async function addressProblems(address: string, input: AddonInput): Promise<readonly Problem[]> {

@@ -115,6 +115,8 @@ watch() {
     round=$((round + 1))
     if ! unchanged || [ -n "$thorough$logged" ]; then find_missing; fi
     if [ -n "$missing" ]; then
+      # What removed this has probably removed more.
+      thorough=yes
       load
       find_missing
     fi

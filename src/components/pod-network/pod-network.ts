@@ -12,6 +12,7 @@ import { completedMaster } from '../kubeadm/joining.ts';
 import { kubernetesState } from '../kubeadm/kubernetes-state.ts';
 import { joinedNodes } from '../nodes/cluster-nodes.ts';
 import { registersLater } from '../nodes/registered-nodes.ts';
+import { hostPortSteps, portGateSteps } from './host-ports.ts';
 import { manifestSteps } from './network-manifest.ts';
 import { routesToOthers } from './other-nodes.ts';
 import { cniConfig, podRoutes, podRoutesProgram, podRoutesUnit, undoPodNetwork } from './pod-routes.ts';
@@ -54,7 +55,8 @@ export const podNetwork: Phase = {
     const { cluster, host } = input;
     const isBuiltin = cluster.network.podNetwork.kind === 'builtin';
     if (host.adopted) return isBuiltin && !isAdopted(cluster) && !(await hasOtherNetwork(input)) ? builtin(input) : [];
-    return [...(await (isBuiltin ? builtin(input) : manifestSteps(input))), ...serviceRulesSteps(cluster, host)];
+    const [network, gate] = await Promise.all([isBuiltin ? builtin(input) : manifestSteps(input), portGateSteps(input)]);
+    return [...network, ...serviceRulesSteps(cluster, host), ...gate];
   },
 };
 
@@ -105,6 +107,7 @@ async function builtin({ cluster, host, read }: PlanInput): Promise<readonly Ste
       ],
       restore: `systemctl try-reload-or-restart ${unit}`,
     }),
+    ...hostPortSteps(host),
     ...(hasNetworkManager ? [file('network-manager', `${networkManagerDirectory}/trivet.conf`, unmanagedInterfaces, 0o644)] : []),
     file('cni', cniPath, cniConfig(own, (bridge ?? end)?.mtu), 0o644, 'kubelet.service'),
     // Only when the network is new: without a restart the kubelet may take more than 10 s to notice it.

@@ -1,7 +1,9 @@
 /** Decides the next leg of a move to the endpoint of the cluster file. */
 
+import { endpointProblems } from '../../addons/ingress/host-problems.ts';
 import type { EndpointLayout, EndpointMove } from '../../components/endpoint-move/endpoint-move.ts';
 import { recordedMove } from '../../components/endpoint-move/move-record.ts';
+import { completedMaster } from '../../components/kubeadm/joining.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import type { ReadFact } from '../../model/fact.ts';
 import type { Host } from '../../model/host.ts';
@@ -109,6 +111,7 @@ async function refuseProblems(
   const health = await healthProblems(cluster, move, read);
   const found = await Promise.all([
     health,
+    endpointProblems({ cluster: { ...cluster, ...move.to }, master: await completedMaster(cluster, read), read }),
     ...[moveProblems, clientProblems].map((check) => check(cluster, move, read)),
     ...ahead.map((to) => moveProblems({ ...cluster, ...to }, { ...move, to }, read)),
   ]);

@@ -17,7 +17,7 @@ export async function unlistedAddons(cluster: Cluster, read: ReadFact): Promise<
   const [first = [], ...others] = found.filter((spec) => spec !== undefined).map(({ addons = [] }) => addons);
   const has = (addons: readonly Addon[], { name }: Addon) => addons.some((one) => one.name === name);
   // Without its line, network-policy is back at its default.
-  const kept = first.filter((addon) => definitionOf(addon) !== networkPolicy);
+  const kept = first.filter((addon) => definitionOf(addon)?.name !== networkPolicy.name);
   return kept.filter((addon) => others.every((addons) => has(addons, addon)) && !has(cluster.addons ?? [], addon));
 }
 

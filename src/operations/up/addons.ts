@@ -1,18 +1,20 @@
 /** Adds to the decision of `up` what it does with add-ons: apply the changed ones, or remove some. */
 
+import { bundledImages } from '../../addons/install/image-problems.ts';
 import { deleteDirectories, removeAddons } from '../../addons/install/phases.ts';
 import { planInstall } from '../../addons/install/plan-install.ts';
 import { planRemoval } from '../../addons/install/plan-removal.ts';
 import { helmSteps, installStep, removalStep } from '../../addons/install/steps.ts';
 import type { AddonInput } from '../../addons/named-addon.ts';
-import { definitionOf } from '../../addons/named-addons.ts';
+import { definitionOf, olderImages } from '../../addons/named-addons.ts';
 import { networkPolicy } from '../../addons/network-policy/network-policy.ts';
 import { joiningHosts, nodeProblems } from '../../addons/node-problems.ts';
 import { type AddonRecord, addonRecords } from '../../addons/records.ts';
 import { clusterFile } from '../../components/cluster-file/cluster-file.ts';
 import { hostBundle } from '../../components/host/architecture.ts';
 import { completedMaster } from '../../components/kubeadm/joining.ts';
-import { masters } from '../../model/cluster.ts';
+import type { Addon } from '../../model/addon.ts';
+import { type Cluster, masters } from '../../model/cluster.ts';
 import type { ReadFact } from '../../model/fact.ts';
 import { Failure, messageOf } from '../../model/failure.ts';
 import { parallel } from '../../model/operation.ts';
@@ -54,7 +56,7 @@ export async function withAddons<Outcome>(
     if (!staysAsIs) emit({ kind: 'warning', message: `${messageOf(error)}; run trivet up once more to apply them` });
     return proposal;
   }
-  const addons = listedAddons(cluster);
+  const addons = listedAddons(cluster).map((addon) => (staysAsIs ? addon : withBundledImages(addon, cluster, emit)));
   if (staysAsIs) {
     const present = [...addons, ...(hasDefaultPolicies(cluster) ? [{ name: networkPolicy.name }] : [])];
     const installed = present.filter(({ name }) => records.some((record) => record.name === name));
@@ -80,6 +82,14 @@ export async function withAddons<Outcome>(
   };
   const addonSteps = { network: await steps(true), install: await steps(false) };
   return { ...proposal, cluster: { ...cluster, addonSteps }, destroys: [...destroys, ...plan.destroys] };
+}
+
+/** Nodes that get an add-on from the bundle may reach no registry. */
+function withBundledImages(addon: Addon, { openBundle }: Cluster, emit: Site['emit']): Addon {
+  const bundled = bundledImages(openBundle);
+  const older = olderImages(addon, (newest, former) => bundled.has(former) && !bundled.has(newest));
+  for (const { warning } of older) emit({ kind: 'warning', message: `add-on ${addon.name}: ${warning}` });
+  return older.length === 0 ? addon : { ...addon, image: Object.fromEntries(older.map(({ key, reference }) => [key, reference])) };
 }
 
 /** The objects go first. `up` then takes back their settings, and what they had on the hosts goes before the cluster forgets them. */

@@ -1,4 +1,4 @@
-/** What reaches a pod under default settings: NetworkPolicies, and the add-on ingress. */
+/** What reaches a pod under default settings: NetworkPolicies, and the add-on ingress. TRIVET_INGRESS_BUNDLE: a bundle with Traefik. */
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { expect, onTestFinished, test } from 'vitest';
@@ -6,7 +6,7 @@ import { onHost, outputOf, trivet, until } from '../../lab/on-lab.ts';
 import { defaultsLab } from '../../lab/parts/defaults-lab.ts';
 import { hello, object } from '../../lab/parts/outcome-lab.ts';
 
-const { name, file, run, kubectl, given } = defaultsLab();
+const { name, file, run, kubectl, given, set, bundle, refusal } = defaultsLab();
 const namespace = 'network';
 const ask = (...args: readonly string[]) => trivet([...args, '-f', file]);
 const placed = (apiVersion: string, kind: string, title: string, spec: object) =>
@@ -50,4 +50,64 @@ test('policies are enforced by default, and dormant ones make status fail until 
   await given(closed);
   await until('the policy refuses', 10, async () => !(await reaches()));
   expect(await run('up')).toContain('nothing to change');
+});
+
+test('ingress serves only its own Ingresses, by path element, and its ports follow the firewall', async () => {
+  const original = readFileSync(file, 'utf8');
+  const onWorker = (script: string) => outputOf(name, 'w1', script);
+  onTestFinished(async () => {
+    await onWorker('nft delete table inet own; true');
+    await run('addon', 'remove', 'ingress').finally(() => writeFileSync(file, original));
+    expect(await onWorker('nft list tables; ls /etc/trivet/kernel-state')).not.toMatch(/trivet-ports|port-gate/);
+  }, 300_000);
+  await givenPod();
+  const backend = { service: { name: 'web', port: { number: 8080 } } };
+  const route = (title: string, ingressClassName?: string) =>
+    placed('networking.k8s.io/v1', 'Ingress', title, {
+      ingressClassName,
+      rules: [{ host: `${title}.example`, http: { paths: [{ path: '/api', pathType: 'Prefix', backend }] } }],
+    });
+  await given(placed('v1', 'Service', 'web', { selector: { app: 'web' }, ports: [{ port: 8080 }] }), route('plain'));
+  const status = { loadBalancer: { ingress: [{ ip: '192.0.2.250' }] } };
+  await kubectl(`-n ${namespace} patch ingress plain --subresource=status --type=merge -p '${JSON.stringify({ status })}'`);
+  set('addons', [{ name: 'ingress', replicas: 1, gatewayApi: 'none', nodeSelector: { 'kubernetes.io/hostname': 'w1' } }]);
+  await (process.env.TRIVET_INGRESS_BUNDLE ? set('bundle', process.env.TRIVET_INGRESS_BUNDLE) : bundle());
+  expect(await ask('up', '-y')).toMatchObject({ code: 0, stderr: expect.stringMatching(/become reachable.*network\/plain/) });
+  const answer = async (title = 'plain', path = '/api') =>
+    (await onHost(name, 'm2', `curl -s -m 3 -o /dev/null -w '%{http_code}' -H 'Host: ${title}.example' http://192.0.2.21${path}`)).stdout;
+  expect([await answer(), await answer('plain', '/api/a'), await answer('plain', '/apiary')]).toEqual(['200', '200', '404']);
+
+  const other = object('networking.k8s.io/v1', 'IngressClass', 'internal', { spec: { controller: 'traefik.io/ingress-controller' } });
+  await given(other, route('inner', 'internal'), route('own', 'traefik'));
+  await until('the later Ingress is served', 30, async () => (await answer('own')) === '200');
+  expect([await answer('inner'), await kubectl(`-n ${namespace} get ingress plain`)]).toEqual([
+    '404',
+    expect.stringContaining('192.0.2.250'),
+  ]);
+
+  await onWorker(
+    'systemctl kill -s STOP trivet-kernel-state; iptables -t nat -F PREROUTING; iptables -t nat -F OUTPUT; nft flush table ip cni_hostport; true',
+  );
+  const dead = await ask('status').finally(() => onWorker('nft flush ruleset; systemctl kill -s CONT trivet-kernel-state'));
+  expect(dead).toMatchObject({ code: 1, stdout: expect.stringContaining('port 80 and 443 does not lead to it') });
+  await until('the ports are back', 40, async () => (await answer()) === '200');
+
+  const firewall = (rules: string) =>
+    onWorker(
+      `nft 'table inet own { chain input { type filter hook input priority 0; }; }; flush table inet own; ${rules
+        .split(';')
+        .map((rule) => `add rule inet own input ${rule}`)
+        .join(';')}' && /usr/local/lib/trivet/kernel-state check; true`,
+    );
+  const closed = 'iifname != lo tcp dport { 80, 443 } drop';
+  await firewall(closed);
+  expect(await answer()).toBe('000');
+  await firewall(`ip saddr 192.0.2.12 accept;${closed}`);
+  expect([await answer(), (await onHost(name, 'm3', 'curl -s -m 3 http://192.0.2.21/')).code]).toEqual(['200', 28]);
+
+  // As a node of an earlier release.
+  await firewall(closed);
+  await onWorker('rm /etc/trivet/kernel-state/port-gate; systemctl restart trivet-kernel-state; nft delete table ip trivet-ports');
+  expect(await refusal('addon', 'add', 'ingress', '--again')).toContain('accept tcp dport { 80, 443 }');
+  expect(await answer()).toBe('200');
 });
