@@ -98,3 +98,15 @@ test('the plan names the Ingresses that become reachable, or that are no longer 
   expect(await messages({})).toEqual([expect.stringMatching(/become reachable.*: a\/plain(, | and )a\/own$/)]);
   expect(await messages({ 'deployment traefik': '{"spec":{}}' })).toEqual([expect.stringMatching(/no longer served.*: a\/inner$/)]);
 });
+
+test('the plan names an exact path that a prefix hides', async () => {
+  const paths = Object.entries({ '/': 'Prefix', '/api': 'Prefix', '/api/health': 'Exact', '/apiary': 'Exact' });
+  const rules = [{ http: { paths: paths.map(([path, pathType]) => ({ path, pathType })) } }];
+  const input = inputOf({
+    'ingresses.': JSON.stringify({ metadata: { namespace: 'a', name: 'b' }, spec: { rules } }),
+    'deployment traefik': '{"spec":{}}',
+  });
+  expect(await ingressProblems({ name: 'ingress' }, input)).toMatchObject([
+    { message: expect.stringContaining('path /api/health of a/b:') },
+  ]);
+});

@@ -4,7 +4,7 @@ import type { Addon } from '../../model/addon.ts';
 import type { Problem } from '../../model/check.ts';
 import { nodes, reachableHosts } from '../../model/cluster.ts';
 import type { Host } from '../../model/host.ts';
-import { fieldsOf } from '../../model/json.ts';
+import { fieldsOf, recordsOf } from '../../model/json.ts';
 import { balancerAddresses } from '../../model/readiness.ts';
 import { listed, plural } from '../../model/text.ts';
 import { getObjects, servedApis } from '../install/live-objects.ts';
@@ -26,6 +26,7 @@ export async function ingressProblems(addon: Addon, input: AddonInput): Promise<
       : [],
     address === undefined ? [] : addressProblems(String(address), input),
     changedIngresses(input),
+    hiddenPaths(input),
     gatewayApi === 'none' ? [] : gatewayProblems(gatewayApi === 'existing', input),
   ]);
   return found.flat();
@@ -63,6 +64,29 @@ async function changedIngresses(input: AddonInput): Promise<readonly Problem[]> 
     names.length === 0 ? [] : [addonProblem('warning', 'ingress', `these Ingresses ${what}: ${listed(names, 50)}`, '')];
   if (live === undefined) return warning(own, 'become reachable from outside, as they have the class traefik or none');
   return JSON.stringify(live.spec).includes('own-class@file') ? [] : warning(others, 'are no longer served, as their class is not traefik');
+}
+
+/** Traefik prefers the longer rule, and that of a prefix has its path twice. */
+async function hiddenPaths(input: AddonInput): Promise<readonly Problem[]> {
+  const [all, { own }] = await Promise.all([getObjects(input, ['ingresses.networking.k8s.io', '--all-namespaces']), ingressesOf(input)]);
+  const paths = all.flatMap(({ metadata, spec }) => {
+    const name = `${metadata.namespace}/${metadata.name}`;
+    const isRanked = 'traefik.ingress.kubernetes.io/router.priority' in (metadata.annotations ?? {});
+    return recordsOf(own.includes(name) && !isRanked ? fieldsOf(spec).rules : []).flatMap(({ host, http }) =>
+      recordsOf(fieldsOf(http).paths).map(({ path = '', pathType }) => ({ name, host, path: String(path), isExact: pathType === 'Exact' })),
+    );
+  });
+  const hides = (prefix: string, path: string) =>
+    prefix !== '' && `${path}/`.startsWith(`${prefix}/`) && path.length <= 2 * prefix.length + 21;
+  const hidden = paths.filter(
+    (one) =>
+      one.isExact && paths.some((other) => !other.isExact && other.host === one.host && hides(other.path.replace(/\/$/, ''), one.path)),
+  );
+  const message = `a prefix wins over the exact path ${listed(
+    hidden.map(({ name, path }) => `${path} of ${name}`),
+    20,
+  )}: give it the pathType Prefix`;
+  return hidden.length === 0 ? [] : [addonProblem('warning', 'ingress', message, '')];
 }
 
 async function addressProblems(address: string, input: AddonInput): Promise<readonly Problem[]> {
