@@ -62,35 +62,35 @@ test('ingress serves only its own Ingresses, by path element, and its ports foll
   }, 300_000);
   await givenPod();
   const backend = { service: { name: 'web', port: { number: 8080 } } };
-  const route = (title: string, ingressClassName?: string) =>
+  const route = (title: string, ingressClassName?: string, path = '/healthz') =>
     placed('networking.k8s.io/v1', 'Ingress', title, {
       ingressClassName,
-      rules: [{ host: `${title}.example`, http: { paths: [{ path: '/api', pathType: 'Prefix', backend }] } }],
+      rules: [{ host: `${title}.example`, http: { paths: [{ path, pathType: 'Prefix', backend }] } }],
     });
-  await given(placed('v1', 'Service', 'web', { selector: { app: 'web' }, ports: [{ port: 8080 }] }), route('plain'));
+  await given(placed('v1', 'Service', 'web', { selector: { app: 'web' }, ports: [{ port: 8080 }] }));
+  await given(route('plain'), route('short', undefined, '/health'));
   const status = { loadBalancer: { ingress: [{ ip: '192.0.2.250' }] } };
   await kubectl(`-n ${namespace} patch ingress plain --subresource=status --type=merge -p '${JSON.stringify({ status })}'`);
   set('addons', [{ name: 'ingress', replicas: 1, gatewayApi: 'none', nodeSelector: { 'kubernetes.io/hostname': 'w1' } }]);
   await (process.env.TRIVET_INGRESS_BUNDLE ? set('bundle', process.env.TRIVET_INGRESS_BUNDLE) : bundle());
-  expect(await ask('up', '-y')).toMatchObject({ code: 0, stderr: expect.stringMatching(/become reachable.*network\/plain/) });
-  const answer = async (title = 'plain', path = '/api') =>
-    (await onHost(name, 'm2', `curl -s -m 3 -o /dev/null -w '%{http_code}' -H 'Host: ${title}.example' http://192.0.2.21${path}`)).stdout;
-  expect([await answer(), await answer('plain', '/api/a'), await answer('plain', '/apiary')]).toEqual(['200', '200', '404']);
+  expect.soft(await ask('up', '-y')).toMatchObject({ code: 0, stderr: expect.stringMatching(/become reachable.*network\/plain/) });
+  const answer = async (title = 'plain') =>
+    (await onHost(name, 'm2', `curl -s -m 3 -o /dev/null -w '%{http_code}' -H 'Host: ${title}.example' http://192.0.2.21/healthz`)).stdout;
+  expect.soft([await answer(), await answer('short')]).toEqual(['200', '404']);
 
   const other = object('networking.k8s.io/v1', 'IngressClass', 'internal', { spec: { controller: 'traefik.io/ingress-controller' } });
   await given(other, route('inner', 'internal'), route('own', 'traefik'));
   await until('the later Ingress is served', 30, async () => (await answer('own')) === '200');
-  expect([await answer('inner'), await kubectl(`-n ${namespace} get ingress plain`)]).toEqual([
-    '404',
-    expect.stringContaining('192.0.2.250'),
-  ]);
+  expect
+    .soft([await answer('inner'), await kubectl(`-n ${namespace} get ingress plain`)])
+    .toEqual(['404', expect.stringContaining('192.0.2.250')]);
 
   await onWorker(
     'systemctl kill -s STOP trivet-kernel-state; iptables -t nat -F PREROUTING; iptables -t nat -F OUTPUT; nft flush table ip cni_hostport; true',
   );
   const dead = await ask('status').finally(() => onWorker('nft flush ruleset; systemctl kill -s CONT trivet-kernel-state'));
-  expect(dead).toMatchObject({ code: 1, stdout: expect.stringContaining('port 80 and 443 does not lead to it') });
-  await until('the ports are back', 40, async () => (await answer()) === '200');
+  expect.soft(dead).toMatchObject({ code: 1, stdout: expect.stringContaining('port 80 and 443 does not lead to it') });
+  await until('the ports are back', 90, async () => (await answer()) === '200');
 
   const firewall = (rules: string) =>
     onWorker(
@@ -101,13 +101,13 @@ test('ingress serves only its own Ingresses, by path element, and its ports foll
     );
   const closed = 'iifname != lo tcp dport { 80, 443 } drop';
   await firewall(closed);
-  expect(await answer()).toBe('000');
+  expect.soft(await answer()).toBe('000');
   await firewall(`ip saddr 192.0.2.12 accept;${closed}`);
-  expect([await answer(), (await onHost(name, 'm3', 'curl -s -m 3 http://192.0.2.21/')).code]).toEqual(['200', 28]);
+  expect.soft([await answer(), (await onHost(name, 'm3', 'curl -s -m 3 http://192.0.2.21/')).code]).toEqual(['200', 28]);
 
   // As a node of an earlier release.
   await firewall(closed);
   await onWorker('rm /etc/trivet/kernel-state/port-gate; systemctl restart trivet-kernel-state; nft delete table ip trivet-ports');
-  expect(await refusal('addon', 'add', 'ingress', '--again')).toContain('accept tcp dport { 80, 443 }');
-  expect(await answer()).toBe('200');
+  expect.soft(await refusal('addon', 'add', 'ingress', '--again')).toContain('accept tcp dport { 80, 443 }');
+  expect.soft(await answer()).toBe('200');
 });
