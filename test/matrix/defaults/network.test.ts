@@ -7,14 +7,15 @@ import { defaultsLab } from '../../lab/parts/defaults-lab.ts';
 import { hello, object } from '../../lab/parts/outcome-lab.ts';
 
 const { name, file, run, kubectl, given, set, bundle, refusal } = defaultsLab();
-const namespace = 'network';
+/** Each test has its own: a namespace stays Terminating while an aggregated API is down. */
+let namespace = '';
 const ask = (...args: readonly string[]) => trivet([...args, '-f', file]);
 const placed = (apiVersion: string, kind: string, title: string, spec: object) =>
   object(apiVersion, kind, title, { metadata: { name: title, namespace, labels: { app: title } }, spec });
 
 /** Returns the address of a pod on w1. */
 async function givenPod(): Promise<string> {
-  await kubectl(`wait --for=delete namespace/${namespace}`);
+  namespace = `network-${Date.now()}`;
   await given(object('v1', 'Namespace', namespace));
   await kubectl(`-n ${namespace} wait --for=create serviceaccount/default`);
   await given(placed('v1', 'Pod', 'web', { nodeName: 'w1', terminationGracePeriodSeconds: 1, containers: [hello] }));
@@ -37,7 +38,7 @@ test('policies are enforced by default, and dormant ones make status fail until 
 
   await run('addon', 'remove', 'network-policy');
   expect([await reaches(), readFileSync(file, 'utf8')]).toEqual([true, expect.stringContaining('enforce: false')]);
-  const dormant = 'nothing enforces the NetworkPolicies network/closed';
+  const dormant = `nothing enforces the NetworkPolicies ${namespace}/closed`;
   expect(await ask('status')).toMatchObject({ code: 0, stdout: expect.stringContaining(dormant) });
 
   // As a cluster of an earlier release.
@@ -73,7 +74,7 @@ test('ingress serves only its own Ingresses, by path element, and its ports foll
   await kubectl(`-n ${namespace} patch ingress plain --subresource=status --type=merge -p '${JSON.stringify({ status })}'`);
   set('addons', [{ name: 'ingress', replicas: 1, gatewayApi: 'none', nodeSelector: { 'kubernetes.io/hostname': 'w1' } }]);
   await (process.env.TRIVET_INGRESS_BUNDLE ? set('bundle', process.env.TRIVET_INGRESS_BUNDLE) : bundle());
-  expect.soft(await ask('up', '-y')).toMatchObject({ code: 0, stderr: expect.stringMatching(/become reachable.*network\/plain/) });
+  expect.soft(await ask('up', '-y')).toMatchObject({ code: 0, stderr: expect.stringMatching(/become reachable.*network-\d+\/plain/) });
   const answer = async (title = 'plain') =>
     (await onHost(name, 'm2', `curl -s -m 3 -o /dev/null -w '%{http_code}' -H 'Host: ${title}.example' http://192.0.2.21/healthz`)).stdout;
   expect.soft([await answer(), await answer('short')]).toEqual(['200', '404']);
