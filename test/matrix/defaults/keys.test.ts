@@ -1,6 +1,7 @@
 /** Keys, personal access and waits, with default settings. About 12 minutes. */
 
 import { spawn } from 'node:child_process';
+import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -138,6 +139,15 @@ test('rotation: it counts, holds up no backup or restore, and keeps the former k
   await healthyStatus(file);
 });
 
+test('spare: a key that no value has is retired, and kept for root', async () => {
+  const line = `  - secretbox: {keys: [{name: key1-ffffffff, secret: "${randomBytes(32).toString('base64')}"}]}`;
+  await onAll(`sed -i /key1-ffffffff/d ${keysPath}; echo '${line}' >> ${keysPath}`);
+  await run('secrets', 'rotate');
+  expect(await secrets()).toMatchObject({ state: 'encrypted', hosts: Array(3).fill({ keys: [expect.not.stringContaining('ffffffff')] }) });
+  const kept = await onAll(`grep -cxF '#${line}' ${keysPath}; stat -c '%a %U' ${keysPath}`);
+  expect(kept).toEqual(Array(3).fill(expect.stringMatching(/^1\n600 root/)));
+});
+
 test('retired: doctor brings back the key of a value from before the rotation', async () => {
   await outputOf(name, 'm1', `${etcdctl} put /registry/secrets/default/kept < /var/tmp/kept && rm /var/tmp/kept`);
   const { findings } = JSON.parse((await ask('doctor', '-o', 'json')).stdout);
@@ -152,7 +162,7 @@ test('retired: doctor brings back the key of a value from before the rotation', 
   expect((await secrets()).state).toBe('encrypted');
 });
 
-test('reset: the cluster after a restored one encrypts, and status notices if it does not', async () => {
+test('reset: the cluster after a restored one encrypts', async () => {
   await run('restore', JSON.parse((await ask('backup', 'now', '-o', 'json')).stdout).name, '--discard-changes');
   const marker = (await outputOf(name, 'm1', 'cat /var/lib/trivet-backup/restored')).trim();
   await run('reset');
@@ -164,7 +174,9 @@ test('reset: the cluster after a restored one encrypts, and status notices if it
   expect(left.join('\n')).not.toContain('restore');
   const { state, stored } = await secrets();
   expect([state, Object.keys(stored)]).toEqual(['encrypted', [expect.stringMatching(/^key1-/)]]);
+});
 
+test('plain: status fails for an apiserver that would store plain Secrets', async () => {
   // The apiserver's container does not see this mount, and so goes on encrypting.
   onTestFinished(async () => void (await outputOf(name, 'm3', `umount ${keysPath}; rm /run/plain`)));
   await outputOf(
