@@ -104,7 +104,11 @@ describe('what is destroyed', () => {
       [m1, node('w2')],
     ]) {
       const blocking = { ...objects, nodes, poddisruptionbudgets: [budget('web', [1, 1, 1])] };
-      expect(await removal(blocking, { state: 'unreachable', drainSeconds: 0 })).toEqual({ destroys: lines, volumes: lines.slice(2), problems: [] });
+      expect(await removal(blocking, { state: 'unreachable', drainSeconds: 0 })).toEqual({
+        destroys: lines,
+        volumes: lines.slice(2),
+        problems: [],
+      });
     }
   });
 
