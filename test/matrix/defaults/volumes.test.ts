@@ -11,13 +11,13 @@ import { archivedNow, archiveOnWorker } from '../../lab/parts/past-suite.ts';
 const { name, file, set, run, kubectl, given, follow, refusal, write, bundle } = defaultsLab();
 const claim = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } };
 const onWorker = { nodeSelector: { 'kubernetes.io/hostname': 'w1' }, terminationGracePeriodSeconds: 0 };
-const mounting = (more = {}) => ({
+const mounting = () => ({
   ...onWorker,
-  containers: [{ ...hello, ...more, volumeMounts: [{ name: 'data', mountPath: '/data' }] }],
+  containers: [{ ...hello, volumeMounts: [{ name: 'data', mountPath: '/data' }] }],
 });
-const database = (more = {}) =>
+const database = () =>
   object('apps/v1', 'StatefulSet', 'db', {
-    spec: { ...pods('db', mounting(more)), volumeClaimTemplates: [{ metadata: { name: 'data' }, spec: claim }] },
+    spec: { ...pods('db', mounting()), volumeClaimTemplates: [{ metadata: { name: 'data' }, spec: claim }] },
   });
 const field = (what: string, path: string) => kubectl(`get ${what} -o 'jsonpath={${path}}'`);
 const isGone = async (what: string) => (await kubectl(`get ${what} --ignore-not-found -o name`)) === '';
@@ -128,21 +128,19 @@ test('a chart: a corrected StatefulSet starts, and up names what its hooks repla
     const metadata = { name: 'uploads', annotations: { 'helm.sh/hook': 'pre-install,pre-upgrade' } };
     const objects = [
       { ...object('v1', 'PersistentVolumeClaim', 'uploads', { spec: claim }), metadata },
-      database(container),
+      object('apps/v1', 'StatefulSet', 'db', { spec: pods('db', { ...onWorker, containers: [{ ...hello, ...container }] }) }),
       service('pinned', { 'metallb.io/loadBalancerIPs': address }),
     ];
     write('store/templates/all.yaml', objects.map((one) => JSON.stringify(one)).join('\n---\n'));
-    set('addons', ['local-path', { name: 'metallb', addresses: [pool] }, { name: 'store', chart, timeoutSeconds }]);
+    set('addons', [{ name: 'metallb', addresses: [pool] }, { name: 'store', chart, timeoutSeconds }]);
   };
   mkdirSync(join(chart, 'templates'), { recursive: true });
   write('store/Chart.yaml', 'apiVersion: v2\nname: store\nversion: 1.0.0\n');
-  let data: Awaited<ReturnType<typeof volumeOf>> | undefined;
   await withImages(async () => {
-    await run('addon', 'remove', 'store', 'metallb', 'local-path', '--delete-data');
-    await Promise.all([kubectl('delete pvc uploads --ignore-not-found'), ...['local-path-storage', 'metallb-system'].map(deleteNamespace)]);
-    expect(data !== undefined && (await exists(data.directory)), '--delete-data erases the files').toBe(false);
+    await run('addon', 'remove', 'store', 'metallb', '--delete-data');
+    await Promise.all([kubectl('delete pvc uploads --ignore-not-found'), deleteNamespace('metallb-system')]);
   });
-  version({ command: ['/typo'] }, '192.0.2.238', '192.0.2.229-192.0.2.239', 20);
+  version({ command: ['/typo'] }, '192.0.2.238', '192.0.2.229-192.0.2.239', 10);
   expect(await refusal('up')).toContain('StatefulSet db has 0 of 1 ready');
   await given(service('floating'));
   await kubectl("wait service floating '--for=jsonpath={.status.loadBalancer.ingress[0].ip}=192.0.2.229'");
@@ -155,12 +153,22 @@ test('a chart: a corrected StatefulSet starts, and up names what its hooks repla
   ]);
   expect(await field('service pinned floating', '..ingress[0].ip')).toBe('192.0.2.239 192.0.2.232');
   expect(await field('statefulset db', '.status.readyReplicas')).toBe('1');
+});
 
-  data = await volumeOf('default', 'data-db-0');
+test('an add-on does not start on an empty volume in place of its data, and --delete-data erases them', async () => {
+  await withImages(async () => {
+    await run('addon', 'remove', 'local-path', '--delete-data');
+    await deleteNamespace('local-path-storage');
+  });
+  set('addons', ['local-path', { name: 'store', manifests: [write('store.yaml', JSON.stringify(database()))] }]);
+  await run('up');
+  const data = await volumeOf('default', 'data-db-0');
   await kubectl('delete statefulset/db pvc/data-db-0');
   await kubectl(`wait pv ${data.volume} '--for=jsonpath={.status.phase}=Released'`);
   const [, giveBack] = /would start empty.*?to use them: (.*?);/s.exec(await refusal('addon', 'add', 'store', '--again')) ?? [];
   await follow(giveBack);
   await run('addon', 'add', 'store', '--again');
   expect(await volumeOf('default', 'data-db-0')).toEqual(data);
+  await run('addon', 'remove', 'store', '--delete-data');
+  await until('the files are erased', 30, async () => !(await exists(data.directory)));
 });
