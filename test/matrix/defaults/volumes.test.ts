@@ -132,7 +132,10 @@ test('a chart: a corrected StatefulSet starts, and up names what its hooks repla
       service('pinned', { 'metallb.io/loadBalancerIPs': address }),
     ];
     write('store/templates/all.yaml', objects.map((one) => JSON.stringify(one)).join('\n---\n'));
-    set('addons', [{ name: 'metallb', addresses: [pool] }, { name: 'store', chart, timeoutSeconds }]);
+    set('addons', [
+      { name: 'metallb', addresses: [pool] },
+      { name: 'store', chart, timeoutSeconds },
+    ]);
   };
   mkdirSync(join(chart, 'templates'), { recursive: true });
   write('store/Chart.yaml', 'apiVersion: v2\nname: store\nversion: 1.0.0\n');
