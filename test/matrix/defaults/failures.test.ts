@@ -54,7 +54,8 @@ test("worker-power-off names the pods at risk and leaves them alive, while a Dep
 
 test('the first node founds no empty cluster when it loses its data in a power cut, and boots first', async () => {
   const masters = ['m1', 'm2', 'm3'];
-  const switchAll = (power: typeof powerOn | typeof powerOff, hosts: string[]) => Promise.all(hosts.map((machine) => power({ lab: name, machine, emit })));
+  const switchAll = (power: typeof powerOn | typeof powerOff, hosts: string[]) =>
+    Promise.all(hosts.map((machine) => power({ lab: name, machine, emit })));
   await outputOf(name, 'm1', 'systemctl stop kubelet; pkill -KILL -x etcd; rm -r /var/lib/etcd/member');
   await switchAll(powerOff, masters);
   try {
