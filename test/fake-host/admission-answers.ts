@@ -21,6 +21,7 @@ export function admissionAnswers(cluster: FakeCluster): Answer {
     const listed = (items: readonly object[]) => ({ stdout: `${JSON.stringify({ items })}\n==list listed\n` });
     if (first.includes('trivet.dev/kept-node'))
       return listed(records(cluster).map(({ metadata }) => ({ metadata: { name: `trivet-node-${metadata.name}` } })));
+    if (first.startsWith('/api/v1/persistentvolume')) return listed([]);
     if (first.includes('mutatingadmissionpolicybindings'))
       return listed([...cluster.applied].filter((text) => text.includes('MutatingAdmissionPolicyBinding')).map(() => ({})));
     if (first.includes('kube-node-lease')) {
