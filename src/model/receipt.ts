@@ -9,6 +9,10 @@ export const receiptPath = `${receiptDirectory}/receipt.ndjson`;
 export const receiptFormat = 2;
 /** Holds the name of the cluster that trivet added the host to; written before anything else. */
 export const clusterNamePath = `${receiptDirectory}/cluster`;
+/** On control-plane nodes while the endpoint moves: both endpoints. */
+export const moveRecordPath = `${receiptDirectory}/endpoint-move.json`;
+/** On control-plane nodes after a move: the endpoint that it has left. */
+export const leftEndpointPath = `${receiptDirectory}/left-endpoint.json`;
 /** Written after kubeadm's last step: distinguishes a complete host from an interrupted one. */
 export const completedMarker = `${receiptDirectory}/completed`;
 

@@ -2,12 +2,12 @@
 
 import { hostCapacity } from '../../src/components/host/capacity.ts';
 import { clusterTraces } from '../../src/components/host/cluster-traces.ts';
-import { endpointAsBuilt, moveRecordPath, schemeRecordPath } from '../../src/components/host/endpoint-as-built.ts';
+import { endpointAsBuilt, schemeRecordPath } from '../../src/components/host/endpoint-as-built.ts';
 import { hostSettings } from '../../src/components/host/host-settings.ts';
 import { hostIdentity } from '../../src/components/host/identity.ts';
 import { hostKernel } from '../../src/components/host/kernel.ts';
 import { hostListeners } from '../../src/components/host/listeners.ts';
-import { clusterNamePath, receiptPath } from '../../src/model/receipt.ts';
+import { clusterNamePath, moveRecordPath, receiptPath } from '../../src/model/receipt.ts';
 import { fakeRelease } from './fake-bundle.ts';
 import type { Answer } from './fake-machine.ts';
 import { digest } from './machine-state.ts';

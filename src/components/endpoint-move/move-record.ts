@@ -6,9 +6,9 @@ import type { ReadFact } from '../../model/fact.ts';
 import type { Host, Ssh } from '../../model/host.ts';
 import { isRecord } from '../../model/json.ts';
 import type { Phase } from '../../model/phase.ts';
+import { leftEndpointPath, moveRecordPath } from '../../model/receipt.ts';
 import type { SchemeOptions } from '../../model/scheme.ts';
 import { type RecordDefinition, recordFact, recordText } from '../../model/stored-format.ts';
-import { leftEndpointPath, moveRecordPath } from '../host/endpoint-as-built.ts';
 import { type EndpointLayout, type EndpointMove, type RecordedLayout, type Route, reversed } from './endpoint-move.ts';
 
 export interface MoveRecord {

@@ -2,8 +2,7 @@
 
 import { type KeyObject, X509Certificate } from 'node:crypto';
 import type { Fact } from '../../model/fact.ts';
-import { clusterNamePath, completedMarker, receiptDirectory, receiptPath } from '../../model/receipt.ts';
-import { leftEndpointPath, moveRecordPath } from './endpoint-as-built.ts';
+import { clusterNamePath, completedMarker, leftEndpointPath, moveRecordPath, receiptDirectory, receiptPath } from '../../model/receipt.ts';
 import { maintenancePath } from './maintenance-record.ts';
 import { lines, readSections, sections } from './sections.ts';
 

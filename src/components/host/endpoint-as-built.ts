@@ -2,19 +2,13 @@
 
 import { createHash, X509Certificate } from 'node:crypto';
 import type { Fact } from '../../model/fact.ts';
-import { receiptDirectory } from '../../model/receipt.ts';
+import { moveRecordPath, receiptDirectory } from '../../model/receipt.ts';
 import { serves } from '../../model/serves.ts';
 import { shellFunctions } from '../shell-program.ts';
 import { readSections, sections } from './sections.ts';
 
 /** Holds the scheme and variant that trivet built the host with: local-proxy/haproxy. */
 export const schemeRecordPath = `${receiptDirectory}/scheme`;
-
-/** On control-plane nodes while the endpoint moves: both endpoints. */
-export const moveRecordPath = `${receiptDirectory}/endpoint-move.json`;
-
-/** On control-plane nodes after a move: the endpoint that it has left. */
-export const leftEndpointPath = `${receiptDirectory}/left-endpoint.json`;
 
 export interface EndpointAsBuilt {
   /** As trivet recorded it; undefined: nothing is recorded. */
