@@ -1,4 +1,4 @@
-/** A cluster that 0.3.0 has made gets the safe defaults with the next `up`, without a failed request. About 8 minutes. */
+/** A cluster that 0.3.0 has made gets the safe defaults with the next `up`, without a failed request. About 11 minutes. */
 
 import { beforeAll, expect, test } from 'vitest';
 import { labDown } from '../../../src/lab/lab-down.ts';
@@ -25,7 +25,7 @@ endLabAfterAll(name, file);
 const state = async () => ({
   mayFound: await onAll('grep -q state=existing /etc/kubernetes/manifests/etcd.yaml && echo no || echo yes'),
   barePod: await kubectl("-n shop get pod debug-w1 -o 'jsonpath={..tolerationSeconds}'"),
-  enforcers: await kubectl("get daemonsets -n trivet-network-policy -o 'jsonpath={..numberReady}'"),
+  enforcers: await kubectl("get daemonset firewall -n trivet-network-policy --ignore-not-found -o 'jsonpath={..numberReady}'"),
 });
 
 test('up brings the safe defaults to a cluster of 0.3.0, and fails no request', async () => {
@@ -36,9 +36,12 @@ test('up brings the safe defaults to a cluster of 0.3.0, and fails no request', 
   // The plan names the pods whose tolerations change.
   await harmingNothing(name, () => clients.during('up', () => run('up', '--verbose'))).finally(clients.stop);
   console.log(JSON.stringify(clients.noticed));
-  expect(await state()).toEqual({ mayFound: ['no', 'no', 'no'], barePod: '338 338', enforcers: '4' });
   expect(clients.noticed[0]?.failures).toEqual([]);
   expect(await lostWrites(lab, 'm1', clients.acknowledged(), namespace)).toEqual([]);
+});
+
+test('afterwards it has them, is healthy, and up has nothing to change', async () => {
+  expect(await state()).toEqual({ mayFound: ['no', 'no', 'no'], barePod: '338 338', enforcers: '4' });
   await healthyStatus(file);
   await expectNothingToChange(file);
 });
