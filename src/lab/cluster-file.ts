@@ -52,8 +52,8 @@ spec:
     version: ${version}${cgroupV1 ? '\n    ignorePreflightErrors: [SystemVerification]' : ''}${isFull ? lowThresholds : ''}
   ${bundle === undefined ? '# bundle: /path/of/bundle' : `bundle: ${JSON.stringify(bundle)}`}
   ssh: {user: root, keyFile: ${JSON.stringify(keyFile)}, knownHosts: ${JSON.stringify(knownHosts)}}
-${vip ? virtualIp : ''}  hosts:
+${vip ? virtualIp : ''}  nodeFailover: fast
+  hosts:
 ${hosts.join('\n')}
-  nodeFailover: fast
 `;
 }

@@ -40,7 +40,8 @@ let connection: Connection;
 
 beforeAll(async () => {
   await labDown(lab, { emit });
-  file = (await labUp({ name: lab, shape: { masters: 1, workers: 0, etcd: 0, lb: 0 }, packages, etcdDiskMb: 256, emit })).clusterFile;
+  file = (await labUp({ name: lab, shape: { masters: 1, workers: 0, etcd: 0, lb: 0 }, packages, etcdDiskMb: 256, vip: true, emit }))
+    .clusterFile;
   const text = readFileSync(file, 'utf8');
   const others = [otherMaster, '192.0.2.13'].map((address, index) => `    - {name: m${index + 2}, address: ${address}, roles: [master]}\n`);
   cluster = { ...bind(specOf(`${text}${others.join('')}`), undefined) };

@@ -117,7 +117,9 @@ test('Helm, and images from a registry and an archive, join the bundle of a clus
     stdout: `${output}\n`,
   });
   expect(await files()).toMatchObject(expected);
-  expect([(await create()).code, await files()]).toMatchObject([0, expected]);
+  const byPath = async () => Object.groupBy<string, { path: string }>(await files(), ({ path }) => path);
+  const first = await byPath();
+  expect([(await create()).code, await byPath()]).toEqual([0, first]);
   expect((await trivet(['bundle', 'push', `${registry}/more`, output], { env })).stdout).toContain('host: example.invalid');
   expect(await (await fetch(`${registry}/v2/more/saved/tags/list`)).json()).toMatchObject({ tags: ['1'] });
 });
