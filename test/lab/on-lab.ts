@@ -1,65 +1,30 @@
 /** Shared by the tests on the lab: runs the CLI as users do, runs commands on hosts, and waits for conditions. */
 
-import { spawn } from 'node:child_process';
-import { existsSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { realClock } from '../../src/engine/clock.ts';
 import { patiently } from '../../src/engine/patience.ts';
-import { labDirectories } from '../../src/lab/lab-directories.ts';
 import { requireHost, requireLab } from '../../src/lab/lab-file.ts';
 import { labSshCommand } from '../../src/lab/lab-ssh.ts';
 import { runInLab } from '../../src/lab/run-in-lab.ts';
-import { packageRoot } from '../../src/local/package-root.ts';
 import type { RunResult } from '../../src/model/connection.ts';
 import type { EventBody } from '../../src/model/event.ts';
 import { Failure } from '../../src/model/failure.ts';
 import { defaultKubernetesVersion } from '../../src/versions/versions.ts';
+import { noteClusterFile, printedByTrivet, spawnTrivet, type TrivetOptions } from './parts/spawn-trivet.ts';
+import { changedLab, commandClock, underInvariants } from './parts/under-invariants.ts';
+import { until } from './parts/until.ts';
+
+export { commandClock, printedByTrivet, until };
 
 export const emit = (event: EventBody): void => {
   if (event.kind === 'progress') process.stderr.write(`${event.task}: ${event.message}\n`);
 };
 
-export interface TrivetOptions {
-  readonly env?: Readonly<Record<string, string>>;
-  /** Called with the process id, so that a test can kill it. */
-  readonly started?: (pid: number) => void;
-}
-
-/** The standard error of every run so far, which has what operations announce. */
-export const printedByTrivet: string[] = [];
-
-const usedFiles: string[] = [];
-
-/** The file of this lab with which trivet has run last. */
-export function lastClusterFile(lab: string): string {
-  const isOfLab = (file: string) => existsSync(file) && new RegExp(`^ +lab: ${lab}$`, 'm').test(readFileSync(file, 'utf8'));
-  return usedFiles.findLast(isOfLab) ?? labDirectories(lab).clusterFile;
-}
-
-/** Runs ./trivet ARGS without a terminal. */
+/** Runs ./trivet ARGS without a terminal. Throws if it has violated an invariant of a lab's cluster. */
 export async function trivet(args: readonly string[], options: TrivetOptions = {}): Promise<RunResult> {
-  if (args.includes('-f')) usedFiles.push(args[args.indexOf('-f') + 1] ?? '');
-  const child = spawn(join(packageRoot(), 'trivet'), args, {
-    env: { ...process.env, ...options.env },
-    stdio: ['ignore', 'pipe', 'pipe'],
-  });
-  const output = { stdout: '', stderr: '' };
-  child.stdout.setEncoding('utf8').on('data', (text: string) => {
-    output.stdout += text;
-  });
-  child.stderr.setEncoding('utf8').on('data', (text: string) => {
-    output.stderr += text;
-    if ((options.env?.TRIVET_TEST_QUIET ?? process.env.TRIVET_TEST_QUIET) === undefined) process.stderr.write(text);
-  });
-  if (child.pid !== undefined) options.started?.(child.pid);
-  return new Promise((resolve, reject) => {
-    child.once('error', reject);
-    child.once('close', (code, signal) => {
-      printedByTrivet.push(output.stderr + (/"destroys": ?\[.*/s.exec(output.stdout)?.[0] ?? ''));
-      resolve({ code: code ?? (signal === 'SIGKILL' ? 137 : 143), ...output });
-    });
-  });
+  noteClusterFile(args);
+  const lab = changedLab(args);
+  return lab === undefined ? spawnTrivet(args, options) : underInvariants(lab, args, () => spawnTrivet(args, options));
 }
 
 /** Runs ./trivet ARGS and returns its standard output; throws with its errors if it fails. */
@@ -95,31 +60,6 @@ export async function outputOf(lab: string, machine: string, command: string): P
     if (code === 0) return stdout.trim();
     throw new Failure('STEP_FAILED', `${machine}: ${command}: exit ${code}: ${stderr}`, { findings: stderr.trim().split('\n') });
   });
-}
-
-/** How much slower than two idle cores the computer may be: CI shares its own with others. bench/ measures times; tests prove outcomes. */
-const slowness = 4;
-
-/**
- * Polls `holds` until it is true, and returns the seconds it took. Throws after the deadline, with the last error as its cause, but not before
- * the third try: a busy computer may spend the whole time on the first. `usualSeconds`: more than an idle computer needs.
- */
-export async function until(what: string, usualSeconds: number, holds: () => Promise<boolean>, everyMs = 500): Promise<number> {
-  const deadlineSeconds = usualSeconds * slowness;
-  const start = performance.now();
-  let last: unknown;
-  let tries = 0;
-  do {
-    tries += 1;
-    try {
-      if (await holds()) return (performance.now() - start) / 1000;
-      last = undefined;
-    } catch (error) {
-      last = error;
-    }
-    await delay(everyMs);
-  } while (tries < 3 || performance.now() - start < deadlineSeconds * 1000);
-  throw new Error(`${what}: not within ${deadlineSeconds} s`, { cause: last });
 }
 
 /** The hosts that hold the VIP now. One that is off has none; one that is busy is asked again. */

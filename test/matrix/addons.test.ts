@@ -12,7 +12,7 @@ import { labUp } from '../../src/lab/lab-up.ts';
 import { enterLab, runInLab } from '../../src/lab/run-in-lab.ts';
 import { withoutAddon } from '../../src/spec/edit-addons.ts';
 import { defaultKubernetesVersion } from '../../src/versions/versions.ts';
-import { emit, expectNothingToChange, healthyStatus, onHost, outputOf, trivet, trivetOk, until } from '../lab/on-lab.ts';
+import { commandClock, emit, expectNothingToChange, healthyStatus, onHost, outputOf, trivet, trivetOk, until } from '../lab/on-lab.ts';
 import { addonLab, jobsOf } from '../lab/parts/addon-lab.ts';
 import { addonSuite } from '../lab/parts/addon-suite.ts';
 import { endLabAfterAll, keptLab } from '../lab/parts/end-lab.ts';
@@ -67,9 +67,9 @@ afterAll(async () => {
 async function idleSeconds(): Promise<number[]> {
   const times = [];
   for (let round = 0; round < 5; round++) {
-    const start = performance.now();
+    const start = commandClock();
     expect(await run('up')).toContain('nothing to change');
-    times.push((performance.now() - start) / 1000);
+    times.push((commandClock() - start) / 1000);
   }
   return times;
 }
@@ -155,8 +155,8 @@ test('the power-off of a control-plane node with a Prometheus fires alerts, whic
   // The drill fires alerts too.
   await expectReady();
   await expect.poll(firing, patiently).toEqual([]);
-  const since = (start: number) => () => (performance.now() - start) / 1000;
-  const seconds = since(performance.now());
+  const since = (start: number) => () => (commandClock() - start) / 1000;
+  const seconds = since(commandClock());
   await trivetOk('lab', 'power', 'off', 'm3', '--name', name);
   try {
     [figures.alert, figures.notReady] = await Promise.all([

@@ -5,7 +5,7 @@ import { median } from '../../bench/parts/figures.ts';
 import { outcomesSchema } from '../../bench/parts/outcomes-result.ts';
 import { readDeletedWith } from '../../src/addons/install/deleted-with.ts';
 import type { AddonInput } from '../../src/addons/named-addon.ts';
-import { healthyStatus, outputOf, trivet } from '../lab/on-lab.ts';
+import { commandClock, healthyStatus, outputOf, trivet } from '../lab/on-lab.ts';
 import { addonOutcomes } from '../lab/parts/addon-outcomes.ts';
 import { fill } from '../lab/parts/in-use.ts';
 import { measuredLab } from '../lab/parts/measured-lab.ts';
@@ -60,10 +60,10 @@ test('all that goes with a deletion is found among 50,000 objects', async () => 
       .join('\n');
     const times: number[] = [];
     for (let round = 0; round < 9; round++) {
-      const start = performance.now();
+      const start = commandClock();
       const deletedWith = await readDeletedWith({ master: {}, read: async () => ({ code: 0, stdout }) } as unknown as AddonInput);
       const { length } = deletedWith({ apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'n0', uid: 'n0' } });
-      times.push(performance.now() - start);
+      times.push(commandClock() - start);
       expect(length).toBe(count - 1);
     }
     return median(times);

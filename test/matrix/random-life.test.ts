@@ -19,6 +19,7 @@ import { runKilledAfter } from '../lab/parts/kill-often.ts';
 import { type LifeStep, planLife, stepText } from '../lab/parts/life/plan-life.ts';
 import { lifeSteps } from '../lab/parts/life/steps.ts';
 import { twoPatches } from '../lab/parts/two-patches.ts';
+import { expectingLosses } from '../lab/parts/under-invariants.ts';
 
 const name = 'randomlife';
 const seed = Number(process.env.TRIVET_SEED ?? Date.now() % 1_000_000);
@@ -51,9 +52,9 @@ async function live(step: LifeStep, index: number): Promise<void> {
   const { host, absent } = step;
   const doing = doings[step.name] ?? expect.fail(`no step ${step.name}`);
   const [before, start] = [await observe(name), printedByTrivet.length];
-  const args = await doing.run(host, index);
-  const failed = args ? await command(args, step, index) : false;
   const losses = doing.losses?.(host) ?? {};
+  const args = await expectingLosses(name, losses, async () => doing.run(host, index));
+  const failed = args ? await expectingLosses(name, losses, () => command(args, step, index)) : false;
   const dead = [...(losses.dead ?? []), ...(absent === undefined ? [] : [absent])];
   const printed = printedByTrivet.slice(start).join('\n');
   const { violations, accepted } = await checkInvariants(name, before, { ...losses, dead, printed, failed });

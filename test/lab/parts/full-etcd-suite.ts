@@ -6,7 +6,7 @@ import { etcdctl } from '../../../bench/parts/cluster-state.ts';
 import { raiseAlarm } from '../../../bench/parts/raise-alarm.ts';
 import { saveResult } from '../../../bench/parts/results.ts';
 import { surroundings } from '../../../bench/parts/surroundings.ts';
-import { healthyStatus, onHost, outputOf, trivet, trivetOk } from '../on-lab.ts';
+import { commandClock, healthyStatus, onHost, outputOf, trivet, trivetOk } from '../on-lab.ts';
 import type { MemberSuite } from './member-suite.ts';
 
 const masters = ['m1', 'm2', 'm3'];
@@ -90,8 +90,8 @@ sha256sum < /run/values; rm /run/value /run/values`;
 }
 
 async function timed<T>(work: () => Promise<T>): Promise<readonly [result: T, seconds: number]> {
-  const started = performance.now();
-  return [await work(), Math.round((performance.now() - started) / 1000)];
+  const started = commandClock();
+  return [await work(), Math.round((commandClock() - started) / 1000)];
 }
 
 function commands(cluster: MemberSuite['cluster']) {

@@ -3,6 +3,7 @@
 import { expect } from 'vitest';
 import { printedByTrivet, trivetOk } from '../on-lab.ts';
 import { checkInvariants, type Losses, observe } from './invariants.ts';
+import { expectingLosses } from './under-invariants.ts';
 import { type WatchedBudgets, watchBudgets } from './watch-budgets.ts';
 
 export type { Losses };
@@ -28,7 +29,7 @@ export async function harmingNothing(lab: string, work: () => Promise<unknown>, 
   ).toContain('shop/web');
   const stop = await watchBudgets(lab, [...dead, ...reinstalled]);
   const start = printedByTrivet.length;
-  await work().catch(async (error: unknown) => {
+  await expectingLosses(lab, losses, work).catch(async (error: unknown) => {
     await stop().catch(() => undefined);
     throw error;
   });

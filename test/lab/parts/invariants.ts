@@ -11,14 +11,15 @@
  * 8. "Healthy" is true.
  */
 
-import { readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { type Difference, describeDifference, differences, type Inventory, readInventory } from '../../../src/lab/fill/inventory.ts';
 import { type LabCluster, openLabCluster } from '../../../src/lab/fill/lab-cluster.ts';
 import { stateDirectory } from '../../../src/local/directories.ts';
 import { parseJson } from '../../../src/model/json.ts';
-import { lastClusterFile, trivet, until } from '../on-lab.ts';
+import { lastClusterFile, spawnTrivet } from './spawn-trivet.ts';
+import { until } from './until.ts';
 
 /** What a test does to hosts on purpose. */
 export interface Losses {
@@ -44,6 +45,10 @@ export interface Outcome extends Losses {
   readonly printed: string;
   /** A command has failed or was killed, so it promises nothing about readiness. */
   readonly failed?: boolean;
+  /** A restore was told to take the objects back. */
+  readonly discarded?: boolean;
+  /** What has been observed since. */
+  readonly after?: Before & { readonly standing: readonly string[] };
 }
 
 /** By lab: what a test has forbidden, and whether it works all the same. */
@@ -53,37 +58,57 @@ export const forbidden = new Map<string, Map<string, () => Promise<boolean>>>();
 export async function observe(lab: string): Promise<Before> {
   let found: Before | undefined;
   await until('the inventory can be read', 30, async () => {
-    const cluster = await openLabCluster(lab);
-    const [inventory, ready] = await Promise.all([readInventory(cluster), readyWorkloads(cluster)]);
-    found = { inventory, ready, at: Math.floor(Date.now() / 1000) };
+    found = await observeNow(await openLabCluster(lab));
     return true;
   });
   return found as Before;
 }
 
+export async function observeNow(cluster: LabCluster): Promise<Before> {
+  const [{ hosts, items }, ready] = await Promise.all([readInventory(cluster), readyWorkloads(cluster)]);
+  // Until a lab is filled, the labels and replicas that it has are trivet's own.
+  const isFilled = items.some(({ kind }) => kind === 'Namespace');
+  return { inventory: { hosts, items: isFilled ? items : [] }, ready, at: Math.floor(Date.now() / 1000) };
+}
+
 /** Each violation begins with the number of its invariant. `accepted`: what was lost with a host, or destroyed after trivet had named it. */
 export async function checkInvariants(lab: string, before: Before, outcome: Outcome) {
-  const after = await observe(lab);
+  const after = outcome.after ?? (await observe(lab));
   const cluster = await openLabCluster(lab);
+  const found = differences(before.inventory, after.inventory);
+  const all = await Promise.all([
+    numbered(1, found.filter((one) => !isAccepted(one, outcome)).map(describeDifference)),
+    numbered(2, unready(cluster, before, outcome)),
+    numbered(3, earlyCuts(cluster, before)),
+    numbered(5, leftKeys(cluster, outcome)),
+    outcome.after?.standing ?? standingViolations(lab, cluster),
+  ]);
+  return { violations: all.flat(), accepted: found.map(describeDifference) };
+}
+
+/** Those that need no comparison with an earlier state. */
+export async function standingViolations(lab: string, cluster: LabCluster): Promise<readonly string[]> {
   const file = lastClusterFile(lab);
   const text = readFileSync(file, 'utf8');
-  const found = differences(before.inventory, after.inventory);
-  const all = [
-    found.filter((one) => !isAccepted(one, outcome)).map(describeDifference),
-    await unready(cluster, before, outcome),
-    await earlyCuts(cluster, before),
-    /every: never|adopted: true|endpoints:/.test(text) ? [] : await missingBackup(cluster),
-    [...(/security: none|adopted: true/.test(text) ? [] : await plainSecrets(cluster)), ...(await leftKeys(lab, cluster, outcome))],
-    await allowedAgain(lab),
-    await differentData(cluster),
-    await falseHealth(cluster, file, text),
-  ];
-  return { violations: all.flatMap((texts, index) => texts.map((one) => `${index + 1}: ${one}`)), accepted: found.map(describeDifference) };
+  const all = await Promise.all([
+    numbered(4, /every: never|adopted: true|endpoints:/.test(text) ? [] : missingBackup(cluster)),
+    numbered(5, /security: none|adopted: true/.test(text) ? [] : plainSecrets(cluster)),
+    numbered(5, keysInLogs(lab)),
+    numbered(6, allowedAgain(lab)),
+    numbered(7, differentData(cluster)),
+    numbered(8, falseHealth(cluster, file, text)),
+  ]);
+  return all.flat();
+}
+
+async function numbered(invariant: number, texts: readonly string[] | Promise<readonly string[]>): Promise<readonly string[]> {
+  return (await texts).map((text) => `${invariant}: ${text}`);
 }
 
 function isAccepted({ kind, name, host = '', change }: Difference, outcome: Outcome): boolean {
   const { dead = [], removed = [], reinstalled = [], printed } = outcome;
   if (outcome.deleted?.includes(name)) return true;
+  if (outcome.discarded && /^[A-Z]|label|taint|replicas/.test(kind)) return true;
   if (change === 'unknown') return dead.includes(host);
   if (kind === 'label' || kind === 'taint') return removed.includes(host);
   if (kind === 'Pod' || kind === 'emptyDir') return dead.includes(host) || reinstalled.includes(host) || printed.includes(name);
@@ -162,9 +187,15 @@ async function plainSecrets({ master, run }: LabCluster): Promise<readonly strin
 /** The second pattern is the start of a key in base64, as a kubeconfig has it. */
 const privateKey = /PRIVATE KEY-----(\\n|\s)+\w{20}|LS0tLS1CRUdJTi(BSU0Eg|BFQyB|BQUklW)/;
 
-async function leftKeys(lab: string, cluster: LabCluster, { removed = [], dead = [] }: Outcome): Promise<readonly string[]> {
+function keysInLogs(lab: string): readonly string[] {
   const logs = join(stateDirectory(), 'logs');
-  const inLogs = readdirSync(logs).filter((name) => name.startsWith(`${lab}-`) && privateKey.test(readFileSync(join(logs, name), 'utf8')));
+  return (existsSync(logs) ? readdirSync(logs) : [])
+    .filter((name) => name.startsWith(`${lab}-`) && privateKey.test(readFileSync(join(logs, name), 'utf8')))
+    .map((name) => `the log ${name} has a private key`);
+}
+
+async function leftKeys(cluster: LabCluster, { removed = [], dead = [] }: Outcome): Promise<readonly string[]> {
+  if (removed.length === 0) return [];
   const nodes = await cluster.kubectl(['get', 'nodes', '-o', 'name']);
   const hosts = cluster.hosts.filter(({ name }) => removed.includes(name) && !dead.includes(name) && !nodes.includes(`node/${name}\n`));
   const files = await onEach(
@@ -172,10 +203,7 @@ async function leftKeys(lab: string, cluster: LabCluster, { removed = [], dead =
     undefined,
     "find /etc/kubernetes /var/lib/trivet-backup -name '*.key' -o -name '*.tar.gz' 2> /dev/null",
   );
-  return [
-    ...inLogs.map((name) => `the log ${name} has a private key`),
-    ...files.flatMap(({ host, output }) => (output === '' ? [] : [`${host} was removed, and has ${output.replaceAll('\n', ', ')}`])),
-  ];
+  return files.flatMap(({ host, output }) => (output === '' ? [] : [`${host} was removed, and has ${output.replaceAll('\n', ', ')}`]));
 }
 
 async function allowedAgain(lab: string): Promise<readonly string[]> {
@@ -208,6 +236,6 @@ async function falseHealth(cluster: LabCluster, file: string, text: string): Pro
     );
   };
   const first = await troubles();
-  if (first.length === 0 || (await trivet(['status', '-f', file], { env: { TRIVET_TEST_QUIET: '1' } })).code !== 0) return [];
+  if (first.length === 0 || (await spawnTrivet(['status', '-f', file], { env: { TRIVET_TEST_QUIET: '1' } })).code !== 0) return [];
   return (await troubles()).filter((line) => first.includes(line)).map((line) => `status is healthy, but: ${line}`);
 }

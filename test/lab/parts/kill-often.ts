@@ -92,7 +92,7 @@ export async function runKilledAfter(
       seen().filter(
         ({ phase, host, step }) => (kill.phase === undefined || phase === kill.phase) && !kill.ignored?.includes(`${host} ${step}`),
       );
-    while (!ended && counted().length < kill.events) await delay(20);
+    while (!ended && (pid === 0 || counted().length < kill.events)) await delay(20);
     await delay(kill.delayMs);
     if (!ended) endNow(pid);
   }

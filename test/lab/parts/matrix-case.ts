@@ -9,7 +9,7 @@ import { surroundings } from '../../../bench/parts/surroundings.ts';
 import { variantName, variantSlug } from '../../../bench/parts/variant.ts';
 import { stateDirectory } from '../../../src/local/directories.ts';
 import { defaultKubernetesVersion } from '../../../src/versions/versions.ts';
-import { outputOf, trivetOk } from '../on-lab.ts';
+import { commandClock, outputOf, trivetOk } from '../on-lab.ts';
 import { balancerByHand } from './balancer-by-hand.ts';
 import { foundByDiscovery } from './care-discovery.ts';
 import { careAsStaticPod } from './care-static-pod.ts';
@@ -37,10 +37,10 @@ export function matrixCase(name: string, theCase: MatrixCase): void {
     function step(what: string, work: () => Promise<void>): void {
       test(what, async ({ skip }) => {
         if (result?.failed !== undefined) skip(`${result.failed.step} failed`);
-        const started = performance.now();
+        const started = commandClock();
         try {
           await work();
-          result.seconds[what] = Number(((performance.now() - started) / 1000).toFixed(1));
+          result.seconds[what] = Number(((commandClock() - started) / 1000).toFixed(1));
         } catch (error) {
           clean = false;
           result ??= await emptyResult(theCase);

@@ -15,6 +15,7 @@ import { readmeCommands } from '../../parts/readme-commands.ts';
 import { emit, healthyStatus, testBundle, until } from '../on-lab.ts';
 import { endLabAfterAll } from './end-lab.ts';
 import { drillFlags, expectDrill } from './expect-drill.ts';
+import { underInvariants } from './under-invariants.ts';
 
 /** Without those of npm, which run the tests and the demo. */
 export const commands = readmeCommands(readFileSync(join(packageRoot(), 'README.md'), 'utf8')).filter((one) => !one.startsWith('npm '));
@@ -79,7 +80,8 @@ export function newUser(lab: string) {
 
   async function type(command: string): Promise<void> {
     const run = async () => {
-      const { code, stdout, stderr } = await shell(/^\.\/trivet (up|reset)\b/.test(command) ? `${command} -y` : command);
+      const [, changing] = /^\.\/trivet (up|reset)\b/.exec(command) ?? [];
+      const { code, stdout, stderr } = await (changing ? underInvariants(lab, [changing], () => shell(`${command} -y`)) : shell(command));
       // 4: only warnings, such as that of the disk, which all hosts of a lab share.
       expect(command.includes(' doctor') ? [0, 4] : [0], `${stdout}\n${stderr}`).toContain(code);
       if (command.startsWith('./trivet init ')) acceptThisComputer();

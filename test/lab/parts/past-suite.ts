@@ -6,13 +6,13 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { expect } from 'vitest';
 import { requireHost, requireLab } from '../../../src/lab/lab-file.ts';
 import { quote } from '../../../src/model/quote.ts';
-import { outputOf, trivet, trivetOk, until } from '../on-lab.ts';
+import { commandClock, outputOf, trivet, trivetOk, until } from '../on-lab.ts';
 import { addonLab } from './addon-lab.ts';
 
 export async function timed(work: () => Promise<unknown>): Promise<number> {
-  const start = performance.now();
+  const start = commandClock();
   await work();
-  return (performance.now() - start) / 1000;
+  return (commandClock() - start) / 1000;
 }
 
 /** Returns the present moment, once the archive holds it. */

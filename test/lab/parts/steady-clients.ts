@@ -17,7 +17,7 @@ import { labHostId, namespacePath } from '../../../src/lab/lab-names.ts';
 import { labNetwork } from '../../../src/lab/lab-plan.ts';
 import { enterLab } from '../../../src/lab/run-in-lab.ts';
 import { quote } from '../../../src/model/quote.ts';
-import { outputOf, until } from '../on-lab.ts';
+import { commandClock, outputOf, until } from '../on-lab.ts';
 import { longestGapMs } from './drill-troubles.ts';
 
 const names = ['new connections', 'writes', 'application'] as const;
@@ -131,12 +131,13 @@ export async function startSteadyClients(lab: Lab, variant: Variant, options: St
     writes: () => events().filter(({ probe }) => probe === 'writes'),
     acknowledged: () => acknowledgedOf(events()),
     async during(operation, work) {
-      const startMs = monotonicMs();
+      const [startMs, began] = [monotonicMs(), commandClock()];
       try {
         await work();
       } finally {
         await delay(500);
         const window = { startMs, endMs: monotonicMs() };
+        const seconds = Math.round((commandClock() - began) / 1000);
         // Attempts under way report when they end.
         await delay(pace.timeoutMs);
         const within = events().filter(({ startedMs }) => startedMs >= window.startMs && startedMs < window.endMs);
@@ -144,7 +145,7 @@ export async function startSteadyClients(lab: Lab, variant: Variant, options: St
         const delays = within.filter(({ probe }) => probe === 'own delay');
         noticed.push({
           operation,
-          seconds: Math.round((window.endMs - startMs) / 1000),
+          seconds,
           gapMs: each((client) => Math.round(longestGap(successes(client), window).lengthMs)),
           requests: each((client) => ({ requests: of(client).length, failed: of(client).filter(({ ok }) => !ok).length })),
           failures: names.flatMap(of).flatMap((event) => (event.ok ? [] : [described(event)])),
