@@ -17,6 +17,9 @@ export const recoveredSnapshot = `${backupDirectory}/recovered.db`;
 /** Files of an unfinished restore. */
 export const restoreDirectory = `${backupDirectory}/restore`;
 
+/** To delete the backups. The directory itself may be a link to another disk, which is not followed. */
+export const backupPaths = [snapshotDirectory, `${backupDirectory}/removed`, restoreDirectory, recoveredSnapshot, backupDirectory];
+
 /** `20261218T165003Z`: begins the name of a backup and is the id of a restore. */
 export function timeStamp(at: Date): string {
   return at.toISOString().replaceAll(/[-:]|\.\d+/g, '');

@@ -4,8 +4,9 @@ import { type Cluster, masters } from '../../model/cluster.ts';
 import type { Host } from '../../model/host.ts';
 import type { Phase } from '../../model/phase.ts';
 import type { Step } from '../../model/step.ts';
+import { removeStep, stepsOf } from '../steps.ts';
 import { undoScript } from '../undo.ts';
-import { backupDirectory } from './backup-paths.ts';
+import { backupPaths } from './backup-paths.ts';
 import { backupProgram } from './backup-program.ts';
 import { backupRetryName, backupService, backupServiceName, backupTimer, backupTimerName } from './backup-units.ts';
 
@@ -62,12 +63,9 @@ export const deletedBackups: Phase = {
   usualSeconds: 1,
   hosts: masters,
   adopted: true,
-  plan: async ({ host }) => [
-    {
-      id: 'deleted-backups/delete',
-      host: host.name,
-      title: `remove ${backupDirectory}`,
-      action: { kind: 'remove', path: backupDirectory },
-    },
-  ],
+  plan: async ({ host }) =>
+    stepsOf(
+      'deleted-backups',
+      backupPaths.map((path) => removeStep(host, path.replace(/.*\//, ''), path)),
+    ),
 };

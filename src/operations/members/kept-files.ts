@@ -1,6 +1,6 @@
 /** Phases: the backups and the audit log of a host that leaves move to a control-plane node that stays. */
 
-import { backupDirectory, snapshotDirectory, timeStamp } from '../../components/backup/backup-paths.ts';
+import { backupDirectory, backupPaths, snapshotDirectory, timeStamp } from '../../components/backup/backup-paths.ts';
 import { backupState } from '../../components/backup/recent-backup.ts';
 import { kubernetesState } from '../../components/kubeadm/kubernetes-state.ts';
 import { auditDirectory } from '../../components/kubeadm/security/level-settings.ts';
@@ -30,7 +30,7 @@ export const deleteKeptFiles: Phase = {
   adopted: true,
   plan: async ({ cluster, host, read }) => {
     const { directories } = await read(host, keptFiles);
-    const doomed = directories.filter((path) => path !== backupDirectory || !staysMaster(cluster, host));
+    const doomed = directories.flatMap((path) => (path !== backupDirectory ? [path] : staysMaster(cluster, host) ? [] : backupPaths));
     return stepsOf(
       'delete-copied',
       doomed.map((path) => removeStep(host, path.replace(/.*\//, ''), path)),
