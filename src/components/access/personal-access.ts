@@ -37,8 +37,10 @@ export const unconfinedAccess: Check = {
   name: 'personal-access',
   run: async ({ cluster, hosts, read }) => {
     const host = await unlessUnreadable(completedMaster({ ...cluster, hosts }, read));
-    const all = (host && (await unlessUnreadable(editors(host, read)))) ?? [];
-    return all.flatMap(({ namespace, grants, confinement }): readonly Problem[] => {
+    const [all = [], everywhere = []] = host
+      ? await Promise.all([unlessUnreadable(editors(host, read)), unlessUnreadable(clusterEditors(host, read))])
+      : [];
+    const confinable = all.flatMap(({ namespace, grants, confinement }): readonly Problem[] => {
       if (confinement.kind !== 'exempt' && (confinement.kind !== 'open' || isHarmless(confinement))) return [];
       const revoke = grants.map(({ id }) => `trivet access revoke ${id}`).join('; ');
       const pods = confinement.kind === 'open' && confinement.refused ? `, as these need: ${confinement.refused}` : '';
@@ -46,8 +48,28 @@ export const unconfinedAccess: Check = {
       const message = `${grants.map(({ name }) => name).join(', ')} can take over the nodes: the namespace ${namespace} admits privileged pods${pods}`;
       return [{ severity: 'warning', check: 'personal-access', message, remedy: `${revoke}${confine}` }];
     });
+    return [...confinable, ...everywhere];
   },
 };
+
+/** trivet 0.3 has granted `edit` for all namespaces. */
+async function clusterEditors(host: Host, read: ReadFact): Promise<readonly Problem[]> {
+  const grants = await validGrants(host, read, 'clusterrolebindings');
+  return grants
+    .filter(({ role }) => role === 'edit')
+    .map(({ name, id }) => ({
+      severity: 'warning',
+      check: 'personal-access',
+      message: `${name} can take over the nodes: the role edit applies to kube-system too`,
+      remedy: `trivet access revoke ${id}; then, for each namespace: trivet access add ${name} --role edit -n NAMESPACE`,
+    }));
+}
+
+/** None if the apiserver does not answer. */
+async function validGrants(host: Host, read: ReadFact, resource: string): Promise<readonly Grant[]> {
+  const list = await read(host, apiList(`${rbacApi}/${resource}?labelSelector=${grantLabel}`, host.internalAddress));
+  return (list.kind === 'listed' ? list.items : []).map(grantOf).filter(isValid);
+}
 
 function isHarmless({ label, refused }: Extract<Confinement, { kind: 'open' }>): boolean {
   return label === undefined && refused === undefined;
@@ -59,12 +81,8 @@ interface Editors {
   readonly confinement: Confinement;
 }
 
-/** None if the apiserver does not answer. */
 async function editors(host: Host, read: ReadFact): Promise<readonly Editors[]> {
-  const list = await read(host, apiList(`${rbacApi}/rolebindings?labelSelector=${grantLabel}`, host.internalAddress));
-  const grants = (list.kind === 'listed' ? list.items : [])
-    .map(grantOf)
-    .filter((grant) => grant.namespace && grant.role !== 'view' && isValid(grant));
+  const grants = (await validGrants(host, read, 'rolebindings')).filter((grant) => grant.namespace && grant.role !== 'view');
   const found = Array.from(
     Map.groupBy(grants, ({ namespace = '' }) => namespace),
     async ([namespace, own]) => {

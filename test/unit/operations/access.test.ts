@@ -33,12 +33,14 @@ interface Api {
   readonly warnings?: string;
   readonly bindings?: readonly object[];
   readonly revoked?: string;
+  readonly clusterWide?: readonly object[];
 }
 
-function reading({ label, trial = '', warnings = '', bindings = [own], revoked = '' }: Api): ReadFact {
+function reading({ label, trial = '', warnings = '', bindings = [own], revoked = '', clusterWide = [] }: Api): ReadFact {
   const pods = ['a', 'b', 'c'].map((name) => ({ metadata: { name }, spec: { volumes: name === 'c' ? [] : [{ hostPath: {} }] } }));
   const lists = {
     '/rolebindings': bindings,
+    '/clusterrolebindings': clusterWide,
     '/namespaces?': [{ metadata: { labels: { 'pod-security.kubernetes.io/enforce': label } } }],
     '/pods': pods,
   };
@@ -92,6 +94,7 @@ test('up confines a namespace unless that could stop a workload, and removes rev
   expect(await outcome({})).toEqual([expect.stringContaining('baseline in the namespace shop'), '']);
   expect(await outcome({ warnings: needy })).toEqual(['', expect.stringMatching(/^ana can take over.*a, b/)]);
   expect(await outcome({ label: 'privileged' })).toEqual(['', expect.stringContaining('ana can take over')]);
+  expect(await outcome({ bindings: [], clusterWide: [own] })).toEqual(['', expect.stringMatching(/^ana can take over.*kube-system/)]);
   expect((await outcome({ revoked: id, label: 'baseline', trial: enforcing('baseline') }))[0]).toBe(
     `delete the RoleBinding shop/${own.metadata.name}`,
   );
