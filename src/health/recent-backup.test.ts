@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { bind, clusterFile, specOf } from '../../test/fake-host/rehearsal.ts';
 import { sections } from '../../test/fake-host/survey-answers.ts';
-import { recentBackup } from '../components/backup/recent-backup.ts';
+import { backupOfUp, recentBackup } from '../components/backup/recent-backup.ts';
 import type { Check } from '../model/check.ts';
 import type { ReadFact } from '../model/fact.ts';
 import { Failure } from '../model/failure.ts';
@@ -80,4 +80,14 @@ test('recentBackup: makes one backup, on a host with room, and only if it is due
     return (await Promise.all(input.hosts.map((host) => recentBackup.plan({ ...input, host })))).flat().map(({ host }) => host);
   };
   expect([await takers(), await takers({ hours: 8 }, {}, { state: 'full' }), await takers({ hours: 1 })]).toEqual([['m3'], ['m2'], []]);
+});
+
+test('in up, the backup waits for the add-ons that are installed', () => {
+  const { cluster } = inputOf([]);
+  const install = [{ id: 'shop', title: '', action: { kind: 'remove', path: '' } }] as const;
+  const counts = (one: typeof cluster) => [false, true].map((after) => backupOfUp(after).hosts(one).length);
+  expect([counts(cluster), counts({ ...cluster, addonSteps: { install } })]).toEqual([
+    [3, 0],
+    [0, 3],
+  ]);
 });

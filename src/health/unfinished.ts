@@ -95,10 +95,7 @@ function describe({ kind, host, command, on }: OperationRecord): readonly [strin
     case 'rotation':
       return ['a change of the key of the Secrets is unfinished', finish];
     case 'removal':
-      return [
-        `the removal of ${host} is unfinished`,
-        command === 'trivet up' ? finish : `${finish}; or keep the host: trivet up, then kubectl uncordon ${host}`,
-      ];
+      return [`the removal of ${host} is unfinished`, command === 'trivet up' ? finish : `${finish}; or keep the host: trivet up`];
     case 'reset':
       return [`the reset of ${on.join(', ')} is unfinished`, `finish it, with the cluster file that began it: ${command}`, nearlyAll];
   }

@@ -8,7 +8,7 @@ import { offSite } from '../archive/recorder/phase.ts';
 import { keepRevoked } from '../components/access/grants.ts';
 import { personalAccess } from '../components/access/personal-access.ts';
 import { backups } from '../components/backup/backups.ts';
-import { recentBackup } from '../components/backup/recent-backup.ts';
+import { backupOfUp } from '../components/backup/recent-backup.ts';
 import { binaries } from '../components/binaries/binaries.ts';
 import { certificateRenewal } from '../components/certificates/certificate-renewal.ts';
 import { clusterFile } from '../components/cluster-file/cluster-file.ts';
@@ -38,6 +38,7 @@ import { firstPatches } from '../components/priority/first-patches.ts';
 import { listLimit } from '../components/priority/list-limit.ts';
 import { liveness } from '../components/priority/liveness.ts';
 import { priority } from '../components/priority/priority.ts';
+import { removedWorkers } from '../components/restored/removed-workers.ts';
 import { restoredObjects } from '../components/restored/restored-objects.ts';
 import { clusterId } from '../components/security/cluster-id.ts';
 import { fileModes, kubeletCertificates } from '../components/security/phases.ts';
@@ -60,7 +61,7 @@ export const settings: readonly Stage[] = [
   rolling([controlPlaneSettings, liveness, kubeletSettings, reservedMemory], joinedServe),
   rolling([etcdSettings], [etcdRedundancy, ...joinedServe]),
   { ...rolling([workerSettings, workersMemory], []), atOnce: tenthOfWorkers },
-  parallel(restoredObjects),
+  parallel(restoredObjects, removedWorkers),
   parallel(publishSettings, standardFailover),
 ];
 
@@ -87,10 +88,11 @@ export const up: Operation = {
     parallel(joinersFencing, joinMasters, joinWorkers, registeredNodes, addons),
     parallel(podNetwork, fencing, certificateRenewal, backups, clusterId, fileModes, replaceablePods),
     parallel(restoredKernelState, fencedBalancers, movableVip, networkAddons),
-    parallel(finish, clusterFile, monitoringNodes, listLimit, kubeletCertificates, keepRevoked([]), personalAccess, recentBackup),
+    parallel(finish, clusterFile, monitoringNodes, listLimit, kubeletCertificates, keepRevoked([]), personalAccess, backupOfUp(false)),
     rolling([foundedOnce], [etcdRedundancy, ...joinedServe]),
     parallel(metrics, offSite, ephemeralVolumes),
     parallel(installAddons),
     parallel(retainedVolumes),
+    parallel(backupOfUp(true)),
   ],
 };

@@ -73,7 +73,11 @@ function nodeOf(cluster: FakeCluster, name: string, ready: ReadonlySet<string> =
     metadata: {
       name,
       labels,
-      annotations: { ...annotations, ...(cluster.cordoned.get(name) === true && { 'trivet.dev/upgrade': 'cordoned' }) },
+      annotations: {
+        ...annotations,
+        ...(cluster.cordoned.get(name) === true && { 'trivet.dev/upgrade': 'cordoned' }),
+        ...(taints.includes(unschedulable) && { 'trivet.dev/leaving': 'cordoned' }),
+      },
     },
     spec: { unschedulable: cluster.cordoned.has(name) || taints.includes(unschedulable) },
     status: {
@@ -105,6 +109,11 @@ function drain(cluster: FakeCluster, script: string, verb: string, [version]: re
       return { code: 1, stdout: '1 left; shop/app: The disruption budget app needs 1 healthy pods\n' };
     cluster.drained.add(name);
     if (!leaves) cluster.restarts.push(`${name} drained`);
+  }
+  if (leaves && verb.startsWith('uncordon')) {
+    const { taints = [] } = cluster.nodes.get(name) ?? {};
+    if (verb === 'uncordon' && taints.includes(unschedulable)) taints.splice(taints.indexOf(unschedulable), 1);
+    return { code: taints.includes(unschedulable) ? 1 : 0 };
   }
   if (verb === 'uncordon' && isBack && cluster.cordoned.get(name) === true) {
     cluster.cordoned.delete(name);

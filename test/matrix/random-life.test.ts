@@ -57,7 +57,12 @@ async function live(step: LifeStep, index: number): Promise<void> {
   const failed = args ? await expectingLosses(name, losses, () => command(args, step, index)) : false;
   const dead = [...(losses.dead ?? []), ...(absent === undefined ? [] : [absent])];
   const printed = printedByTrivet.slice(start).join('\n');
-  const { violations, accepted } = await checkInvariants(name, before, { ...losses, dead, printed, failed });
+  const { violations, accepted } = await checkInvariants(name, before, {
+    ...losses,
+    dead,
+    printed,
+    failed: failed || step.name === 'maintenance start',
+  });
   expect(violations, violations.join('; ')).toEqual([]);
   const isComplete = !/^(power off|maintenance start)$/.test(step.name) && (absent === undefined || absent === host);
   if (!isComplete) return;

@@ -38,6 +38,12 @@ export const recentBackup: Phase = {
   },
 };
 
+/** In `up`, the backup waits for the add-ons that the run installs, so that it has their objects and claims. */
+export function backupOfUp(afterAddons: boolean): Phase {
+  const hosts: Phase['hosts'] = (cluster) => (Boolean(cluster.addonSteps?.install?.length) === afterAddons ? timedHosts(cluster) : []);
+  return { ...recentBackup, name: afterAddons ? 'complete-backup' : recentBackup.name, hosts };
+}
+
 /** The hosts whose timers make backups. */
 export function timedHosts(cluster: Cluster): readonly Host[] {
   return cluster.backup.everyHours === undefined ? [] : backupHosts(cluster);

@@ -54,17 +54,17 @@ export function hasRefuge(cluster: Cluster, host: Host): boolean {
   return cluster.hosts.some((other) => other !== host && isOpen(other));
 }
 
-function uncordonPhase(rules: DrainRules): Phase {
+export function uncordonPhase(rules: DrainRules): Phase {
   const about = { name: 'uncordon-nodes', summary: 'wait until the nodes are ready, and let them accept pods again', usualSeconds: 5 };
   return nodePhase(about, rules, async ({ cluster, host: { name }, node, request }) => {
-    if (!rules.concerns(node) && !isMarked(node) && hasCondition(node, 'Ready')) return [];
+    if (!rules.concerns(node) && !isMarked(node, rules.leaves) && hasCondition(node, 'Ready')) return [];
     return [
       request({
         id: '',
         title: `let ${name} accept pods again`,
         attempt: 'uncordon',
         goal: 'uncordoned',
-        words: [cluster.kubernetes.version],
+        words: rules.leaves ? [] : [cluster.kubernetes.version],
         seconds: 240,
         hint: `kubectl describe node ${name} shows what it lacks; on that host: journalctl -u kubelet -n 50`,
       }),
@@ -72,6 +72,6 @@ function uncordonPhase(rules: DrainRules): Phase {
   });
 }
 
-function isMarked({ metadata }: KubeNode): boolean {
-  return metadata.annotations?.[cordonMark(false)] !== undefined;
+function isMarked({ metadata }: KubeNode, leaves = false): boolean {
+  return metadata.annotations?.[cordonMark(leaves)] !== undefined;
 }

@@ -1,6 +1,7 @@
 /** Phase: the apiservers refuse a worker that was removed while it was off. It needs no program on the host, so it covers adopted ones too. */
 
 import { type LeavingHost, masters } from '../../model/cluster.ts';
+import type { Host } from '../../model/host.ts';
 import type { Phase } from '../../model/phase.ts';
 import type { Step } from '../../model/step.ts';
 import { removalRecord } from '../host/removal-record.ts';
@@ -17,28 +18,24 @@ export const barWorkers: Phase = {
   plan: async ({ cluster, host, read }) => {
     const off = (cluster.leaving ?? []).filter(isWorkerThatIsOff);
     if (off.length === 0 || (await answeringCluster(cluster, read)).master !== host) return [];
-    return off.map(({ host: { name } }): Step => {
-      const program = shellProgram('components/fencing/bar-worker.sh', {
-        node: name,
-        server: `https://${host.internalAddress}:6443`,
-        record: removalRecord(name),
-      });
-      const run = (verb: string) => ['sh', '-c', program, 'trivet', verb];
-      return {
-        id: `bar-workers/${name}`,
-        host: host.name,
-        title: `refuse ${name} if it boots again`,
-        action: {
-          kind: 'command',
-          argv: run('run'),
-          check: run('check'),
-          timeoutSeconds: 60,
-          hint: 'kubectl get validatingadmissionpolicies',
-        },
-      };
-    });
+    return off.map((one) => barStep(host, one.host.name));
   },
 };
+
+export function barStep(master: Host, name: string): Step {
+  const program = shellProgram('components/fencing/bar-worker.sh', {
+    node: name,
+    server: `https://${master.internalAddress}:6443`,
+    record: removalRecord(name),
+  });
+  const run = (verb: string) => ['sh', '-c', program, 'trivet', verb];
+  return {
+    id: `bar-workers/${name}`,
+    host: master.name,
+    title: `refuse ${name} if it boots again`,
+    action: { kind: 'command', argv: run('run'), check: run('check'), timeoutSeconds: 60, hint: 'kubectl get validatingadmissionpolicies' },
+  };
+}
 
 function isWorkerThatIsOff({ host: { roles }, state }: LeavingHost): boolean {
   return state === 'unreachable' && roles.includes('worker') && !roles.includes('master');

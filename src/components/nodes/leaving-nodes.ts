@@ -1,9 +1,13 @@
 /** Phases: hosts that leave the cluster lose their pods and volumes, and at the end their nodes. */
 
 import { type LeavingHost, masters } from '../../model/cluster.ts';
+import type { Host } from '../../model/host.ts';
+import { rolling, type Stage } from '../../model/operation.ts';
 import type { Phase } from '../../model/phase.ts';
+import type { Step } from '../../model/step.ts';
 import { list } from '../drain/cluster-objects.ts';
 import { cordonPhase, type DrainRules, drainPhase, nodePhase, workloadsPhase } from '../drain/drain-phases.ts';
+import { uncordonPhase } from '../drain/node-turns.ts';
 import { claimOf, hasCondition, type Volume } from '../drain/objects.ts';
 import { podsOn } from '../drain/pods.ts';
 import { beforeDrain } from '../hooks/hooks.ts';
@@ -29,6 +33,12 @@ export const cordon: Phase = cordonPhase('cordon', rules);
 export const drain: Phase = drainPhase('drain', rules);
 
 export const awaitWorkloads: Phase = workloadsPhase(rules, false);
+
+/** For hosts whose removal was interrupted, and that the cluster file still lists. */
+export function keepNodes(names: readonly string[]): Stage {
+  const staying: DrainRules = { ...rules, hosts: ({ hosts }) => hosts.filter(({ name }) => names.includes(name)), concerns: () => false };
+  return rolling([uncordonPhase(staying), workloadsPhase(staying, false)], []);
+}
 
 /** Only a running kubelet reports that a volume is unmounted. Without that report, the next pod waits six minutes for it. */
 export const detachVolumes: Phase = nodePhase(
@@ -60,27 +70,33 @@ export const deleteNodes: Phase = {
     const among = (cluster.leaving ?? []).filter(isNode);
     if (among.length === 0 || (await answeringCluster(cluster, read)).master !== master) return [];
     return among.map(({ host: { name, roles }, state }) => {
-      const program = shellProgram('components/nodes/delete-node.sh', {
-        node: name,
-        server: `https://${master.internalAddress}:6443`,
-        record: state === 'unreachable' && roles.includes('master') ? removalRecord(name) : '',
-      });
-      const run = (verb: string) => ['sh', '-c', program, 'trivet', verb];
-      return {
-        id: `delete-nodes/${name}`,
-        host: master.name,
-        title: `delete the node ${name}`,
-        action: {
-          kind: 'command',
-          argv: run(state === 'serving' ? 'delete' : 'delete-dead'),
-          check: run('check'),
-          timeoutSeconds: 300,
-          hint: `kubectl delete node ${name}`,
-        },
-      };
+      const record = state === 'unreachable' && roles.includes('master') ? removalRecord(name) : '';
+      return deleteNodeStep(master, name, { isDead: state !== 'serving', record });
     });
   },
 };
+
+/** `record`: as for delete-node.sh. */
+export function deleteNodeStep(
+  master: Host,
+  name: string,
+  { isDead, record }: { readonly isDead: boolean; readonly record: string },
+): Step {
+  const program = shellProgram('components/nodes/delete-node.sh', { node: name, server: `https://${master.internalAddress}:6443`, record });
+  const run = (verb: string) => ['sh', '-c', program, 'trivet', verb];
+  return {
+    id: `delete-nodes/${name}`,
+    host: master.name,
+    title: `delete the node ${name}`,
+    action: {
+      kind: 'command',
+      argv: run(isDead ? 'delete-dead' : 'delete'),
+      check: run('check'),
+      timeoutSeconds: 300,
+      hint: `kubectl delete node ${name}`,
+    },
+  };
+}
 
 function isNode({ host }: LeavingHost): boolean {
   return host.roles.some((role) => role === 'master' || role === 'worker');

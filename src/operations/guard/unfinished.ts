@@ -3,7 +3,7 @@
 import { clusterFile } from '../../components/cluster-file/cluster-file.ts';
 import { clusterTraces } from '../../components/host/cluster-traces.ts';
 import { fastFailover } from '../../components/node-failover/node-failover.ts';
-import { cordon } from '../../components/nodes/leaving-nodes.ts';
+import { cordon, keepNodes } from '../../components/nodes/leaving-nodes.ts';
 import { forgetOperation, type OperationRecord, reachableNames, recordOperation } from '../../components/records/operation-record.ts';
 import { type UnderWay, type Unfinished, underWay } from '../../components/records/unfinished.ts';
 import { controlPlaneSettings } from '../../components/settings/phases.ts';
@@ -94,10 +94,9 @@ export async function withRecords(recording: Recording, { operations }: UnderWay
     return records.length === 0 ? [stage] : [parallel(recordOperation(records)), stage];
   });
   const on = reachableNames(cluster, masters(cluster));
-  return {
-    ...operation,
-    stages: ended.length === 0 ? stages : [...stages, parallel(forgetOperation(ended.map((one) => ({ ...one, on }))))],
-  };
+  const kept = ended.flatMap(({ host }) => (host === undefined || cluster.leaving?.some((one) => one.host.name === host) ? [] : [host]));
+  const last = [...(kept.length === 0 ? [] : [keepNodes(kept)]), parallel(forgetOperation(ended.map((one) => ({ ...one, on }))))];
+  return { ...operation, stages: ended.length === 0 ? stages : [...stages, ...last] };
 }
 
 /** Each record with the index of the first stage that can leave it half done; -1: the operation has none. */

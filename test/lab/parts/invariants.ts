@@ -115,9 +115,11 @@ function isAccepted({ kind, name, host = '', change }: Difference, outcome: Outc
   return reinstalled.includes(host);
 }
 
+/** And the nodes that accept pods. */
 async function readyWorkloads({ kubectl }: LabCluster): Promise<readonly string[]> {
   const row = '{.metadata.namespace}/{.metadata.name} {.spec.replicas} {.status.readyReplicas}{"\\n"}';
-  const rows = await kubectl([
+  const open = ['get', 'nodes', '--field-selector=spec.unschedulable=false', '-o', 'name'];
+  const workloads = [
     'get',
     'deployments,statefulsets',
     '-A',
@@ -125,11 +127,13 @@ async function readyWorkloads({ kubectl }: LabCluster): Promise<readonly string[
     'lab.trivet.dev/compare',
     '-o',
     `jsonpath={range .items[*]}${row}{end}`,
-  ]);
-  return rows
+  ];
+  const [rows, nodes] = await Promise.all([kubectl(workloads), kubectl(open)]);
+  const ready = rows
     .split('\n')
     .map((line) => line.split(' '))
     .flatMap(([name = '', wanted, ready]) => (Number(ready) >= Number(wanted) ? [name] : []));
+  return [...ready, ...(nodes.match(/\S+/g) ?? [])];
 }
 
 /** A probe may be late on a busy computer, so this one waits. */
@@ -138,7 +142,7 @@ async function unready(cluster: LabCluster, { ready }: Before, { failed, printed
   let lacking: readonly string[] = [];
   await until('the workloads are ready', 30, async () => {
     const now = await readyWorkloads(cluster);
-    lacking = ready.filter((name) => !now.includes(name) && !printed.includes(name));
+    lacking = ready.filter((name) => !now.includes(name) && (name.startsWith('node/') || !printed.includes(name)));
     return lacking.length === 0;
   }).catch(() => undefined);
   return lacking.map((name) => `${name} is no longer ready`);

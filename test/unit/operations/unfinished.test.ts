@@ -172,11 +172,13 @@ test('a rotation is unfinished until it has run again', async () => {
 
 test('a removal is unfinished until it has run again, or up has kept the host', async () => {
   const site = living.siteOfFile(file);
-  await interrupted(site, await decideRemove(site, { names: ['worker-5'], drainSeconds }), 'cordon');
+  await interrupted(site, await decideRemove(site, { names: ['worker-5'], drainSeconds }), 'drain');
+  const taints = () => living.fake.nodes.get('worker-5')?.taints;
+  expect(taints()).toEqual([expect.stringContaining('unschedulable')]);
   const line = expect.stringContaining('the removal of worker-5 is unfinished; finish it: trivet remove worker-5;');
   expect(await lines()).toEqual([line]);
   expect((await up()).warnings).toContainEqual(line);
-  expect(await lines()).toEqual([]);
+  expect([await lines(), taints()]).toEqual([[], []]);
 });
 
 test('a record on a host that has missed the end of its operation does not count, and up deletes it', async () => {
@@ -193,6 +195,20 @@ test('objects that a restore has taken back are one problem, until up has run', 
   expect(await lines()).toEqual([expect.stringMatching(/^since a restore.*: trivet up$/)]);
   await up();
   expect(await lines()).toEqual([]);
+});
+
+test('after a restore, up deletes the node of a worker that was removed since the backup, but not one whose line is only missing', async () => {
+  const { nodes, objects } = living.fake;
+  const listing = (...names: string[]) => JSON.stringify({ spec: { hosts: names.map((name) => ({ name })) } });
+  for (const [index, name] of ['removed', 'unlisted'].entries())
+    nodes.set(name, { ...structuredClone(nodes.get('worker-4') ?? expect.fail()), address: `198.18.9.${index + 1}` });
+  objects.set('secrets', [{ metadata: { name: 'trivet-cluster' }, data: { 'cluster.yaml': btoa(listing('m1', 'removed', 'unlisted')) } }]);
+  given.push(() => void (nodes.delete('unlisted') && objects.delete('secrets')));
+  put(controlPlane, '/var/lib/trivet/cluster.yaml', listing('m1', 'unlisted'));
+  put(['m1'], '/var/lib/trivet/unfinished-restored.json', { kind: 'restored', command: 'trivet up', on: ['m1'] });
+  const site = living.siteOfFile(file);
+  await interrupted(site, await decideUp(site, { drainSeconds }), 'publish-settings');
+  expect([nodes.has('removed'), nodes.has('unlisted')]).toEqual([false, true]);
 });
 
 test('up refuses hosts that are half reset', async () => {
