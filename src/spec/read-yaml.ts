@@ -35,8 +35,8 @@ export const maximumCharacters = 400 * mostHosts;
 const maximumRepeated = 20 * mostHosts;
 const maximumDepth = 50;
 
-/** Never throws, whatever the text. */
-export function readYaml(text: string): YamlText {
+/** Never throws, whatever the text. `textual`: below such keys, a number such as 1.10 or 010 stays as it is written. */
+export function readYaml(text: string, textual?: RegExp): YamlText {
   if (text.length > maximumCharacters) {
     const message = `larger than ${maximumCharacters} characters; a cluster has at most ${mostHosts} hosts`;
     return { documents: [], problems: [{ message, breaks: true, start: 0, end: 0 }] };
@@ -47,7 +47,7 @@ export function readYaml(text: string): YamlText {
     const problems: YamlProblem[] = [];
     const documents = Array.from(parsed).map((document) => {
       problems.push(...[...document.errors, ...document.warnings].map((error) => fromYamlError(error, text)));
-      return readDocument(document.contents, problems);
+      return readDocument(document.contents, problems, textual);
     });
     const typed = lookalikes(text, parsed).map((found) => ({ ...found, end: found.start + 1, breaks: true }));
     return { documents, problems: typed.length > 0 ? typed : withoutEchoes(text, problems) };
@@ -127,7 +127,7 @@ function indentationProblem(text: string, start: number): string {
 
 type Place = { readonly key: Span | undefined; readonly value: Span };
 
-function readDocument(contents: ParsedNode | null, problems: YamlProblem[]): YamlDocument {
+function readDocument(contents: ParsedNode | null, problems: YamlProblem[], textual: RegExp | undefined): YamlDocument {
   const places = new Map<string, Place>();
   const anchors = new Map<string, Node>();
   const open = new Set<Node>();
@@ -162,7 +162,9 @@ function readDocument(contents: ParsedNode | null, problems: YamlProblem[]): Yam
       if (node.anchor !== undefined) anchors.set(node.anchor, node);
       const { value } = node;
       if (value === null || typeof value === 'string' || typeof value === 'boolean') return value;
-      if (typeof value === 'number' && Number.isFinite(value)) return value;
+      // An id with many digits would be rounded.
+      const isText = /^\d{16,}$/.test(node.source ?? '') || (String(value) !== node.source && textual?.test(path.join()));
+      if (typeof value === 'number' && Number.isFinite(value)) return isText ? node.source : value;
       return refuse('not a string, finite number, boolean or null', span);
     }
     if (!isMap(node) && !isSeq(node)) return null;

@@ -18,7 +18,7 @@ export interface Group {
 type GroupOf = (name: string) => Group;
 
 /** Never throws: lines that are not understood are added to the problems, without their text. */
-export function readGroups(main: ParsedFile, problems: string[]): Map<string, Group> {
+export function readGroups(main: ParsedFile, problems: string[], implied: readonly string[] = []): Map<string, Group> {
   const groups = new Map<string, Group>();
   const group = (name: string): Group => {
     const found = groups.get(name) ?? { hosts: new Map(), children: new Set(), variables: {} };
@@ -27,6 +27,9 @@ export function readGroups(main: ParsedFile, problems: string[]): Map<string, Gr
   };
   if (isIni(main)) readIni(main, group, problems);
   else for (const document of main.documents) readYamlGroups(record(document), group, 0, problems);
+  for (const [name, { children }] of groups)
+    for (const child of children)
+      if (!groups.has(child) && !implied.includes(child)) problems.push(`[${name}:children] names ${child}, which is no group`);
   return groups;
 }
 

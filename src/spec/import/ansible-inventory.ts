@@ -39,7 +39,7 @@ export function readInventory(
   { read = new Set(), extra = {}, groups: implied = {} }: InventoryOptions = {},
 ): Inventory {
   const problems: string[] = [];
-  const groups = readGroups(main, problems);
+  const groups = readGroups(main, problems, Object.keys(implied));
   for (const [name, children] of Object.entries(implied)) {
     const group: Group = groups.get(name) ?? { hosts: new Map(), children: new Set(), variables: {} };
     for (const child of children) if (groups.has(child)) group.children.add(child);

@@ -268,6 +268,7 @@ const hints: Hints = {
   'k0s: vrrpInstances': 'left out: trivet explain spec.scheme lists the options of the virtual IP',
   'ssh.bastion': proxyJump,
   openSSH: 'trivet uses the options of ~/.ssh/config',
+  'installFlags --kubelet-root-dir': dataDirectory,
   'installFlags --kubelet-extra-args': 'use spec.kubernetes.kubeadm.kubeletConfiguration',
   'spec.options': notNeeded,
   'spec.k0s.dynamicConfig': notNeeded,

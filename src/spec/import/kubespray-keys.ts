@@ -1,11 +1,16 @@
 /** The variables of kubespray for which the cluster file has a key. */
 
 import type { OwnKey } from './foreign-cluster.ts';
-import { directoryKey, type Lookup, proxyKey, quotaKey, textKey } from './own-keys.ts';
+import { directoryKey, type Lookup, proxyKey, quotaKey, sizeKey } from './own-keys.ts';
 import { isTrue, textOf } from './settings.ts';
 
 export function kubesprayKeys(read: Lookup): readonly OwnKey[] {
-  const reserved = isTrue(read('system_reserved')) ? textKey('reservedMemory', read, ['system_memory_reserved']) : [];
+  const switches = ['system_reserved', 'kube_reserved'].filter((name) => isTrue(read(name)));
+  const reserved = sizeKey(
+    'reservedMemory',
+    read,
+    switches.map((name) => name.replace('_', '_memory_')),
+  );
   const isStrict = isTrue(read('kube_pod_security_use_default')) && read('kube_pod_security_default_enforce') === 'restricted';
   return [
     ...proxyKey(read),
@@ -13,7 +18,7 @@ export function kubesprayKeys(read: Lookup): readonly OwnKey[] {
     ...(isStrict
       ? [{ settings: ['kube_pod_security_use_default', 'kube_pod_security_default_enforce'], key: 'security', value: 'strict' }]
       : []),
-    ...reserved.map((key) => ({ ...key, settings: ['system_reserved', ...key.settings] })),
+    ...reserved.map((key) => ({ ...key, settings: [...switches, ...key.settings] })),
     ...directoryKey('containerd', read, ['containerd_storage_dir']),
     ...directoryKey('kubelet', read, ['kubelet_root_dir']),
     ...quotaKey(read, 'etcd_quota_backend_bytes'),

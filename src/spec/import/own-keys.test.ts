@@ -39,6 +39,8 @@ kube_pod_security_use_default: true
 kube_pod_security_default_enforce: restricted
 system_reserved: true
 system_memory_reserved: 2Gi
+kube_reserved: true
+kube_memory_reserved: 512Mi
 system_cpu_reserved: 500m
 etcd_quota_backend_bytes: "4294967296"
 enable_dual_stack_networks: true`);
@@ -46,7 +48,7 @@ enable_dual_stack_networks: true`);
     proxy: { url, noProxy: ['.example.org', '10.0.0.0/8'] },
     oidc: { issuer, clientId: 'kubernetes' },
     security: 'strict',
-    reservedMemory: '2Gi',
+    reservedMemory: '2560Mi',
     etcdOptions: { kind: 'stacked', quota: '4096Mi' },
   });
   for (const [setting, text] of Object.entries({
@@ -122,4 +124,16 @@ test('kubeadm: the OIDC arguments stay or go together, and the audit log keeps i
     expect.stringMatching(/oidc-issuer-url.*oidc-client-id.*oidc-ca-file.*spec\.oidc\.certificate/),
     expect.stringMatching(/audit-log-path.*encryption-provider-config.*spec\.security/),
   ]);
+});
+
+test('numbers stay as they are written', async () => {
+  const oidc = `kube_oidc_auth: true\nkube_oidc_url: ${issuer}\nkube_oidc_client_id: 290341765432198765`;
+  const { spec } = await kubespray(`${oidc}\nnode_labels: { version: 1.10, rack: 010 }`);
+  expect([spec.oidc?.clientId, spec.hosts.at(-1)?.labels]).toEqual(['290341765432198765', { version: '1.10', rack: '010' }]);
+});
+
+test('an inventory that is cut off is refused, and a child that is no group is named', async () => {
+  const cut = { findings: [expect.stringContaining('hosts.ini:7 the name of a section lacks its ]')] };
+  await expect(kubespray('', '\n[kube_no')).rejects.toMatchObject(cut);
+  expect(notesOf(await kubespray('', '\n[kube_node:children]\nwokers')).join()).toContain('names wokers, which is no group');
 });

@@ -44,11 +44,18 @@ export function directoryKey(program: 'containerd' | 'kubelet', read: Lookup, na
   });
 }
 
-/** From a number of bytes. */
 export function quotaKey(read: Lookup, name: string): readonly OwnKey[] {
-  return textKey('etcd.quota', read, [name], (text) =>
-    /^[1-9]\d{6,10}$/.test(text) ? `${Math.ceil(Number(text) / 2 ** 20)}Mi` : undefined,
-  );
+  return sizeKey('etcd.quota', read, [name]);
+}
+
+const units: Readonly<Record<string, number>> = { '': 1, M: 1e6, G: 1e9, Mi: 2 ** 20, Gi: 2 ** 30 };
+
+/** The sum of those that are set: numbers of bytes, or sizes such as 2Gi. */
+export function sizeKey(key: string, read: Lookup, names: readonly string[]): readonly OwnKey[] {
+  const settings = names.filter((name) => textOf(read(name)) !== undefined);
+  const sizes = settings.map((name) => /^([\d.]{1,11})([MG]i?|)$/.exec(textOf(read(name)) ?? ''));
+  const bytes = sizes.reduce((sum, size) => sum + Number(size?.[1]) * (units[size?.[2] ?? ''] ?? 0), 0);
+  return bytes >= 1e6 ? [{ settings, key, value: `${Math.ceil(bytes / 2 ** 20)}Mi` }] : [];
 }
 
 export const proxyHint = 'for the images that containerd pulls, set spec.proxy: trivet explain spec.proxy';
@@ -63,6 +70,7 @@ export function proxyKey(read: Lookup): readonly OwnKey[] {
   if (url === null || !/^https?:$/.test(url.protocol) || `${url.pathname}${url.search}${url.hash}` !== '/') return [];
   const lists = given('no_proxy', 'additional_no_proxy');
   const noProxy = lists.flatMap((name) => itemsOf(read(name))).flatMap((item) => String(item).match(/[^,\s]+/g) ?? []);
+  if (noProxy.includes('*')) return [];
   const login = url.username === '' ? undefined : { username: decoded(url.username), password: { env: 'TRIVET_PROXY_PASSWD' } };
   const password = login ? '. Its password is not stored here: read -rs TRIVET_PROXY_PASSWD && export TRIVET_PROXY_PASSWD' : '';
   return [

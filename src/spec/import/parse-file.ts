@@ -8,9 +8,13 @@ import type { ParsedFile, SourceFile } from './foreign-cluster.ts';
 
 /** Never throws, whatever the text. */
 export function parseFile(file: SourceFile): ParsedFile {
-  if (isIni(file)) return { ...file, documents: [], problems: [], repeated: [] };
+  if (isIni(file)) {
+    const line = file.text.split(/\r\n|\n|\r/).findIndex((text) => /^\s*\[[^\]]*$/.test(text)) + 1;
+    const problems = line === 0 ? [] : [`${file.path}:${line} the name of a section lacks its ]; the file may be cut off`];
+    return { ...file, documents: [], problems, repeated: [] };
+  }
   const toProblem = placer(file.text, file.path);
-  const { documents, problems } = readYaml(file.text);
+  const { documents, problems } = readYaml(file.text, /label|version/i);
   const described = (breaks: boolean) =>
     problems
       // Unresolved tags: such as !vault, before an encrypted string.
@@ -29,7 +33,7 @@ export function parseFile(file: SourceFile): ParsedFile {
 
 /** The parser quotes what it did not expect, which may be a password. */
 function withoutQuotes(message: string): string {
-  return message.replace(/:?\s*["'].*$/s, '');
+  return message.replace(/closing .quote/, 'closing quote').replace(/:?\s*["'].*$/s, '');
 }
 
 /** Ansible's INI format has sections; in YAML, such a line would be a list by itself. */
