@@ -1,4 +1,4 @@
-import { expect, test, vi } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { parseMoment, utc } from './moment.ts';
 
 const now = Date.parse('2026-12-18T17:00:00Z');
@@ -7,6 +7,7 @@ test.each([
   ['2026-12-18T14:03:00+08:00', '2026-12-18T06:03:00Z', 0],
   ['2026-12-18 14:03 -0330', '2026-12-18T17:33:00Z', 0],
   ['20261218T140301Z', '2026-12-18T14:03:01Z', 0],
+  ['2026-12-18 14:03 GMT+8', '2026-12-18T06:03:00Z', 0],
   ['0:30+08', '2026-12-18T16:30:00Z', 1],
   ['２３：５９ utc', '2026-12-17T23:59:00Z', 1],
   ['yesterday 14:03 UTC', '2026-12-17T14:03:00Z', 1],
@@ -46,9 +47,17 @@ test.each([
   '2026-02-30 10:00',
   '2026-13-01 10:00',
   '25:00',
-  '14:03 CST',
+  '14:03 XYZT',
   '14:03+99',
   '99999999999d',
 ])('parseMoment refuses %j', (text) => {
   expect(() => parseMoment(text, now, vi.fn())).toThrow('is not a time');
+});
+
+test("parseMoment knows the name of this computer's zone, and no other", () => {
+  vi.stubEnv('TZ', 'Asia/Shanghai');
+  onTestFinished(() => void vi.unstubAllEnvs());
+  for (const text of ['Thu Dec 17 14:03:00 CST 2026', '2026年 12月 17日 星期四 14:03:00 CST'])
+    expect(utc(parseMoment(text, now, vi.fn()))).toBe('2026-12-17T06:03:00Z');
+  expect(() => parseMoment('14:03 IST', now, vi.fn())).toThrow('is not a time');
 });

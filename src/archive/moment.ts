@@ -42,7 +42,7 @@ export function parseMoment(given: string, now: number, assumed: (text: string) 
 const months = ['jan', 'feb', 'mar', 'apr', 'may', 'jun', 'jul', 'aug', 'sep', 'oct', 'nov', 'dec'];
 const chineseUnits: Readonly<Record<string, string>> = { 秒: 's', 分钟: 'm', 小时: 'h', 天: 'd', 前: '' };
 
-/** Times as people say them, and as date, journalctl, kubectl and Go print them. Names of zones and 01/02 are ambiguous, and stay. */
+/** Times as people say them, and as date, journalctl, kubectl and Go print them. 01/02 and the names of other zones than this computer's are ambiguous, and stay. */
 function usualForm(text: string, now: number): string {
   const date = (year: string | number, month: string | number, day: string): string =>
     `${year}-${String(month).padStart(2, '0')}-${day.padStart(2, '0')} `;
@@ -50,13 +50,17 @@ function usualForm(text: string, now: number): string {
     const [month, thisYear] = [months.indexOf(name.toLowerCase()), new Date(now).getFullYear()];
     return date(year ?? thisYear - Number(new Date(thisYear, month, Number(day)).getTime() > now), month + 1, day);
   };
+  // Such as China Standard Time. Europe leaves the Standard out.
+  const words = /\((.*)\)/.exec(new Date(now).toString())?.[1] ?? '';
+  const ownZone = [words, words.replace('Standard', '')].map((name) => name.replaceAll(/[^A-Z]/g, ''));
   return text
+    .replace(/(?<=:\d\d) ([A-Z]{3,4})(?=$| \d{4}$)/, (all, zone) => (zone !== 'GMT' && ownZone.includes(zone) ? '' : all))
     .replace(/^@(\d{1,10}(\.\d+)?)$/, (_, seconds) => new Date(seconds * 1000).toISOString())
     .replace(/^(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)Z$/, '$1-$2-$3T$4:$5:$6Z')
     .replaceAll(/ *(秒|分钟|小时|天|前) */g, (_, unit) => chineseUnits[unit] ?? '')
     .replaceAll(/(?<=\d) *(sec|second|min|minute|hr|hour|day)s?(?![a-z])(?: +(?=\d))?/gi, (_, unit) => unit[0].toLowerCase())
     .replace(/^(mon|tue|wed|thu|fri|sat|sun)[a-z]*,? +(?=\d{4}-|\d\d? [a-z]{3}|[a-z]{3} )/i, '')
-    .replace(/^(\d{4})[/年](\d\d?)[/月](\d\d?)(?:日 ?| )/, (_, year, month, day) => date(year, month, day))
+    .replace(/^(\d{4})[/年] ?(\d\d?)[/月] ?(\d\d?)(?:日 ?(?:星期. )?| )/, (_, year, month, day) => date(year, month, day))
     .replace(/^([a-z]{3} +\d\d?) (.*) (\d{4})$/i, '$1 $3 $2')
     .replace(/^(\d\d?) ([a-z]{3})[a-z]* (?:(\d{4}) )?/i, (_, day, month, year) => named(month, day, year))
     .replace(/^([a-z]{3})[a-z]* +(\d\d?),? (?:(\d{4}) )?/i, (_, month, day, year) => named(month, day, year))
@@ -65,5 +69,6 @@ function usualForm(text: string, now: number): string {
       (_, hour, minutes, half) => `${(hour % 12) + (/p/i.test(half) ? 12 : 0)}${minutes ?? ':00'}`,
     )
     .replace(/([+-]\d{4}) [A-Z]{3,5}$/, '$1')
+    .replace(/(?:GMT|UTC)([+-])(\d\d?)$/, (_, sign, hours) => `${sign}${hours.padStart(2, '0')}`)
     .replace(/GMT$/, 'UTC');
 }

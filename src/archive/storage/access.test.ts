@@ -8,6 +8,7 @@ const [id, secret] = ['EXAMPLEID', 'example/Secret+1'];
 const env = `AWS_ACCESS_KEY_ID=${id}\nAWS_SECRET_ACCESS_KEY=${secret}\n`;
 const profiles = `[default]\naws_access_key_id = OTHER\naws_secret_access_key = other\nregion = far\n\n[profile backup]\n${env}`;
 const endpoint = 'https://minio.example.org:9000';
+const minio = JSON.stringify({ url: 'https://console.example.org', accessKey: id, secretKey: secret });
 
 function read(text: string, url = 's3://backups/prod') {
   const file = join(mkdtempSync(join(tmpdir(), 'trivet-access-')), 'credentials');
@@ -19,7 +20,8 @@ test.each([
   ['comments', env.replaceAll('\n', ' #rotated in May\r\n'), { provider: 'AWS' }],
   ['a download of AWS', `\ufeffAccess key ID,Secret access key\r\n${id},${secret}\r\n`, {}],
   ['a download of Alibaba', `"AccessKey ID","AccessKey Secret"\n"${id}","${secret}"`, {}],
-  ['a download of MinIO', JSON.stringify({ url: 'https://console.example.org', accessKey: id, secretKey: secret }), {}],
+  ['a CSV with a comma in a field', `Password,Access key ID,Secret access key\n"a,b",${id},${secret}`, {}],
+  ['PowerShell', `$Env:AWS_ACCESS_KEY_ID="${id}"\n$Env:AWS_SECRET_ACCESS_KEY="${secret}"`, {}],
   ['exports', `${env}export AWS_ENDPOINT_URL="${endpoint}"\nAWS_DEFAULT_REGION=garage\nAWS_REGION=garage`, { endpoint, region: 'garage' }],
   [
     'rclone.conf',
@@ -35,6 +37,7 @@ test.each([
 
 test.each([
   ['s3://backups/prod?profile=backup', profiles, { access_key_id: id }],
+  [`s3://backups/prod?endpoint=${endpoint}`, minio, { endpoint }],
   [`s3://backups/prod?endpoint=${endpoint}`, `${env}AWS_ENDPOINT_URL=https://other.example.org`, { endpoint }],
   ['s3://backups/prod?endpoint=https://oss-cn-hangzhou.aliyuncs.com', env, { provider: 'Alibaba' }],
   ['s3://backups/prod?endpoint=https://cos.ap-beijing.myqcloud.com/', env, { provider: 'TencentCOS' }],
@@ -54,6 +57,9 @@ test.each([
   [env.replace(id, '$MINIO_USER'), undefined, 'the value of AWS_ACCESS_KEY_ID itself'],
   [env.replace(secret, '"$(pass show s3)"'), undefined, 'runs no shell'],
   [profiles, undefined, '?profile=NAME; it has default, backup'],
+  [minio, undefined, 'add the address of its S3 API'],
+  [minio.slice(0, -5), undefined, 'it may be cut off'],
+  [env.replace(id, ''), undefined, 'a value for AWS_ACCESS_KEY_ID'],
   [env, 's3://minio.example.org/backups', 's3://backups?endpoint=https://minio.example.org'],
   [env, 's3://minio.example.org:9000/backups', `s3://backups?endpoint=${endpoint}`],
   [env, 's3://backups?endpoint=minio.example.org:9000', `s3://backups?endpoint=${endpoint}`],

@@ -39,6 +39,11 @@ export async function storageAccess(url: string, file: string | undefined): Prom
     // The name of a bucket may have dots, but the keys of AWS begin alike.
     if (meant !== undefined && given.endpoint === undefined && !given.access_key_id?.startsWith('AKIA'))
       throw new Failure('USAGE', `${url} names a bucket at AWS, and ${file} has no key of AWS`, { remedy: `write ${meant}` });
+    // The url in a download of MinIO is that of its console.
+    if (given.endpoint === undefined && /"url"\s*:/.test(text))
+      throw new Failure('USAGE', `${url} names a bucket at AWS, and ${file} is of another server`, {
+        remedy: `add the address of its S3 API: ${url}?endpoint=https://HOST:9000`,
+      });
     const provider = providerOf(given.endpoint);
     // The server checks each upload against its signature or its length, and the reader against its MAC.
     const quick = { no_check_bucket: 'true', no_head: 'true', upload_concurrency: '1' };

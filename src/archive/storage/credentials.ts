@@ -27,6 +27,7 @@ interface Entry {
 
 /** `profile`: a section of the file. Throws what `needs` returns, which never gets a secret. */
 export function s3Credentials(text: string, profile: string | undefined, needs: (what: string) => Error): S3Credentials {
+  if (text.trimStart().startsWith('{') && documentOf(text) === undefined) throw needs('valid JSON; it may be cut off');
   const all = entriesOf(text);
   const named = (key: keyof typeof names) => all.filter(({ name }) => names[key].test(name.toLowerCase().replaceAll(/[^a-z\d]/g, '')));
   const sections = [...new Set(named('access_key_id').map(({ section }) => section))];
@@ -35,6 +36,7 @@ export function s3Credentials(text: string, profile: string | undefined, needs: 
   const value = (key: keyof typeof names): string | undefined => {
     const found = named(key).filter((entry) => entry.section === (profile ?? sections[0]) && entry.value !== '');
     const [first] = found;
+    if (first === undefined && /key/.test(key) && named(key).length > 0) throw needs(`a value for ${named(key)[0]?.name}`);
     if (found.some((entry) => entry.value !== first?.value)) throw needs(`one ${key}, and has ${found.length}`);
     if (first?.isComputed)
       throw needs(`the value of ${first.name} itself, as trivet runs no shell; if that is it, put it in single quotes`);
@@ -63,13 +65,16 @@ function entriesOf(text: string): readonly Entry[] {
   if (text.trimStart().startsWith('{')) return fieldEntries(document);
   const lines = text.trim().split('\n');
   if (/^[\w ",]+$/.test(lines[0] ?? '') && lines[0]?.includes(',')) {
-    const [head = [], ...rows] = lines.map((line) => line.split(',').map((cell) => cell.trim().replace(/^"(.*)"$/, '$1')));
+    const [head = [], ...rows] = lines.map((line) =>
+      line.split(/,(?=(?:[^"]*"[^"]*")*[^"]*$)/).map((cell) => cell.trim().replace(/^"(.*)"$/, '$1')),
+    );
     return rows.flatMap((row) => (row.length === head.length ? head.map((name, at) => ({ section: '', name, value: row[at] ?? '' })) : []));
   }
   let section = '';
   return lines.flatMap((line) => {
     section = /^\s*\[(?:profile )?(.*)\]/.exec(line)?.[1] ?? section;
-    const [, name, quote, value = ''] = /^\s*(?:export +)?([\w-]+)\s*[=:]\s*(["']?)(.*?)\2(?:\s+[#;].*)?\s*$/.exec(line) ?? [];
+    const [, name, quote, value = ''] =
+      /^\s*(?:export +|set +|\$[Ee]nv:)?([\w-]+)\s*[=:]\s*(["']?)(.*?)\2(?:\s+[#;].*)?\s*$/.exec(line) ?? [];
     return name === undefined
       ? []
       : [{ section, name, value, isComputed: quote !== "'" && /\$\{\w.*\}|^\$\(.*\)$|^\$[A-Z_]+$|^`.*`$/.test(value) }];
