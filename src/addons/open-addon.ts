@@ -95,12 +95,10 @@ async function named(addon: Addon, { name, namespace, images, options = {}, secr
   };
 }
 
-/** By their keys, with those that the entry replaces. Throws ADDON for an unknown key. */
+/** By their keys, with those that the entry replaces. */
 function imagesOf({ image }: Addon, images: NamedAddon['images']): readonly (readonly [string, string])[] {
   const keys = Object.keys(images);
   const own = typeof image === 'string' ? { [String(keys[0])]: image } : fieldsOf(image);
-  const unknown = Object.keys(own).find((key) => !keys.includes(key));
-  if (unknown !== undefined) throw new Failure('ADDON', `it has no image with the key ${unknown}`, { remedy: `use ${keys.join(', ')}` });
   return Object.entries(images).map(([key, { reference }]) => [key, key in own ? fullImageName(String(own[key])) : reference]);
 }
 

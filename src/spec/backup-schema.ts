@@ -1,6 +1,7 @@
 /** The schema of spec.backup: when control-plane nodes back up etcd, and what they keep. */
 
 import * as z from 'zod';
+import { isRecord } from '../model/json.ts';
 import { placeOf, placeText } from '../model/storage.ts';
 import type { Finding } from './finding.ts';
 import { record } from './record.ts';
@@ -55,8 +56,7 @@ export function backupFindings(data: unknown): readonly Finding[] {
   const keys = record(given);
   const has = (...names: readonly string[]) => names.some((name) => name in keys);
   const hasDirectory = has('directory', 'certificate');
-  const hasUrl =
-    has('url', 'sealFile', 'credentialsFile') || archive === true || (given !== undefined && given !== 'none' && !hasDirectory);
+  const hasUrl = has('url', 'sealFile', 'credentialsFile') || (archive === true && given !== 'none') || (isRecord(given) && !hasDirectory);
   const needed = {
     ...(hasDirectory && { directory: 'an absolute path', certificate: 'a PEM certificate' }),
     ...(hasUrl && { url: placeText, sealFile: 'the file backup.seal that trivet backup key writes' }),
@@ -70,6 +70,7 @@ export function backupFindings(data: unknown): readonly Finding[] {
   });
   return [
     ...Object.entries(needed).flatMap(([key, expected]) => (has(key) ? [] : finding('missing', expected, 'copies', key))),
+    ...(archive === true && given === 'none' ? [finding('the archive needs copies', 'false, beside copies: none', 'archive')] : []),
     ...(hasUrl && every === 'never' ? [finding('a storage needs timed backups', '1h to 24h', 'every')] : []),
     ...(hasUrl && 'endpoints' in record(spec.etcd) ? [finding('trivet does not back up an etcd that you manage', '', 'copies')] : []),
   ];

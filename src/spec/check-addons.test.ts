@@ -6,6 +6,8 @@ import { sampleProblems, sampleResult } from './sample-file.ts';
 const withList = (list: string) => ({ spec: `controlPlaneEndpoint: {address: 192.0.2.100}\naddons: ${list}` });
 
 test.each([
+  ['[{name: ingress, image: {tag: v3}}]', 'it has no such image'],
+  ['[{name: ingress, image: v3.7.24}]', 'is only a tag'],
   ['[metric-server]', 'did you mean metrics-server'],
   ['[local-path, {name: local-path}]', 'listed twice'],
   ['[{name: metrics-server, timeoutSeconds: "600"}]', '600 without quotes'],

@@ -75,6 +75,7 @@ function keyFindings(name: string, entry: Entry, path: Path): readonly Finding[]
     ...(definition?.required ?? (isOci ? ['version'] : isRemote ? ['repository', 'version'] : []))
       .filter((key) => !(key in entry))
       .map((key) => finding(path, `${name} needs ${key}; see trivet explain spec.addons.${key}`)),
+    ...imageFindings(entry.image, Object.keys(definition?.images ?? {}), [...path, 'image']),
     ...urls.map((key) =>
       finding(
         [...path, key],
@@ -83,6 +84,14 @@ function keyFindings(name: string, entry: Entry, path: Path): readonly Finding[]
       ),
     ),
   ];
+}
+
+function imageFindings(image: unknown, keys: readonly string[], path: Path): readonly Finding[] {
+  if (typeof image === 'string' && /^v?\d+\.[^/:]*$/.test(image))
+    return [finding(path, `${image} is only a tag`, `the whole name, such as example.org/NAME:${image}`)];
+  return Object.keys(record(image))
+    .filter((key) => keys.length > 0 && !keys.includes(key))
+    .map((key) => ({ ...finding([...path, key], 'it has no such image', `${keys.join(', ')}; or image: NAME:TAG`), at: 'key' }));
 }
 
 interface Range {
