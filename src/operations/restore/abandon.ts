@@ -4,6 +4,7 @@ import { abandonPhase } from '../../components/backup/restore-abandon.ts';
 import { underWay } from '../../components/records/unfinished.ts';
 import { servingChecks } from '../../health/checks.ts';
 import { isExpired } from '../../health/unfinished.ts';
+import { masters } from '../../model/cluster.ts';
 import { Failure } from '../../model/failure.ts';
 import { parallel } from '../../model/operation.ts';
 import { everyCheck, type Guarded, guarded } from '../guard.ts';
@@ -16,9 +17,12 @@ export const decideAbandon = guarded(
   async ({ cluster }, _: undefined, read): Promise<Guarded<string>> => {
     const [survey, { operations }] = await Promise.all([surveyRestore(cluster, read), underWay(cluster.hosts, read)]);
     const restore = operations.find((one) => one.kind === 'restore');
+    const skipped = cluster.hosts.filter((host) => survey.hosts.get(host) === undefined);
+    const unasked = masters(cluster).filter((host) => skipped.includes(host));
+    if (restore === undefined && unasked.length > 0)
+      throw refused(`${list(unasked)} cannot be reached, and no other host knows of a restore`, 'trivet status shows why');
     if (restore === undefined) throw new Failure('USAGE', 'no restore is unfinished', { remedy: 'trivet status shows what is' });
     const { id, backup, members } = restore.record;
-    const skipped = cluster.hosts.filter((host) => survey.hosts.get(host) === undefined);
     if (!isExpired(restore, Date.now())) {
       const silent = skipped.filter(({ name }) => members.includes(name));
       // A host keeps its data aside before it records the switch.
