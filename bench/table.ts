@@ -12,6 +12,7 @@ import { careStartSchema, careStartTable } from './parts/care-start-result.ts';
 import { careTable } from './parts/care-table.ts';
 import { certificatesSchema, certificatesTable } from './parts/certificates-result.ts';
 import { dashboardSchema, dashboardTable } from './parts/dashboard-result.ts';
+import { defaultsSchema, defaultsTable } from './parts/defaults-result.ts';
 import { demoSchema, demoTable } from './parts/demo-result.ts';
 import { drillProbingSchema, drillProbingTable } from './parts/drill-probing-result.ts';
 import { drillReportSchema, drillReportTable } from './parts/drill-report-result.ts';
@@ -51,6 +52,7 @@ const { values } = parseArgs({
 
 const tables = {
   'bring-up': (result: unknown) => bringUpTable(bringUpSchema.parse(result)),
+  defaults: (result: unknown) => defaultsTable(defaultsSchema.parse(result)),
   load: (result: unknown) => loadTable(loadSchema.parse(result)),
   demo: (result: unknown) => demoTable(demoSchema.parse(result)),
   planning: (result: unknown) => planningTable(planningSchema.parse(result)),

@@ -32,9 +32,12 @@ export interface LabChoice {
 export const quiet: Emit = () => undefined;
 
 /** Creates a new lab, and removes an earlier one with this name. */
-export async function freshLab({ name, bundle }: LabChoice, signal: AbortSignal): Promise<BenchLab> {
+export async function freshLab(
+  { name, bundle, vip = true }: LabChoice & { readonly vip?: boolean },
+  signal: AbortSignal,
+): Promise<BenchLab> {
   await labDown(name, { emit: quiet, signal });
-  return { ...(await labUp({ name, shape, bundle: bundle ?? defaultBundlePath(), vip: true, emit: quiet, signal })), made: true };
+  return { ...(await labUp({ name, shape, bundle: bundle ?? defaultBundlePath(), vip, emit: quiet, signal })), made: true };
 }
 
 /**
