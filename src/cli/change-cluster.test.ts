@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { connectTo, fakeMachine } from '../../test/fake-host/fake-machine.ts';
 import { siteOf } from '../../test/fake-host/site.ts';
 import { phase, smallCluster } from '../../test/fake-host/small-operation.ts';
@@ -43,4 +43,24 @@ test.each([true, false])('changeCluster: changes nothing if another operator was
   );
   await expect(changed).rejects.toMatchObject({ code: 'FOREIGN_CLUSTER' });
   expect(machine.changes).toEqual([]);
+});
+
+test('changeCluster: fails if clients are not served afterwards, but only after the report, which updates the cluster file', async () => {
+  const machine = fakeMachine();
+  const cluster = smallCluster([machine.host]);
+  const hold = async () => ({ firstLine: 'held', ended: new Promise<never>(() => undefined), release: async () => undefined });
+  const session: Session = { ...siteOf(cluster, connectTo({ ...machine, hold })), abort: () => undefined, logFile: '/dev/null' };
+  const change = phase('change', { file: { kind: 'file', path: '/etc/thing.conf', content: 'ours', mode: 0o644, owner: 'root:root' } });
+  const down = { severity: 'error', check: 'apiservers', message: 'it is down', remedy: 'start it' } as const;
+  const settled = [{ name: down.check, run: async () => [down] }];
+  const operation = { name: 'change', summary: '', needs: 'every-host', stages: [parallel(change)], settled } as const;
+  const decide = async () => ({ operation, cluster, outcome: undefined, destroys: [] });
+  const report = vi.fn(() => ({ text: '', json: {} }));
+  const changed = changeCluster(
+    { yes: true },
+    { command: 'change', bundle: false, decide, present: () => ({ question: '' }), report },
+    (_, __, work) => work(session),
+  );
+  await expect(changed).rejects.toThrow('all changes are made, but it is down');
+  expect(report).toHaveBeenCalledOnce();
 });

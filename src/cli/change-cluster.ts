@@ -90,12 +90,16 @@ export async function changeCluster<Outcome>(
   const json = isForPrograms(format);
   const screen = showEvents({ stream: process.stderr, tty: process.stderr.isTTY === true, verbose: options.verbose ?? false });
   const needs = { bundle, finds, everyHost, direct, listeners: json ? [] : [screen.listen], beforeAsking: screen.pause, command };
-  const run = async (session: Session, { operation, cluster, ahead }: Prepared, how: Pick<RunOperationInput, 'mode' | 'verify'>) => {
+  const run = async (
+    session: Session,
+    { operation, cluster, ahead }: Prepared,
+    how: Pick<RunOperationInput, 'mode' | 'verify'>,
+  ): Promise<RunOperationResult> => {
     if (operation === undefined) return { changed: 0, planned: [], seconds: 0, skipped: [] };
     const only = options.only === undefined ? undefined : [options.only];
-    const { connect, emit, signal } = session;
+    const { connect, emit, signal, clock } = session;
     const { from, workloadTimeout: workloadSeconds } = options;
-    return runOperation({ operation, cluster, connect, emit, signal, operator, from, workloadSeconds, only, ahead, ...how });
+    return runOperation({ operation, cluster, connect, emit, signal, clock, operator, from, workloadSeconds, only, ahead, ...how });
   };
   const decide = async (session: Session): Promise<Prepared> => {
     // A refusal must not be due to a pause of etcd or of an apiserver.
@@ -188,6 +192,8 @@ export async function changeCluster<Outcome>(
           .finally(() => watch?.release());
         screen.close();
         const printed = await report(prepared, result, session);
+        // Only now: the report also brings the cluster file up to date.
+        if (result.unsettled) throw result.unsettled;
         if (printed !== undefined)
           await printResult(format, {
             data: { ...printed.json, ...destroysData(prepared.destroys) },

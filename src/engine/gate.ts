@@ -80,24 +80,21 @@ export async function passWatch(run: Run, { check, steadySeconds, seconds = 300 
 /** A load balancer may hold back an apiserver for a minute that restarted several times. */
 const settlingSeconds = 90;
 
-/** Waits until no check reports an error. Then the work is done in any case, so it only warns after the deadline, unless a problem is lasting. */
-export async function settle(run: Run, gate: readonly Check[]): Promise<void> {
+/** Waits until no check reports an error. Returns the problems that are left after the deadline: the work is done in any case. */
+export async function settle(run: Run, gate: readonly Check[]): Promise<Failure | undefined> {
   try {
     await passGate(run, { gate, gateSeconds: settlingSeconds }, undefined, 'for a healthy cluster');
+    return undefined;
   } catch (error) {
     if (run.signal.aborted || !(error instanceof Failure)) throw error;
     const read = factReader(run);
     const problems = (await Promise.all(gate.map((check) => problemsOf(run, check, undefined, read)))).flat();
-    const lasting = problems.find((each) => each.lasting === true);
-    if (lasting !== undefined) {
-      throw new Failure('WAIT_EXPIRED', `all changes are made, but ${line(lasting)}`, { remedy: `${lasting.remedy}; then: trivet status` });
-    }
-    const [finding = error.message] = error.findings;
-    const problem = finding.replace(/\. Remedy: .*/s, '');
-    run.emit({
-      kind: 'warning',
-      message: `all changes are made, but the cluster is not healthy yet (${problem}); check it: trivet status`,
-    });
+    const first = problems.find(({ lasting }) => lasting) ?? problems[0];
+    const findings = problems.filter((problem) => problem !== first).map(line);
+    return (
+      first &&
+      new Failure('WAIT_EXPIRED', `all changes are made, but ${line(first)}`, { findings, remedy: `${first.remedy}; then: trivet status` })
+    );
   }
 }
 

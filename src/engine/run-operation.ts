@@ -50,6 +50,8 @@ export interface RunOperationResult {
   readonly seconds: number;
   /** Names of the unreachable hosts that were skipped. */
   readonly skipped: readonly string[];
+  /** All changes are made, but clients are not served as they should be. The command must fail with it. */
+  readonly unsettled?: Error;
 }
 
 /**
@@ -106,22 +108,13 @@ export async function runOperation(input: RunOperationInput): Promise<RunOperati
   // Only a warning of systemctl depends on it.
   await Promise.allSettled([...run.toReload].map((host) => host.run(['systemctl', 'daemon-reload'], { signal: input.signal })));
   const checks = operation.settled?.filter((check) => changed > 0 || (check === proof && !isProved)) ?? [];
-  if (input.only === undefined && checks.length > 0) {
-    stopAt(
-      await settle(
-        run,
-        checks.map((check) => without(leftOut, check)),
-      ).then(
-        () => undefined,
-        (error: unknown) => asFailure(error, input.signal),
-      ),
-    );
-  }
+  const gate = input.only === undefined ? checks.map((check) => without(leftOut, check)) : [];
+  const unsettled = await settle(run, gate).catch((error: unknown) => void stopAt(asFailure(error, input.signal)));
   const seconds = secondsSince(clock, start);
   emit({ ...common, state: 'finished', changed, seconds });
   // Waiting alone is no change: a node or an apiserver may only have answered late.
   const changes = planned.some(({ action }) => action.kind !== 'wait' || action.attempt !== undefined) ? planned : [];
-  return { changed, planned: changes, seconds, skipped };
+  return { changed, planned: changes, seconds, skipped, ...(unsettled && { unsettled }) };
 }
 
 function without(hosts: ReadonlySet<string | undefined>, check: Check): Check {

@@ -208,7 +208,7 @@ describe('runOperation on several hosts', () => {
     expect(events.at(-1)).toMatchObject({ kind: 'run', state: 'failed', changed: 2 });
   });
 
-  test('waits in the end until the cluster is quiet, if something was changed, and warns if that takes too long', async () => {
+  test('waits in the end until the cluster is quiet, if something was changed, and reports what is left', async () => {
     const settledAfter = (rounds: number) => {
       let round = 0;
       const check: Check = {
@@ -218,25 +218,22 @@ describe('runOperation on several hosts', () => {
       return { ...operationOf(parallel(phase('first', { touch: touch('/after') }))), settled: [check] };
     };
     const one = machine('m1');
-    const warnings = async (operation: Operation) => {
-      const { outcome, events } = await run([one], { operation });
-      expect(outcome).not.toBeInstanceOf(Error);
-      return events.flatMap((event) => (event.kind === 'warning' ? [event.message] : []));
+    const left = async (operation: Operation) => {
+      const { outcome } = await run([one], { operation });
+      return outcome instanceof Error ? expect.fail(outcome.message) : outcome.unsettled?.message;
     };
-    expect(await warnings(settledAfter(20))).toEqual([]);
+    expect(await left(settledAfter(20))).toBeUndefined();
     one.files.delete('/after');
-    expect(await warnings(settledAfter(999))).toEqual([
-      expect.stringMatching(/not healthy yet \([^)]*m1 is held back\); check it: trivet status$/),
-    ]);
-    expect(await warnings(settledAfter(999))).toEqual([]);
+    expect(await left(settledAfter(999))).toBe('all changes are made, but m1 is held back');
+    expect(await left(settledAfter(999))).toBeUndefined();
   });
 
-  test('fails in the end for a lasting problem, such as two holders of the virtual IP', async () => {
+  test('reports a lasting problem in the end, such as two holders of the virtual IP', async () => {
     const split = { severity: 'error', check: 'virtual-ip', message: 'two hold it', remedy: 'admit VRRP', lasting: true } as const;
     const settled = [{ name: 'virtual-ip', run: async () => [split] }];
     const operation = { ...operationOf(parallel(phase('first', { touch: touch('/after') }))), settled };
     const { outcome } = await run([machine('m1')], { operation });
-    expect(outcome).toMatchObject({ code: 'WAIT_EXPIRED', message: 'all changes are made, but two hold it' });
+    expect(outcome).toMatchObject({ unsettled: { code: 'WAIT_EXPIRED', message: 'all changes are made, but two hold it' } });
   });
 
   test('plan: a wait alone is no change', async () => {
