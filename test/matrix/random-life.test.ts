@@ -73,6 +73,7 @@ async function live(step: LifeStep, index: number): Promise<void> {
 
 /** Returns whether it has failed, which it may while another host is missing. */
 async function command(args: readonly string[], { host, absent, interruption }: LifeStep, index: number): Promise<boolean> {
+  const start = printedByTrivet.length;
   if (absent !== undefined && absent !== host) return !(await attempt(args));
   if (interruption !== undefined) {
     const { killed, complete, last } = await runKilledAfter(name, [...args, '-f', file], { events: interruption.events, delayMs: 100 });
@@ -84,6 +85,8 @@ async function command(args: readonly string[], { host, absent, interruption }: 
   // 4: doctor has only warnings.
   if (args[0] === 'doctor') expect([0, 4]).toContain((await trivet([...args, '-f', file, '-y'])).code);
   else await trivetOk(...args, '-f', file, '-y');
+  // A restore asks for it if hosts have to join again.
+  if (args[0] === 'restore' && printedByTrivet.some((text, at) => at >= start && text.includes('run trivet up'))) await run('up');
   return false;
 }
 

@@ -31,6 +31,8 @@ export interface Losses {
   readonly reinstalled?: readonly string[];
   /** NAMESPACE/NAME of objects that it deletes. */
   readonly deleted?: readonly string[];
+  /** A restore is told to take the objects back. */
+  readonly discarded?: boolean;
 }
 
 export interface Before {
@@ -45,8 +47,6 @@ export interface Outcome extends Losses {
   readonly printed: string;
   /** A command has failed or was killed, so it promises nothing about readiness. */
   readonly failed?: boolean;
-  /** A restore was told to take the objects back. */
-  readonly discarded?: boolean;
   /** What has been observed since. */
   readonly after?: Before & { readonly standing: readonly string[] };
 }

@@ -9,7 +9,8 @@ interface State {
   readonly hasW2: boolean;
   readonly hasVip: boolean;
   readonly isUpgraded: boolean;
-  /** The life has made a backup, and has the same hosts, version and objects since. */
+  readonly hasAddon: boolean;
+  /** The life has made a backup, and has forbidden no traffic since. */
   readonly hasBackup: boolean;
 }
 
@@ -30,6 +31,8 @@ interface Choice {
   /** Default: if no host is missing. */
   readonly when?: (state: State) => boolean;
   readonly leaves?: (state: State, host: string) => Partial<State>;
+  /** The command that takes it back after an interruption. */
+  readonly back?: string;
 }
 
 const masters = ['m1', 'm2', 'm3'];
@@ -37,7 +40,6 @@ const anyHost = ({ hasW2 }: State) => [...masters, 'w1', ...(hasW2 ? ['w2'] : []
 const isComplete = ({ off, away }: State) => off === undefined && away === undefined;
 const also = (holds: (state: State) => boolean) => (state: State) => isComplete(state) && holds(state);
 const always = () => true;
-const outdates = () => ({ hasBackup: false });
 
 const choices: Readonly<Record<string, Choice>> = {
   up: { kind: 'command', when: always },
@@ -48,7 +50,8 @@ const choices: Readonly<Record<string, Choice>> = {
   'backup now': { kind: 'command', leaves: () => ({ hasBackup: true }) },
   'change the apiserver': { kind: 'command' },
   'change the kubelet': { kind: 'command' },
-  'change an add-on': { kind: 'command' },
+  'change an add-on': { kind: 'command', leaves: () => ({ hasAddon: true }) },
+  'addon remove': { kind: 'command', when: also(({ hasAddon }) => hasAddon), leaves: () => ({ hasAddon: false }) },
   reboot: { kind: 'command', hosts: anyHost },
   'maintenance start': { kind: 'command', hosts: anyHost, leaves: (_, away) => ({ away }) },
   'maintenance end': {
@@ -58,23 +61,35 @@ const choices: Readonly<Record<string, Choice>> = {
     leaves: () => ({ away: undefined }),
   },
   'stop and start': { kind: 'fault' },
-  join: { kind: 'command', when: also(({ hasW2 }) => !hasW2), leaves: () => ({ hasW2: true, hasBackup: false }) },
-  remove: { kind: 'command', when: also(({ hasW2 }) => hasW2), leaves: () => ({ hasW2: false, hasBackup: false }) },
-  replace: { kind: 'command', hosts: () => masters, leaves: outdates },
-  'move to a VIP': { kind: 'command', when: also(({ hasVip }) => !hasVip), leaves: () => ({ hasVip: true }) },
-  'move to local-care': { kind: 'command', when: also(({ hasVip }) => hasVip), leaves: () => ({ hasVip: false }) },
-  upgrade: { kind: 'command', when: also(({ isUpgraded }) => !isUpgraded), leaves: () => ({ isUpgraded: true, hasBackup: false }) },
-  restore: { kind: 'command', when: also(({ hasBackup }) => hasBackup) },
-  'reset and restore': { kind: 'fault', leaves: outdates },
+  join: { kind: 'command', when: also(({ hasW2 }) => !hasW2), leaves: () => ({ hasW2: true }) },
+  remove: { kind: 'command', when: also(({ hasW2 }) => hasW2), leaves: () => ({ hasW2: false }) },
+  replace: { kind: 'command', hosts: () => masters },
+  'clean and join': { kind: 'command', hosts: (state) => anyHost(state).filter((host) => host !== 'w1') },
+  'move to a VIP': { kind: 'command', when: also(({ hasVip }) => !hasVip), leaves: () => ({ hasVip: true }), back: 'endpoint rollback' },
+  'move to local-care': {
+    kind: 'command',
+    when: also(({ hasVip }) => hasVip),
+    leaves: () => ({ hasVip: false }),
+    back: 'endpoint rollback',
+  },
+  upgrade: {
+    kind: 'command',
+    when: also(({ isUpgraded }) => !isUpgraded),
+    leaves: () => ({ isUpgraded: true }),
+    back: 'upgrade --rollback',
+  },
+  restore: { kind: 'command', when: also(({ hasBackup }) => hasBackup), back: 'restore --abandon' },
+  'reset and restore': { kind: 'fault', leaves: () => ({ hasBackup: true }) },
   'power off': { kind: 'fault', hosts: anyHost, leaves: (_, off) => ({ off }) },
   'power on': { kind: 'fault', hosts: ({ off = '' }) => [off], when: ({ off }) => off !== undefined, leaves: () => ({ off: undefined }) },
+  drill: { kind: 'fault', hosts: anyHost },
   'power cut': { kind: 'fault' },
   'pause an apiserver': { kind: 'fault', hosts: () => masters, when: also(({ hasVip }) => !hasVip) },
   'reload a firewall': { kind: 'fault', hosts: anyHost },
   'lose the data of etcd': { kind: 'fault', hosts: () => masters },
-  'create objects': { kind: 'user', leaves: outdates },
+  'create objects': { kind: 'user' },
   'grant and revoke': { kind: 'user' },
-  'deny traffic': { kind: 'user', leaves: outdates },
+  'deny traffic': { kind: 'user', leaves: () => ({ hasBackup: false }) },
 };
 
 /** None of them changes the state. */
@@ -83,18 +98,18 @@ const afterInterruption = ['up', 'doctor --fix', 'certs renew', 'etcd defrag', '
 export function planLife(seed: number, count: number): readonly LifeStep[] {
   const random = seededRandom(seed);
   const pick = <T>(items: readonly T[]) => items[Math.floor(random() * items.length)] as T;
-  let state: State = { hasW2: true, hasVip: false, isUpgraded: false, hasBackup: false };
+  let state: State = { hasW2: true, hasVip: false, isUpgraded: false, hasAddon: false, hasBackup: false };
   return Array.from({ length: count }, (_, index) => {
     const possible = Object.entries(choices).filter(([, { when = isComplete }]) => when(state));
     // A missing host returns after two steps on average, and before the end.
     const returns = !isComplete(state) && (random() < 0.4 || index === count - 1);
-    const [name, { kind, hosts, leaves }] = pick(returns ? possible.filter(([, { when }]) => when !== always) : possible);
+    const [name, { kind, hosts, leaves, back }] = pick(returns ? possible.filter(([, { when }]) => when !== always) : possible);
     const host = pick(hosts?.(state) ?? ['']);
     const absent = state.off ?? state.away;
     const isInterrupted = kind === 'command' && absent === undefined && random() < 0.35;
     const interruption = isInterrupted && {
       events: 1 + Math.floor(random() ** 2 * 30),
-      other: pick(afterInterruption.filter((one) => one !== name)),
+      other: back !== undefined && random() < 0.5 ? back : pick(afterInterruption.filter((one) => one !== name)),
     };
     state = { ...state, ...leaves?.(state, host) };
     return { kind, name, host, absent, ...(interruption && { interruption }) };

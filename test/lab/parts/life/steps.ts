@@ -10,6 +10,7 @@ import { powerOff, powerOn } from '../../../../src/lab/power.ts';
 import { defaultKubernetesVersion } from '../../../../src/versions/versions.ts';
 import { emit, healthyStatus, onHost, outputOf, trivet, trivetOk, until } from '../../on-lab.ts';
 import { addonLab } from '../addon-lab.ts';
+import { drillFlags, expectDrill } from '../expect-drill.ts';
 import { forbidden, type Losses } from '../invariants.ts';
 import { pauseApiserver } from '../pause-apiserver.ts';
 import { reinstall } from '../returning-host.ts';
@@ -67,6 +68,7 @@ export function lifeSteps(name: string): Readonly<Record<string, Doing>> {
       );
       set('addons', [{ name: 'life', manifests: ['life.yaml'] }]);
     }),
+    'addon remove': command('addon', 'remove', 'life'),
     reboot: { run: (host) => ['reboot', host, '--budget', 'writes=60s', '--budget', 'new-connections=60s'] },
     'maintenance start': { run: (host) => ['maintenance', 'start', host] },
     'maintenance end': { run: (host) => ['maintenance', 'end', host] },
@@ -85,11 +87,15 @@ export function lifeSteps(name: string): Readonly<Record<string, Doing>> {
       },
       losses: (host) => ({ dead: [host], reinstalled: [host] }),
     },
+    'clean and join': { run: (host) => ['replace', host] },
     'move to a VIP': command('endpoint', 'move', '--to', 'vip-on-masters', '--vip', '192.0.2.100', '--unused-for', '10'),
     'move to local-care': command('endpoint', 'move', '--to', 'local-care', '--unused-for', '10'),
+    'endpoint rollback': command('endpoint', 'rollback', '--unused-for', '10'),
+    'upgrade --rollback': command('upgrade', '--rollback', '--no-clients'),
+    'restore --abandon': command('restore', '--abandon'),
     upgrade: command('upgrade', defaultKubernetesVersion, '--no-clients'),
     // It takes back the pods that were made since.
-    restore: { run: () => ['restore', backup(), '--discard-changes'], losses: allDead },
+    restore: { run: () => ['restore', backup(), '--discard-changes'], losses: () => ({ dead: all, discarded: true }) },
     'reset and restore': {
       run: async () => {
         await backUp();
@@ -103,6 +109,13 @@ export function lifeSteps(name: string): Readonly<Record<string, Doing>> {
       run: async (host) => {
         await power(powerOn, [host]);
         await healthyStatus(file);
+      },
+      losses: dead,
+    },
+    drill: {
+      run: async (host) => {
+        const args = ['drill', 'run', 'machine-power-off', '--victim', host, '-f', file, ...drillFlags];
+        await expectDrill(async () => (await trivet(args)).stdout);
       },
       losses: dead,
     },
