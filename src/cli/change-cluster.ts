@@ -198,8 +198,6 @@ export async function changeCluster<Outcome>(
           await printResult(format, {
             data: { ...printed.json, ...destroysData(prepared.destroys) },
             text: () => fitTerminal(printed.text, process.stdout),
-            // Scripts read the last line of these two.
-            oneLine: command === 'up' || command === 'reset',
           });
         return prepared.outcome;
       } finally {

@@ -7,7 +7,7 @@ import type { ClusterSpec } from '../model/cluster.ts';
 import { Failure } from '../model/failure.ts';
 import { firstUser } from '../spec/host-addresses.ts';
 import { problemsFailure, type SpecResult } from '../spec/problem.ts';
-import type { Naming, SpecFlags } from '../spec/spec-flags.ts';
+import type { SpecFlags } from '../spec/spec-flags.ts';
 import { defaultKubernetesVersion, versionsToBuild } from '../versions/versions.ts';
 import { addParagraph } from './help/help-text.ts';
 import { addKeptClusterOption } from './kept-cluster-option.ts';
@@ -17,7 +17,7 @@ export interface ClusterOptions {
   /** Not a flag: takes the place of the file's content in a dry run of a command that would change it. */
   readonly fileText?: string;
   /** Not a flag. */
-  readonly naming?: Naming;
+  readonly knownNames?: ReadonlyMap<string, string>;
   /** Name of a cluster that `up` has kept on this computer. */
   readonly cluster?: string;
   readonly allowEven?: boolean;

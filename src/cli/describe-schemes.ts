@@ -1,7 +1,7 @@
 /** Describes what each scheme survives and costs, for the terminal, JSON output and docs/reference/schemes.md. */
 
 import type { Scheme, SurvivableFault } from '../model/scheme.ts';
-import { everyScheme, schemeOfShortForm } from '../schemes/schemes.ts';
+import { everyScheme } from '../schemes/schemes.ts';
 
 /** unknown: depends on the user's own load balancer. not-there: not applicable, as the scheme has no such component. */
 export type Outcome = 'survived' | 'not-survived' | 'not-there' | 'unknown';
@@ -10,8 +10,6 @@ export interface SchemeDescription {
   readonly name: string;
   /** The value of `scheme` in the cluster file. */
   readonly variant: string;
-  /** The same, as short as it can be without a slash. */
-  readonly file: string;
   readonly summary: string;
   /** In the order of everyFault. */
   readonly outcomes: readonly { readonly fault: SurvivableFault; readonly outcome: Outcome }[];
@@ -35,20 +33,11 @@ export function describeSchemes(): readonly SchemeDescription[] {
     return {
       name,
       variant,
-      file: inFile(scheme),
       summary,
       outcomes: everyFault.map(({ fault }) => ({ fault, outcome: outcomeOf(fault, scheme) })),
       costs,
     };
   });
-}
-
-/** The first variant of a scheme is its default. */
-function inFile({ name, variant }: Scheme): string {
-  if (everyScheme.find((one) => one.name === name)?.variant === variant) return name;
-  return `{${Object.entries(schemeOfShortForm(variant))
-    .map((entry) => entry.join(': '))
-    .join(', ')}}`;
 }
 
 function outcomeOf(fault: SurvivableFault, { survives, address, balancer }: Scheme): Outcome {

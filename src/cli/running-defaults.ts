@@ -21,8 +21,7 @@ export function withRunningDefaults(
       entries.flatMap(({ ours, address, names: [name = ''] }) => (ours && name !== given.endpoint.domain ? [[address, name]] : [])),
     );
     if (known.size === 0) throw new Error(`${host.name} is in no cluster`);
-    const long = [...known.values()].some((name) => /^master-\d+$/.test(name));
-    return { ...(version !== undefined && options.kubeadmConfig === undefined && { version }), ...options, naming: { known, long } };
+    return { ...(version !== undefined && options.kubeadmConfig === undefined && { version }), ...options, knownNames: known };
   });
   return Promise.any(answers).catch(() => options);
 }

@@ -2,8 +2,8 @@
 
 import { namedAddons } from '../addons/named-addons.ts';
 import { kindOf } from '../model/addon.ts';
+import { didYouMean } from '../model/did-you-mean.ts';
 import { listOf } from '../model/json.ts';
-import { didYouMean } from './did-you-mean.ts';
 import type { Draft } from './draft.ts';
 import { describeValue, type Finding, type Path } from './finding.ts';
 import { isHostAddress, parseIpv4, parseSubnet } from './ipv4.ts';

@@ -1,6 +1,6 @@
 /** The types of raw kubeadm configuration. kubeadm would refuse them only on the hosts, and ignore unknown keys there. */
 
-import { didYouMean } from './did-you-mean.ts';
+import { didYouMean } from '../model/did-you-mean.ts';
 import { describeValue, type Finding, type Path } from './finding.ts';
 import { kubeadmFields } from './kubeadm-fields.ts';
 import { record } from './record.ts';

@@ -1,9 +1,9 @@
 /** Errors of zod → findings in the terms of the cluster file, with hints for common mistakes. */
 
 import type { z } from 'zod';
+import { didYouMean } from '../model/did-you-mean.ts';
 import { placeText, probablePlace } from '../model/storage.ts';
 import { versionsOfMinor } from '../versions/versions.ts';
-import { didYouMean } from './did-you-mean.ts';
 import { describeValue, type Finding, type Path } from './finding.ts';
 import { formatSubnet, parseSubnet } from './ipv4.ts';
 import { keyOfOtherKinds, knownKeys } from './known-keys.ts';

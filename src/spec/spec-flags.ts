@@ -1,15 +1,8 @@
 /** The flags that replace a cluster file, with the names that sealos gave them. */
 
-/** For hosts whose flags give them no name. */
-export interface Naming {
-  /** By address: the names in the running cluster. */
-  readonly known: ReadonlyMap<string, string>;
-  /** master-1, node-1 and lb-1, as trivet 0.1 named hosts, instead of m1, w1 and l1. */
-  readonly long: boolean;
-}
-
 export interface SpecFlags {
-  readonly naming?: Naming | undefined;
+  /** By address: the names in the running cluster, for hosts whose flags give them none. */
+  readonly knownNames?: ReadonlyMap<string, string> | undefined;
   /** --master, repeatable: addresses, NAME=ADDRESS, comma-separated lists, ranges. Default names: m1, m2, … */
   readonly masters: readonly string[];
   /** --node, the same. Default names: w1, w2, … */

@@ -10,7 +10,7 @@ import { flagProblem, givenByFlag, problemOfFlag } from './flag-problem.ts';
 import { type FlagHost, hostAddresses } from './host-addresses.ts';
 import type { KubeadmConfigFile } from './kubeadm-config-file.ts';
 import type { Problem, SpecResult } from './problem.ts';
-import type { Naming, SpecFlags } from './spec-flags.ts';
+import type { SpecFlags } from './spec-flags.ts';
 import { dockerReason, isDocker } from './unsupported.ts';
 
 export interface FlagOptions {
@@ -30,11 +30,11 @@ export async function specFromFlags(flags: SpecFlags, options: FlagOptions): Pro
   const context = { directory: resolve(options.directory), home, allowEven, sshDefaults };
   const problems: Problem[] = [...contradictions(flags)];
   if (flags.masters.length === 0) problems.push(problemOfFlag('--master', 'missing', 'the IP address of a control-plane node'));
-  const { known, long } = flags.naming ?? { known: new Map<string, string>(), long: false };
+  const { knownNames: known = new Map<string, string>() } = flags;
   const hosts = [
-    ...hostsOf('--master', flags.masters, long ? 'master-' : 'm', 'master', known, problems),
-    ...hostsOf('--node', flags.nodes, long ? 'node-' : 'w', 'worker', known, problems),
-    ...hostsOf('--lb', flags.lbs ?? [], long ? 'lb-' : 'l', 'lb', known, problems),
+    ...hostsOf('--master', flags.masters, 'm', 'master', known, problems),
+    ...hostsOf('--node', flags.nodes, 'w', 'worker', known, problems),
+    ...hostsOf('--lb', flags.lbs ?? [], 'l', 'lb', known, problems),
   ];
   const kubeadm = flags.kubeadmConfig === undefined ? undefined : await readKubeadm(flags.kubeadmConfig, context, problems);
   const { validate } = await import('./validate.ts');
@@ -70,7 +70,7 @@ function hostsOf(
   texts: readonly string[],
   prefix: string,
   role: string,
-  known: Naming['known'],
+  known: ReadonlyMap<string, string>,
   problems: Problem[],
 ): readonly NamedHost[] {
   const hosts = texts.flatMap((text) => {

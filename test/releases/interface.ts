@@ -52,7 +52,6 @@ export const withoutHosts = [
   'schemes -o json',
   'versions -o json',
   'drill list HOSTS -o json',
-  'render master-1 --offline HOSTS -o json',
   'render m1 --offline HOSTS -o json',
   'status HOSTS -o json',
   'plan HOSTS -o json',

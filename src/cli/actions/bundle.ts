@@ -14,7 +14,6 @@ export interface CreateFlags extends AddonFlags {
   readonly mirror?: string;
   readonly registry?: string;
   readonly kubernetes?: readonly string[];
-  readonly version?: string;
   readonly arch?: readonly string[];
   readonly release?: readonly string[];
   readonly output?: string;
@@ -46,7 +45,7 @@ async function create(flags: CreateFlags, signal: AbortSignal): Promise<void> {
   }
   const { createBundle } = await import('../../bundle/create-bundle.ts');
   const started = performance.now();
-  const versions = flags.kubernetes ?? (flags.version === undefined ? undefined : [flags.version]);
+  const versions = flags.kubernetes;
   const rebuilds = [from, versions, flags.arch, flags.release, flags.containerd, flags.refresh].some((flag) => flag !== undefined);
   const forAddons = await (await import('../bundle-addons.ts')).addonOptions(flags, rebuilds);
   const bundle = await createBundle({

@@ -28,8 +28,7 @@ export interface RenderOptions extends ClusterOptions {
   readonly output?: OutputFormat;
 }
 
-export async function render(hostName: string, given: RenderOptions): Promise<void> {
-  const options = /^(master|node|lb)-\d+$/.test(hostName) ? { ...given, naming: { known: new Map(), long: true } } : given;
+export async function render(hostName: string, options: RenderOptions): Promise<void> {
   if (options.offline) return renderOffline(hostName, options, '--offline: no host was contacted');
   try {
     await withCluster(options, { bundle: false }, ({ cluster, connect, signal }) =>

@@ -2,9 +2,9 @@
 
 import { isIP } from 'node:net';
 import { type Address, parseAddress } from '../../care/address.ts';
+import { didYouMean } from '../../model/did-you-mean.ts';
 import { type FlagValues, listOf } from './flag-values.ts';
 import { parseBoolean, parseDuration } from './go-values.ts';
-import { nearestWord } from './nearest-word.ts';
 
 export interface FlagReader {
   readonly isGiven: (flag: string) => boolean;
@@ -47,7 +47,7 @@ export function flagReader(flagValues: FlagValues, problems: string[]): FlagRead
       if (value === undefined) return otherwise;
       const chosen = choices.find((choice) => choice === value.toLowerCase());
       if (chosen !== undefined) return chosen;
-      const near = nearestWord(value, choices);
+      const near = didYouMean(value, choices);
       problem(flag, `${JSON.stringify(value)} is not one of ${choices.join(', ')}${near === undefined ? '' : `; did you mean ${near}?`}`);
       return otherwise;
     },

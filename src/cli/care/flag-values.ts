@@ -1,10 +1,10 @@
 /** Collects flags as text: arguments take precedence over the environment, and the environment over the file. */
 
 import { parseArgs } from 'node:util';
+import { didYouMean } from '../../model/did-you-mean.ts';
 import { messageOf } from '../../model/failure.ts';
 import { environmentName, type Flag, flags } from './flags.ts';
 import { splitList } from './go-values.ts';
-import { nearestWord } from './nearest-word.ts';
 
 export interface FlagValues {
   /** By flag name; boolean flags have the text `true` or `false`. */
@@ -112,7 +112,7 @@ export function listOf({ values }: FlagValues, name: string): readonly string[] 
 }
 
 function unknown(written: string, name: string): string {
-  const near = nearestWord(name, [...named.keys()]);
+  const near = didYouMean(name, [...named.keys()]);
   return `unknown flag ${written}; ${near === undefined ? 'trivet care --help lists all flags' : `did you mean --${near}?`}`;
 }
 

@@ -22,7 +22,6 @@ const create: Subcommand = {
         `Kubernetes version, such as ${newestMinor}, or several: ${previousMinor},${newestMinor}; see trivet versions (default: ${defaultKubernetesVersion})`,
         flags.commaList,
       )
-      .addOption(command.createOption('--version <version>', 'former name of --kubernetes').hideHelp())
       .option('--arch <name>', 'of the hosts: amd64, arm64, or both (default: that of this computer)', flags.commaList)
       .option('--release <name>', 'for Debian hosts that run their own programs: trixie (default), bookworm, or both', flags.commaList)
       .option('--output <path>', 'a directory, or a file that ends in .tar (default: in the cache)')

@@ -75,7 +75,6 @@ function addRunOptions(command: Command, flags: Flags): Command {
       flags.list,
     )
     .option('--allow-downtime', 'allow drills that break the quorum of etcd: the cluster accepts no writes meanwhile')
-    .addOption(command.createOption('--i-mean-it').hideHelp())
     .option('--application', 'also measure a small application with one of its two replicas on the victim; the fault then lasts 60 s')
     .option('--url <url>', 'also measure your own application at this URL')
     .option('--known-problem <text>', 'run although trivet status reports a problem with this text (repeatable)', flags.list)

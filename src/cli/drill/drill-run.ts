@@ -30,8 +30,6 @@ export interface DrillRunOptions extends ClusterOptions, OutcomeForms {
   readonly victim?: string;
   readonly hold?: number;
   readonly allowDowntime?: boolean;
-  /** The name of allowDowntime until 0.1. */
-  readonly iMeanIt?: boolean;
   readonly knownProblem?: readonly string[];
   readonly clientGoDefaults?: boolean;
   readonly halfRate?: boolean;
@@ -157,14 +155,10 @@ function planOptions(options: DrillRunOptions): PlanOptions {
   return {
     victim: options.victim,
     holdSeconds: options.hold,
-    allowDowntime: allowsDowntime(options),
+    allowDowntime: options.allowDowntime === true,
     url: options.url,
     application: options.application,
   };
-}
-
-function allowsDowntime({ allowDowntime, iMeanIt }: DrillRunOptions): boolean {
-  return allowDowntime === true || iMeanIt === true;
 }
 
 /** Throws CONFIRMATION unless the user agrees. */

@@ -1,10 +1,10 @@
 /** Implements trivet explain: keys of the cluster file, error codes, exit codes, findings of doctor, and systemd units on the hosts. */
 
 import { explanations } from '../../health/doctor/explanations.ts';
+import { didYouMean } from '../../model/did-you-mean.ts';
 import { Failure } from '../../model/failure.ts';
 import { failureCodes } from '../../model/failure-codes.ts';
 import { everyScheme } from '../../schemes/schemes.ts';
-import { didYouMean } from '../../spec/did-you-mean.ts';
 import { type ExplainedKey, explainedKeys } from '../../spec/explain-key.ts';
 import { kubeadmFields } from '../../spec/kubeadm-fields.ts';
 import { exitCodes } from '../exit-codes.ts';

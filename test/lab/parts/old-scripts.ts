@@ -18,7 +18,6 @@ export async function expectOldScriptsToWork(lab: string): Promise<void> {
   await trivetOk('backup', 'now', '-f', file);
   const present = await resultLines(onCluster, (args) => trivet([...args, '-f', file]));
   expect(brokenPromises('cluster', present)).toEqual({ '0.1.0/cluster.txt': [], '0.2.0/cluster.txt': [], '0.3.0/cluster.txt': [] });
-  expect(await trivetOk('up', '-y', '-o', 'json', '-f', file)).toMatch(/^\{.*"changed":\d+.*\}\n$/);
 
   const cwd = await mkdtemp(join(tmpdir(), 'trivet-old-scripts-'));
   const env = {
