@@ -4,7 +4,7 @@ import { parseArgs } from 'node:util';
 import { withCluster } from '../src/cli/with-cluster.ts';
 import { batchingFactReader } from '../src/engine/fact-reader.ts';
 import type { Site } from '../src/operations/decision.ts';
-import { guarded, type Propose } from '../src/operations/guard.ts';
+import { guarded, type Propose } from '../src/operations/guard/guard.ts';
 import { proposeRemove } from '../src/operations/members/decide-remove.ts';
 import { proposeReplace } from '../src/operations/members/decide-replace.ts';
 import { proposeUp } from '../src/operations/up/decide.ts';

@@ -11,7 +11,7 @@ import { enterLab } from '../../src/lab/run-in-lab.ts';
 import { type Cluster, masters, nodes } from '../../src/model/cluster.ts';
 import type { Host } from '../../src/model/host.ts';
 import type { Step } from '../../src/model/step.ts';
-import { up } from '../../src/operations/up.ts';
+import { up } from '../../src/operations/up/stages.ts';
 import { quiet } from './bench-lab.ts';
 import { specOf, writeHosts } from './by-hand.ts';
 import { uploadLines, writePrepareScript } from './prepare-script.ts';

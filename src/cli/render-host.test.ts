@@ -9,7 +9,7 @@ import { bind, clusterFile, rehearse, specOf } from '../../test/fake-host/rehear
 import type { Bundle } from '../model/bundle.ts';
 import type { ReadFact } from '../model/fact.ts';
 import { Failure } from '../model/failure.ts';
-import { up } from '../operations/up.ts';
+import { up } from '../operations/up/stages.ts';
 import { renderHost } from './render-host.ts';
 import { chooseFiles, renderText } from './render-text.ts';
 

@@ -3,9 +3,9 @@ import { bind, clusterFile, specOf } from '../../test/fake-host/rehearsal.ts';
 import type { Fact, ReadFact } from '../model/fact.ts';
 import { Failure } from '../model/failure.ts';
 import type { Host } from '../model/host.ts';
-import { reset } from './reset.ts';
+import { reset } from './reset/stages.ts';
 import { skippedHosts } from './skipped-hosts.ts';
-import { up } from './up.ts';
+import { up } from './up/stages.ts';
 
 const cluster = bind(specOf(clusterFile({ masters: 3, workers: 1 })), undefined);
 

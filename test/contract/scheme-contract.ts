@@ -9,7 +9,7 @@ import type { Host } from '../../src/model/host.ts';
 import { type Operation, parallel } from '../../src/model/operation.ts';
 import { reveal } from '../../src/model/secret.ts';
 import type { FileAction, Step } from '../../src/model/step.ts';
-import { reset } from '../../src/operations/reset.ts';
+import { reset } from '../../src/operations/reset/stages.ts';
 import { endpoint } from '../../src/schemes/endpoint.ts';
 import { schemeOf } from '../../src/schemes/schemes.ts';
 import { fakeCluster } from '../fake-host/fake-cluster.ts';

@@ -12,10 +12,7 @@ export interface Story {
 }
 
 const schemes = ['schemes', 'care', 'components/{balancer,keepalived,lvs,trivet-care,etcd}'];
-const members = [
-  'operations/{members,remove.ts,plan-removal.ts,returning-hosts.ts,safe-membership.ts,skipped-hosts.ts,renumber*}',
-  'components/{etcd,fencing,drain,kept-labels,nodes}',
-];
+const members = ['operations/{members,skipped-hosts.ts,renumber}', 'components/{etcd,fencing,drain,kept-labels,nodes}'];
 const restore = ['operations/{backup.ts,restore*,lost-quorum.ts}', '{components,cli}/backup'];
 const upgrade = ['{operations,cli}/upgrade*', 'components/{upgrade,drain}', 'versions'];
 const move = ['operations/endpoint-move*', 'components/endpoint-move', 'cli/endpoint', '**/adopt*'];

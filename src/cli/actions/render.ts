@@ -12,7 +12,7 @@ import { unknownHost } from '../../model/unknown-host.ts';
 import { readControlPlaneFiles } from '../../operations/local-files/control-plane-files.ts';
 import { readExtras } from '../../operations/local-files/read-extras.ts';
 import { readRegistries } from '../../operations/local-files/read-registries.ts';
-import { up } from '../../operations/up.ts';
+import { up } from '../../operations/up/stages.ts';
 import { withoutBundleWarning } from '../../versions/versions.ts';
 import { bindCluster } from '../bind-cluster.ts';
 import { type ClusterOptions, readClusterSpec } from '../cluster-options.ts';

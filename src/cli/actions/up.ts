@@ -3,10 +3,10 @@
 import { phaseNames, type RunOperationResult, refuseUnknownPhases } from '../../engine/run-operation.ts';
 import { type Cluster, isNodeLocal, reachableHosts } from '../../model/cluster.ts';
 import { Failure } from '../../model/failure.ts';
-import { replace, withBackup } from '../../operations/remove.ts';
+import { replace, withBackup } from '../../operations/members/stages.ts';
 import type { AddonRequest } from '../../operations/up/addons.ts';
 import { confirmMembers, decideUp, type UpOutcome } from '../../operations/up/decide.ts';
-import { up as operation } from '../../operations/up.ts';
+import { up as operation } from '../../operations/up/stages.ts';
 import { changeCluster, type Presentation, type Report, type RunOptions } from '../change-cluster.ts';
 import { clusterFileOf } from '../cluster-options.ts';
 import { continueMove, presentMove, reportMove } from '../endpoint/run-move.ts';

@@ -3,7 +3,7 @@
 import type { Decision } from '../../operations/decision.ts';
 import { decideMove, type Leg, type MoveOutcome, type MoveRequest } from '../../operations/endpoint-move/decide.ts';
 import { describe } from '../../operations/endpoint-move/plan-move.ts';
-import { moveParts } from '../../operations/endpoint-move.ts';
+import { moveParts } from '../../operations/endpoint-move/stages.ts';
 import { changeCluster, type Presentation, type Report, type RunOptions } from '../change-cluster.ts';
 import { endpointLines } from '../endpoint-lines.ts';
 import { keepOnThisComputer } from '../kept-clusters.ts';

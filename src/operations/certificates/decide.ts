@@ -4,9 +4,9 @@ import type { HostCertificates } from '../../components/certificates/host-certif
 import { clientHasExpired } from '../../components/certificates/kubelet-renewal.ts';
 import { refuseRenewal } from '../../components/certificates/refuse-renewal.ts';
 import { clusterChecks } from '../../health/checks.ts';
-import { type Guarded, guarded } from '../guard.ts';
-import { renewCertificates } from '../renew-certificates.ts';
+import { type Guarded, guarded } from '../guard/guard.ts';
 import { readCertificates } from './read-certificates.ts';
+import { renewCertificates } from './stages.ts';
 
 export interface RenewalOutcome {
   /** By host name. */

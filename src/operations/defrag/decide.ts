@@ -15,7 +15,7 @@ import { Failure } from '../../model/failure.ts';
 import { parallel, rolling } from '../../model/operation.ts';
 import { dueLater, type Phase } from '../../model/phase.ts';
 import { backupFirst } from '../backup.ts';
-import { everyCheck, type Guarded, guarded } from '../guard.ts';
+import { everyCheck, type Guarded, guarded } from '../guard/guard.ts';
 import { canSpare, isEndpoint } from '../maintenance/can-spare.ts';
 import { isAbsent, surveyHosts } from '../maintenance/survey-hosts.ts';
 import { refuse } from '../preflight/run-preflight.ts';

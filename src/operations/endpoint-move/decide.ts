@@ -8,8 +8,7 @@ import type { Cluster } from '../../model/cluster.ts';
 import type { ReadFact } from '../../model/fact.ts';
 import type { Host } from '../../model/host.ts';
 import type { Site } from '../decision.ts';
-import { endpointMove, type MoveOptions } from '../endpoint-move.ts';
-import { type Guarded, guarded } from '../guard.ts';
+import { type Guarded, guarded } from '../guard/guard.ts';
 import { refuse, runPreflight, warn } from '../preflight/run-preflight.ts';
 import { clientProblems } from './client-problems.ts';
 import { clientsToday, type FormerClient } from './former-clients.ts';
@@ -17,6 +16,7 @@ import { formerCluster } from './former-cluster.ts';
 import { healthProblems } from './health-problems.ts';
 import { moveProblems } from './move-problems.ts';
 import { type FormerCluster, layoutOf, planMove, sameLayout } from './plan-move.ts';
+import { endpointMove, type MoveOptions } from './stages.ts';
 import { watchClients } from './watch-clients.ts';
 
 export interface MoveRequest {

@@ -2,9 +2,9 @@
 
 import { endpointNameFix } from '../../health/doctor/fixes.ts';
 import type { Problem } from '../../model/check.ts';
-import { fix } from '../fix.ts';
-import { type Guarded, guarded } from '../guard.ts';
-import { type ReturningHost, returningHosts } from '../returning-hosts.ts';
+import { type Guarded, guarded } from '../guard/guard.ts';
+import { type ReturningHost, returningHosts } from '../members/returning-hosts.ts';
+import { fix } from './stages.ts';
 
 export interface FixOutcome {
   /** They must join again: a fenced host has stopped its services on purpose, and with them it could form a second cluster. */

@@ -11,8 +11,8 @@ import type { ReadFact } from '../../model/fact.ts';
 import { Failure } from '../../model/failure.ts';
 import { Secret } from '../../model/secret.ts';
 import { portableClusterFile } from '../../spec/portable-cluster-file.ts';
-import { reset } from '../reset.ts';
-import { up } from '../up.ts';
+import { reset } from '../reset/stages.ts';
+import { up } from '../up/stages.ts';
 import { refuseMissingLines } from './missing-lines.ts';
 
 const specWith = (line: string) => specOf(clusterFile({ masters: 1, workers: 0 }).replace('spec:\n', `spec:\n  ${line}\n`));

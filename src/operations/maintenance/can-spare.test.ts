@@ -4,8 +4,8 @@ import { parseMembers } from '../../components/etcd/etcd-members.ts';
 import { hostHealth } from '../../health/host-health.ts';
 import { chosenHost } from '../../model/chosen-hosts.ts';
 import { masters } from '../../model/cluster.ts';
-import { inOrder } from '../maintenance.ts';
 import { needsOf } from './can-spare.ts';
+import { inOrder } from './stages.ts';
 
 function seen(count: number, down: readonly string[]) {
   const cluster = bind(specOf(clusterFile({ masters: count, workers: 1 })), undefined);

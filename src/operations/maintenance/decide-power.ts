@@ -12,9 +12,9 @@ import type { Host } from '../../model/host.ts';
 import { plural } from '../../model/text.ts';
 import { readCertificates } from '../certificates/read-certificates.ts';
 import type { Site } from '../decision.ts';
-import { type Guarded, guarded } from '../guard.ts';
-import { start, stop } from '../maintenance.ts';
+import { type Guarded, guarded } from '../guard/guard.ts';
 import { refuse } from '../preflight/run-preflight.ts';
+import { start, stop } from './stages.ts';
 import { lockable, returning, surveyHosts, withoutCrictl } from './survey-hosts.ts';
 
 export interface Expiry {

@@ -15,10 +15,10 @@ import type { ReadFact } from '../../model/fact.ts';
 import { unlessUnreadable } from '../../model/failure.ts';
 import type { Host } from '../../model/host.ts';
 import type { Site } from '../decision.ts';
-import { type Guarded, guarded } from '../guard.ts';
-import { endMaintenance, inOrder, type Plan, reboot, startMaintenance } from '../maintenance.ts';
+import { type Guarded, guarded } from '../guard/guard.ts';
 import { refuse, warn } from '../preflight/run-preflight.ts';
 import { needProblem, needsOf } from './can-spare.ts';
+import { endMaintenance, inOrder, type Plan, reboot, startMaintenance } from './stages.ts';
 import { isAbsent, lockable, returning, surveyHosts, withoutCrictl } from './survey-hosts.ts';
 
 export interface LeaveRequest {

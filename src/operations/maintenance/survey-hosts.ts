@@ -7,7 +7,7 @@ import { masters } from '../../model/cluster.ts';
 import type { ReadFact } from '../../model/fact.ts';
 import { Failure, isUnreachable } from '../../model/failure.ts';
 import type { Host } from '../../model/host.ts';
-import { everyCheck } from '../guard.ts';
+import { everyCheck } from '../guard/guard.ts';
 
 /** Lacks the hosts that cannot be reached. Throws the failure of one that is `needed`. */
 export async function surveyHosts(cluster: Cluster, needed: readonly Host[], read: ReadFact): Promise<ReadonlyMap<Host, MaintenanceState>> {

@@ -6,12 +6,12 @@ import type { Host } from '../../model/host.ts';
 import type { MembershipChange } from '../../model/membership.ts';
 import { portableClusterFile } from '../../spec/portable-cluster-file.ts';
 import type { Site } from '../decision.ts';
-import { type Guarded, guarded } from '../guard.ts';
-import { planRemoval } from '../plan-removal.ts';
+import { type Guarded, guarded } from '../guard/guard.ts';
 import { tracesOf } from '../preflight/run-preflight.ts';
-import { remove, removeWhileMoving, withBackup } from '../remove.ts';
 import { reportKept } from '../reset/phases.ts';
 import { onlyCopies } from './only-copies.ts';
+import { planRemoval } from './plan-removal.ts';
+import { remove, removeWhileMoving, withBackup } from './stages.ts';
 
 export interface RemoveRequest {
   readonly names: readonly string[];

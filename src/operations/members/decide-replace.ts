@@ -12,16 +12,16 @@ import { withInheritance } from '../../model/host-extras.ts';
 import type { MembershipChange } from '../../model/membership.ts';
 import { quote } from '../../model/quote.ts';
 import type { Site } from '../decision.ts';
-import { type Guarded, guarded } from '../guard.ts';
-import { planRemoval } from '../plan-removal.ts';
+import { type Guarded, guarded } from '../guard/guard.ts';
 import { runPreflight } from '../preflight/run-preflight.ts';
-import { replace, withBackup } from '../remove.ts';
 import { reportKept } from '../reset/phases.ts';
 import { stateOf } from '../skipped-hosts.ts';
-import { up } from '../up.ts';
+import { up } from '../up/stages.ts';
 import { keepingHosts, proposeRemove } from './decide-remove.ts';
 import { onlyCopies } from './only-copies.ts';
+import { planRemoval } from './plan-removal.ts';
 import { type ReplacingHost, replacingHost } from './replacing-host.ts';
+import { replace, withBackup } from './stages.ts';
 
 export interface ReplaceRequest {
   readonly old: string;

@@ -10,7 +10,7 @@ import type { Emit } from '../../model/event.ts';
 import { Failure } from '../../model/failure.ts';
 import { quote } from '../../model/quote.ts';
 import type { Decision, Site } from '../decision.ts';
-import { everyCheck, type Guarded, guarded } from '../guard.ts';
+import { everyCheck, type Guarded, guarded } from '../guard/guard.ts';
 import { withoutRevoked } from '../security/revoked-in-past.ts';
 
 interface PastRequest {

@@ -6,11 +6,11 @@ import { isAdopted } from '../../model/cluster.ts';
 import { Failure } from '../../model/failure.ts';
 import type { Host } from '../../model/host.ts';
 import { parallel } from '../../model/operation.ts';
-import { everyCheck, type Guarded, guarded } from '../guard.ts';
-import { resetWith } from '../reset.ts';
+import { everyCheck, type Guarded, guarded } from '../guard/guard.ts';
 import { refuseAdopted } from './adopted-cluster.ts';
 import { lastBackup } from './last-backup.ts';
 import { reportKept } from './phases.ts';
+import { resetWith } from './stages.ts';
 import { hasMoreHosts, unlistedHosts } from './unlisted-hosts.ts';
 
 export interface ResetOutcome {

@@ -10,8 +10,8 @@ import { inSandbox } from '../../../test/fake-host/sandbox.ts';
 import { everyVariant } from '../../../test/parts/every-point.ts';
 import { hostReceipt, keyOf } from '../../engine/receipt.ts';
 import { undoSteps } from '../../engine/undo.ts';
-import { reset } from '../reset.ts';
 import { withOldUndo } from './old-receipts.ts';
+import { reset } from './stages.ts';
 
 const cluster = bind(specOf(clusterFile({ masters: 3, workers: 1 })), undefined);
 

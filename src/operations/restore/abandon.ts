@@ -7,7 +7,7 @@ import { isExpired } from '../../health/unfinished.ts';
 import { masters } from '../../model/cluster.ts';
 import { Failure } from '../../model/failure.ts';
 import { parallel } from '../../model/operation.ts';
-import { everyCheck, type Guarded, guarded } from '../guard.ts';
+import { everyCheck, type Guarded, guarded } from '../guard/guard.ts';
 import { stateOfSurvey, staticMembersOf, unfinishedRestore } from './judge-restore.ts';
 import { list, refused } from './restore-request.ts';
 import { surveyRestore } from './survey-restore.ts';

@@ -6,7 +6,7 @@ import { apiList, itemsOf } from '../../components/kubeadm/api-list.ts';
 import { Failure } from '../../model/failure.ts';
 import { parallel } from '../../model/operation.ts';
 import type { Phase } from '../../model/phase.ts';
-import { everyCheck, type Guarded, guarded } from '../guard.ts';
+import { everyCheck, type Guarded, guarded } from '../guard/guard.ts';
 import { findGrants, issuedPath } from './access.ts';
 import { withoutSilent } from './secrets.ts';
 

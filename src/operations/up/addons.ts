@@ -20,8 +20,8 @@ import { Failure, messageOf } from '../../model/failure.ts';
 import { parallel } from '../../model/operation.ts';
 import type { ClusterStep } from '../../model/step.ts';
 import type { Site } from '../decision.ts';
+import type { Guarded } from '../guard/guard.ts';
 import { unlistedAddons } from '../guard/unlisted-addons.ts';
-import type { Guarded } from '../guard.ts';
 import { refuse, warn } from '../preflight/run-preflight.ts';
 import { hasDefaultPolicies, listedAddons, planDefaultPolicies } from './policies.ts';
 

@@ -12,15 +12,15 @@ import type { MembershipChange } from '../../model/membership.ts';
 import type { Site } from '../decision.ts';
 import { type MoveOutcome, proposeMove } from '../endpoint-move/decide.ts';
 import { needsMove } from '../endpoint-move/needs-move.ts';
-import { type Guarded, guarded } from '../guard.ts';
+import { type Guarded, guarded } from '../guard/guard.ts';
+import { type ReturningHost, returningHosts } from '../members/returning-hosts.ts';
+import { membershipAfterUp } from '../members/safe-membership.ts';
+import { replace, withBackup } from '../members/stages.ts';
 import { exists, refuse, runPreflight } from '../preflight/run-preflight.ts';
-import { refuseEmptyCluster } from '../refuse-empty-cluster.ts';
-import { replace, withBackup } from '../remove.ts';
-import { renumberedHosts } from '../renumbered-hosts.ts';
-import { type ReturningHost, returningHosts } from '../returning-hosts.ts';
-import { membershipAfterUp } from '../safe-membership.ts';
-import { up } from '../up.ts';
+import { renumberedHosts } from '../renumber/renumbered-hosts.ts';
 import { type AddonRequest, withAddons } from './addons.ts';
+import { refuseEmptyCluster } from './refuse-empty-cluster.ts';
+import { up } from './stages.ts';
 
 export interface UpRequest {
   /** How long evicting the pods of a host with a new address may take. */

@@ -7,14 +7,14 @@ import type { Cluster, ClusterSpec } from '../../model/cluster.ts';
 import type { ReadFact } from '../../model/fact.ts';
 import { Failure } from '../../model/failure.ts';
 import type { Site } from '../decision.ts';
+import { everyCheck, type Guarded, guarded } from '../guard/guard.ts';
 import { withUnlistedAddons } from '../guard/unlisted-addons.ts';
-import { everyCheck, type Guarded, guarded } from '../guard.ts';
 import { refuse, runPreflight, warn } from '../preflight/run-preflight.ts';
-import { up } from '../up.ts';
-import { prepareUpgrade, rollback, rollbackParts, type UpgradeOptions, type UpgradePart, upgrade, upgradeParts } from '../upgrade.ts';
+import { up } from '../up/stages.ts';
 import { addonProblems } from './addon-problems.ts';
 import { drainsOf } from './drains.ts';
 import { type PlannedUpgrade, planRollback, planUpgrade } from './plan-upgrade.ts';
+import { prepareUpgrade, rollback, rollbackParts, type UpgradeOptions, type UpgradePart, upgrade, upgradeParts } from './stages.ts';
 import { upgradeProblems } from './upgrade-problems.ts';
 
 export interface UpgradeRequest {

@@ -220,7 +220,8 @@ describe('runOperation on several hosts', () => {
     const one = machine('m1');
     const left = async (operation: Operation) => {
       const { outcome } = await run([one], { operation });
-      return outcome instanceof Error ? expect.fail(outcome.message) : outcome.unsettled?.message;
+      expect(outcome).not.toBeInstanceOf(Error);
+      return Object(outcome).unsettled?.message;
     };
     expect(await left(settledAfter(20))).toBeUndefined();
     one.files.delete('/after');

@@ -7,7 +7,7 @@ import { expect, test } from 'vitest';
 import { clusterChecks } from '../../../src/health/checks.ts';
 import { runChecks } from '../../../src/model/check.ts';
 import type { ReadFact } from '../../../src/model/fact.ts';
-import { planRemoval } from '../../../src/operations/plan-removal.ts';
+import { planRemoval } from '../../../src/operations/members/plan-removal.ts';
 import { fakeBundle } from '../../fake-host/fake-bundle.ts';
 import { livingCluster } from '../../fake-host/living-cluster.ts';
 import { bind, clusterFile, specOf } from '../../fake-host/rehearsal.ts';

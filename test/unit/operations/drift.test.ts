@@ -7,7 +7,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { patchedObject } from '../../../src/components/kubeadm-addons/strategic-patch.ts';
 import type { Bundle } from '../../../src/model/bundle.ts';
 import type { Cluster, JsonObject } from '../../../src/model/cluster.ts';
-import { up } from '../../../src/operations/up.ts';
+import { up } from '../../../src/operations/up/stages.ts';
 import { portableClusterFile } from '../../../src/spec/portable-cluster-file.ts';
 import { fakeBundle } from '../../fake-host/fake-bundle.ts';
 import { appliedManifest, copyCluster, type FakeCluster, fakeCluster } from '../../fake-host/fake-cluster.ts';

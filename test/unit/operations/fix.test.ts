@@ -7,7 +7,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { runUnit } from '../../../src/health/doctor/fixes.ts';
 import type { Fix, Problem } from '../../../src/model/check.ts';
 import { decideFix } from '../../../src/operations/fix/decide.ts';
-import { remove } from '../../../src/operations/remove.ts';
+import { remove } from '../../../src/operations/members/stages.ts';
 import { fakeBundle } from '../../fake-host/fake-bundle.ts';
 import { livingCluster } from '../../fake-host/living-cluster.ts';
 import { clusterFile } from '../../fake-host/rehearsal.ts';

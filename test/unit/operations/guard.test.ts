@@ -9,7 +9,7 @@ import { Failure } from '../../../src/model/failure.ts';
 import type { Site } from '../../../src/operations/decision.ts';
 import { decideRemove } from '../../../src/operations/members/decide-remove.ts';
 import { decideReplace } from '../../../src/operations/members/decide-replace.ts';
-import { replace as replacing } from '../../../src/operations/remove.ts';
+import { replace as replacing } from '../../../src/operations/members/stages.ts';
 import { decideUp } from '../../../src/operations/up/decide.ts';
 import { defaultKubernetesVersion } from '../../../src/versions/versions.ts';
 import type { Answer } from '../../fake-host/fake-machine.ts';

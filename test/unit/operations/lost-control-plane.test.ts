@@ -4,7 +4,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { refuseEmptyCluster } from '../../../src/operations/refuse-empty-cluster.ts';
+import { refuseEmptyCluster } from '../../../src/operations/up/refuse-empty-cluster.ts';
 import { fakeBundle } from '../../fake-host/fake-bundle.ts';
 import { livingCluster } from '../../fake-host/living-cluster.ts';
 import { clusterFile } from '../../fake-host/rehearsal.ts';

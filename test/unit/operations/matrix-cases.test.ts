@@ -7,7 +7,7 @@ import { expect, test } from 'vitest';
 import { variantFile, variantName, variantShape } from '../../../bench/parts/variant.ts';
 import { clusterFile } from '../../../src/lab/cluster-file.ts';
 import { planHosts } from '../../../src/lab/lab-plan.ts';
-import { up } from '../../../src/operations/up.ts';
+import { up } from '../../../src/operations/up/stages.ts';
 import { fakeBundle } from '../../fake-host/fake-bundle.ts';
 import { fakeCluster } from '../../fake-host/fake-cluster.ts';
 import { kubernetesMachine } from '../../fake-host/kubernetes-answers.ts';

@@ -12,7 +12,7 @@ import type { Bundle } from '../../../src/model/bundle.ts';
 import { workers } from '../../../src/model/cluster.ts';
 import type { Connection } from '../../../src/model/connection.ts';
 import type { ReadFact } from '../../../src/model/fact.ts';
-import { up } from '../../../src/operations/up.ts';
+import { up } from '../../../src/operations/up/stages.ts';
 import { drainsOf } from '../../../src/operations/upgrade/drains.ts';
 import { fakePod, listAnswer, resourceOf } from '../../fake-host/drain-answers.ts';
 import { fakeBundle } from '../../fake-host/fake-bundle.ts';

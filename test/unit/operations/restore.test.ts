@@ -9,8 +9,8 @@ import type { LocalBackup } from '../../../src/components/backup/read-backup.ts'
 import type { Restore } from '../../../src/components/backup/restore-steps.ts';
 import type { Connection } from '../../../src/model/connection.ts';
 import type { Host } from '../../../src/model/host.ts';
-import { remove } from '../../../src/operations/remove.ts';
-import { restoreMembers } from '../../../src/operations/restore.ts';
+import { remove } from '../../../src/operations/members/stages.ts';
+import { restoreMembers } from '../../../src/operations/restore/stages.ts';
 import { defaultKubernetesVersion } from '../../../src/versions/versions.ts';
 import { crashing } from '../../fake-host/crash.ts';
 import { fakeBundle } from '../../fake-host/fake-bundle.ts';

@@ -19,7 +19,7 @@ import { refuseFormerKeys, refuseKeylessApiservers } from '../../../src/operatio
 import { withSecurity } from '../../../src/operations/security/change-level.ts';
 import { awaitsEncryption, decideRotation } from '../../../src/operations/security/secrets.ts';
 import { decideUp } from '../../../src/operations/up/decide.ts';
-import { up as upOperation } from '../../../src/operations/up.ts';
+import { up as upOperation } from '../../../src/operations/up/stages.ts';
 import { defaultKubernetesVersion } from '../../../src/versions/versions.ts';
 import { killedAt } from '../../fake-host/crash.ts';
 import { carryOut, largeBundle, largeCluster, largeClusterFile } from '../../fake-host/large-cluster.ts';

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { up } from '../../../src/operations/up.ts';
+import { up } from '../../../src/operations/up/stages.ts';
 import { fakeBundle } from '../../fake-host/fake-bundle.ts';
 import { livingCluster } from '../../fake-host/living-cluster.ts';
 import { clusterFile } from '../../fake-host/rehearsal.ts';

@@ -10,7 +10,7 @@ import { runOperation } from '../../../src/engine/run-operation.ts';
 import type { Check } from '../../../src/model/check.ts';
 import { decideRemove } from '../../../src/operations/members/decide-remove.ts';
 import { decideUp } from '../../../src/operations/up/decide.ts';
-import { up } from '../../../src/operations/up.ts';
+import { up } from '../../../src/operations/up/stages.ts';
 import { defaultKubernetesVersion } from '../../../src/versions/versions.ts';
 import { fakeHost } from '../../fake-host/fake-machine.ts';
 import { carryOut, largeBundle, largeCluster, largeClusterFile } from '../../fake-host/large-cluster.ts';

@@ -8,7 +8,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { Bundle } from '../../../src/model/bundle.ts';
 import type { Cluster } from '../../../src/model/cluster.ts';
 import type { Connection } from '../../../src/model/connection.ts';
-import { up } from '../../../src/operations/up.ts';
+import { up } from '../../../src/operations/up/stages.ts';
 import { crashing } from '../../fake-host/crash.ts';
 import { fakeBundle } from '../../fake-host/fake-bundle.ts';
 import { fakeCluster } from '../../fake-host/fake-cluster.ts';

@@ -7,7 +7,7 @@ import fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { Bundle } from '../../../src/model/bundle.ts';
 import { receiptPath } from '../../../src/model/receipt.ts';
-import { up } from '../../../src/operations/up.ts';
+import { up } from '../../../src/operations/up/stages.ts';
 import { defaultKubernetesVersion } from '../../../src/versions/versions.ts';
 import { crashing } from '../../fake-host/crash.ts';
 import { fakeBundle } from '../../fake-host/fake-bundle.ts';

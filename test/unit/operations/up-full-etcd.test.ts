@@ -10,7 +10,7 @@ import type { Bundle } from '../../../src/model/bundle.ts';
 import type { Check } from '../../../src/model/check.ts';
 import type { Connection } from '../../../src/model/connection.ts';
 import type { Operation } from '../../../src/model/operation.ts';
-import { up } from '../../../src/operations/up.ts';
+import { up } from '../../../src/operations/up/stages.ts';
 import { fakeBundle } from '../../fake-host/fake-bundle.ts';
 import { fakeCluster } from '../../fake-host/fake-cluster.ts';
 import { kubernetesMachine } from '../../fake-host/kubernetes-answers.ts';

@@ -9,7 +9,7 @@ import { livenessPatchPath, reservationPatchPath } from '../../../src/components
 import { schedulers } from '../../../src/components/priority/priority.ts';
 import { usualReservation } from '../../../src/components/settings/reservation.ts';
 import type { Bundle } from '../../../src/model/bundle.ts';
-import { up } from '../../../src/operations/up.ts';
+import { up } from '../../../src/operations/up/stages.ts';
 import { fakeBundle } from '../../fake-host/fake-bundle.ts';
 import { fakeCluster } from '../../fake-host/fake-cluster.ts';
 import type { Answer } from '../../fake-host/fake-machine.ts';

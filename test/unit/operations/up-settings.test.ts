@@ -9,7 +9,7 @@ import { initConfigPath } from '../../../src/components/kubeadm/first-master.ts'
 import type { Bundle } from '../../../src/model/bundle.ts';
 import type { Connection } from '../../../src/model/connection.ts';
 import type { Operation } from '../../../src/model/operation.ts';
-import { up } from '../../../src/operations/up.ts';
+import { up } from '../../../src/operations/up/stages.ts';
 import { crashing } from '../../fake-host/crash.ts';
 import { fakeBundle } from '../../fake-host/fake-bundle.ts';
 import { type FakeCluster, fakeCluster } from '../../fake-host/fake-cluster.ts';

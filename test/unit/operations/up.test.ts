@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { Bundle } from '../../../src/model/bundle.ts';
 import { receiptPath } from '../../../src/model/receipt.ts';
-import { up } from '../../../src/operations/up.ts';
+import { up } from '../../../src/operations/up/stages.ts';
 import { fakeBundle } from '../../fake-host/fake-bundle.ts';
 import { type FakeCluster, fakeCluster } from '../../fake-host/fake-cluster.ts';
 import { kubernetesMachine } from '../../fake-host/kubernetes-answers.ts';

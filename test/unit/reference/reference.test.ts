@@ -16,10 +16,10 @@ import { safeFixes } from '../../../src/health/doctor/fixes.ts';
 import { failureCodes } from '../../../src/model/failure-codes.ts';
 import type { Operation } from '../../../src/model/operation.ts';
 import type { RecordDefinition } from '../../../src/model/stored-format.ts';
-import { remove, replace } from '../../../src/operations/remove.ts';
-import { renewCertificates } from '../../../src/operations/renew-certificates.ts';
-import { reset } from '../../../src/operations/reset.ts';
-import { up } from '../../../src/operations/up.ts';
+import { renewCertificates } from '../../../src/operations/certificates/stages.ts';
+import { remove, replace } from '../../../src/operations/members/stages.ts';
+import { reset } from '../../../src/operations/reset/stages.ts';
+import { up } from '../../../src/operations/up/stages.ts';
 import { expectDocument } from './expect-document.ts';
 
 test('failures.md lists every failure code with its meaning', () => {

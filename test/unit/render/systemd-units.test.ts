@@ -11,7 +11,7 @@ import { hasAddon } from '../../../src/model/addon.ts';
 import { type Cluster, masters } from '../../../src/model/cluster.ts';
 import type { Host } from '../../../src/model/host.ts';
 import { reveal } from '../../../src/model/secret.ts';
-import { up } from '../../../src/operations/up.ts';
+import { up } from '../../../src/operations/up/stages.ts';
 import { fakeCluster } from '../../fake-host/fake-cluster.ts';
 import { kubernetesMachine } from '../../fake-host/kubernetes-answers.ts';
 import { runSync } from '../../fake-host/lasting-shell.ts';

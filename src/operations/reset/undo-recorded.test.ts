@@ -4,11 +4,11 @@ import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { fakeBundle } from '../../test/fake-host/fake-bundle.ts';
-import { fakeCluster } from '../../test/fake-host/fake-cluster.ts';
-import { kubernetesMachine } from '../../test/fake-host/kubernetes-answers.ts';
-import { bind, rehearse, specOf } from '../../test/fake-host/rehearsal.ts';
-import { up } from './up.ts';
+import { fakeBundle } from '../../../test/fake-host/fake-bundle.ts';
+import { fakeCluster } from '../../../test/fake-host/fake-cluster.ts';
+import { kubernetesMachine } from '../../../test/fake-host/kubernetes-answers.ts';
+import { bind, rehearse, specOf } from '../../../test/fake-host/rehearsal.ts';
+import { up } from '../up/stages.ts';
 
 const leavesNothing: readonly (readonly [pattern: RegExp, why: string])[] = [
   [/^machine\/(modules|sysctl)$/, 'kernel modules and sysctls remain until the next boot: other programs may use them'],
@@ -29,7 +29,7 @@ const leavesNothing: readonly (readonly [pattern: RegExp, why: string])[] = [
 test.each(['vip-haproxy', 'etcd-machines', 'etcd-own', 'external-pair-lvs', 'local-care', 'user-cni'])('examples/%s.yaml', async (name) => {
   const directory = await mkdtemp(join(tmpdir(), 'trivet-undo-recorded-'));
   try {
-    const text = await readFile(join(import.meta.dirname, `../../examples/${name}.yaml`), 'utf8');
+    const text = await readFile(join(import.meta.dirname, `../../../examples/${name}.yaml`), 'utf8');
     const cluster = bind(specOf(text, name), await fakeBundle(directory));
     const fake = fakeCluster();
     if (cluster.etcdOptions.kind === 'foreign') fake.userEtcd = { keys: 0 };

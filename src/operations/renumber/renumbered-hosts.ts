@@ -1,22 +1,22 @@
 /** Finds hosts whose address has changed in the cluster file: they leave the cluster, and join again with the new one. */
 
-import { type DrainEffects, removalEffects, turnEffects } from '../components/drain/drain-effects.ts';
-import { etcdMemberState } from '../components/etcd/etcd-member-state.ts';
-import { clusterTraces } from '../components/host/cluster-traces.ts';
-import { hostsFile } from '../components/host/hosts-file.ts';
-import { hostNetwork } from '../components/host/network.ts';
-import { machineId } from '../components/host/removal-record.ts';
-import { configuredSource } from '../components/keepalived/vrrp-peers.ts';
-import { type LivingCluster, livingCluster } from '../components/nodes/living-cluster.ts';
-import type { Problem } from '../model/check.ts';
-import { type Cluster, masters, reachableHosts } from '../model/cluster.ts';
-import type { ReadFact } from '../model/fact.ts';
-import { Failure } from '../model/failure.ts';
-import type { Host } from '../model/host.ts';
-import { planRemoval } from './plan-removal.ts';
-import { type MovedHost, renumberingProblems } from './renumber/renumbering-problems.ts';
-import type { ReturningHost } from './returning-hosts.ts';
-import { stateOf } from './skipped-hosts.ts';
+import { type DrainEffects, removalEffects, turnEffects } from '../../components/drain/drain-effects.ts';
+import { etcdMemberState } from '../../components/etcd/etcd-member-state.ts';
+import { clusterTraces } from '../../components/host/cluster-traces.ts';
+import { hostsFile } from '../../components/host/hosts-file.ts';
+import { hostNetwork } from '../../components/host/network.ts';
+import { machineId } from '../../components/host/removal-record.ts';
+import { configuredSource } from '../../components/keepalived/vrrp-peers.ts';
+import { type LivingCluster, livingCluster } from '../../components/nodes/living-cluster.ts';
+import type { Problem } from '../../model/check.ts';
+import { type Cluster, masters, reachableHosts } from '../../model/cluster.ts';
+import type { ReadFact } from '../../model/fact.ts';
+import { Failure } from '../../model/failure.ts';
+import type { Host } from '../../model/host.ts';
+import { planRemoval } from '../members/plan-removal.ts';
+import type { ReturningHost } from '../members/returning-hosts.ts';
+import { stateOf } from '../skipped-hosts.ts';
+import { type MovedHost, renumberingProblems } from './renumbering-problems.ts';
 
 export interface Renumbering {
   /** For this run: hosts whose turn comes later have their former internal address. */

@@ -1,18 +1,18 @@
 /** Finds hosts of the cluster file that the running cluster knows, but that cannot continue as they are: they must leave it and join again. */
 
-import { etcdMemberState } from '../components/etcd/etcd-member-state.ts';
-import { type EtcdMember, memberAt } from '../components/etcd/etcd-members.ts';
-import { lostRaftLog } from '../components/etcd/lost-raft-log.ts';
-import { clusterTraces } from '../components/host/cluster-traces.ts';
-import { machineId, recordsOf } from '../components/host/removal-record.ts';
-import type { KubernetesState } from '../components/kubeadm/kubernetes-state.ts';
-import { removalRecords } from '../components/kubeadm/readmission.ts';
-import { type LivingCluster, livingCluster } from '../components/nodes/living-cluster.ts';
-import { type Cluster, type LeavingHost, masters, nodes } from '../model/cluster.ts';
-import type { ReadFact } from '../model/fact.ts';
-import type { Host } from '../model/host.ts';
+import { etcdMemberState } from '../../components/etcd/etcd-member-state.ts';
+import { type EtcdMember, memberAt } from '../../components/etcd/etcd-members.ts';
+import { lostRaftLog } from '../../components/etcd/lost-raft-log.ts';
+import { clusterTraces } from '../../components/host/cluster-traces.ts';
+import { machineId, recordsOf } from '../../components/host/removal-record.ts';
+import type { KubernetesState } from '../../components/kubeadm/kubernetes-state.ts';
+import { removalRecords } from '../../components/kubeadm/readmission.ts';
+import { type LivingCluster, livingCluster } from '../../components/nodes/living-cluster.ts';
+import { type Cluster, type LeavingHost, masters, nodes } from '../../model/cluster.ts';
+import type { ReadFact } from '../../model/fact.ts';
+import type { Host } from '../../model/host.ts';
+import { stateOf } from '../skipped-hosts.ts';
 import { refuseEmptyFounder, refuseNewerData } from './refuse-newer-data.ts';
-import { stateOf } from './skipped-hosts.ts';
 
 export interface ReturningHost extends LeavingHost {
   /** For people: was reinstalled. */

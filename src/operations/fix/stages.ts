@@ -1,7 +1,7 @@
 /** trivet doctor --fix: applies the safe fixes of the problems that were found. */
 
-import type { Fix, Problem } from '../model/check.ts';
-import { type Operation, parallel } from '../model/operation.ts';
+import type { Fix, Problem } from '../../model/check.ts';
+import { type Operation, parallel } from '../../model/operation.ts';
 
 export function fix(problems: readonly Problem[]): Operation {
   const byHost = new Map<string, Map<string, Fix>>();

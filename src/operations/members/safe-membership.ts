@@ -1,10 +1,10 @@
 /** Refuses changes of etcd's members that its quorum does not survive, with the way out. */
 
-import { type EtcdMember, memberAt } from '../components/etcd/etcd-members.ts';
-import { type Cluster, type LeavingHost, reachableHosts } from '../model/cluster.ts';
-import { Failure } from '../model/failure.ts';
-import type { Host } from '../model/host.ts';
-import { changeMembership, type MembershipChange } from '../model/membership.ts';
+import { type EtcdMember, memberAt } from '../../components/etcd/etcd-members.ts';
+import { type Cluster, type LeavingHost, reachableHosts } from '../../model/cluster.ts';
+import { Failure } from '../../model/failure.ts';
+import type { Host } from '../../model/host.ts';
+import { changeMembership, type MembershipChange } from '../../model/membership.ts';
 
 export interface MemberChange {
   readonly members: readonly EtcdMember[];

@@ -1,25 +1,25 @@
 /** Decides whether hosts can leave a running cluster, and what that means for etcd's quorum. */
 
-import { moveRecord } from '../components/endpoint-move/move-record.ts';
-import { type EtcdMember, memberAt } from '../components/etcd/etcd-members.ts';
-import { vipBalancers } from '../components/fencing/balancer-fencing.ts';
-import { hostClock } from '../components/host/clock.ts';
-import { clusterTraces } from '../components/host/cluster-traces.ts';
-import { kubernetesState } from '../components/kubeadm/kubernetes-state.ts';
-import { clusterMembers, controlPlaneLabel } from '../components/nodes/cluster-members.ts';
-import { type LivingCluster, livingCluster } from '../components/nodes/living-cluster.ts';
-import { formatFindings } from '../health/preflight/format-findings.ts';
-import { type Cluster, etcdHosts, type LeavingHost, masters, nodes } from '../model/cluster.ts';
-import type { ReadFact } from '../model/fact.ts';
-import { Failure, isUnreachable } from '../model/failure.ts';
-import type { Host, Role } from '../model/host.ts';
-import type { MembershipChange } from '../model/membership.ts';
-import { unknownHost } from '../model/unknown-host.ts';
-import { expiredOnControlPlane } from './expired-on-control-plane.ts';
-import { refuseOtherCluster } from './guard/file-fits.ts';
+import { moveRecord } from '../../components/endpoint-move/move-record.ts';
+import { type EtcdMember, memberAt } from '../../components/etcd/etcd-members.ts';
+import { vipBalancers } from '../../components/fencing/balancer-fencing.ts';
+import { hostClock } from '../../components/host/clock.ts';
+import { clusterTraces } from '../../components/host/cluster-traces.ts';
+import { kubernetesState } from '../../components/kubeadm/kubernetes-state.ts';
+import { clusterMembers, controlPlaneLabel } from '../../components/nodes/cluster-members.ts';
+import { type LivingCluster, livingCluster } from '../../components/nodes/living-cluster.ts';
+import { formatFindings } from '../../health/preflight/format-findings.ts';
+import { type Cluster, etcdHosts, type LeavingHost, masters, nodes } from '../../model/cluster.ts';
+import type { ReadFact } from '../../model/fact.ts';
+import { Failure, isUnreachable } from '../../model/failure.ts';
+import type { Host, Role } from '../../model/host.ts';
+import type { MembershipChange } from '../../model/membership.ts';
+import { unknownHost } from '../../model/unknown-host.ts';
+import { expiredOnControlPlane } from '../expired-on-control-plane.ts';
+import { refuseOtherCluster } from '../guard/file-fits.ts';
+import { refuseUnreachableCluster } from '../refuse-unreachable-cluster.ts';
 import { refuseRunningHosts } from './refuse-running-hosts.ts';
 import { refuseSilentBalancers } from './refuse-silent-balancers.ts';
-import { refuseUnreachableCluster } from './refuse-unreachable-cluster.ts';
 import { refuseWrongMachines } from './refuse-wrong-machines.ts';
 import { lastControlPlane, lastMember, lostRemedy, newVoters, safeMembership } from './safe-membership.ts';
 

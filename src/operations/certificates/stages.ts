@@ -3,13 +3,13 @@
  * have expired.
  */
 
-import { renewalPrograms, renewNow, restartApiservers } from '../components/certificates/certificate-renewal.ts';
-import { renewKubelets, startKubelets } from '../components/certificates/kubelet-renewal.ts';
-import { etcdAccess } from '../components/etcd/etcd-phases.ts';
-import { etcdRedundancy } from '../components/etcd/etcd-redundancy.ts';
-import type { Check } from '../model/check.ts';
-import type { Host } from '../model/host.ts';
-import { type Operation, parallel, rolling } from '../model/operation.ts';
+import { renewalPrograms, renewNow, restartApiservers } from '../../components/certificates/certificate-renewal.ts';
+import { renewKubelets, startKubelets } from '../../components/certificates/kubelet-renewal.ts';
+import { etcdAccess } from '../../components/etcd/etcd-phases.ts';
+import { etcdRedundancy } from '../../components/etcd/etcd-redundancy.ts';
+import type { Check } from '../../model/check.ts';
+import type { Host } from '../../model/host.ts';
+import { type Operation, parallel, rolling } from '../../model/operation.ts';
 
 export interface RenewalInput {
   /** Names of the hosts with expired certificates. They wait for one another, so they are renewed at the same time. */

@@ -1,8 +1,8 @@
 /** trivet reset: restores the hosts to their state before trivet, using their receipts. */
 
-import type { Host } from '../model/host.ts';
-import { type Operation, parallel } from '../model/operation.ts';
-import { undoEverything } from './reset/phases.ts';
+import type { Host } from '../../model/host.ts';
+import { type Operation, parallel } from '../../model/operation.ts';
+import { undoEverything } from './phases.ts';
 
 const { undo, proveGone } = undoEverything((cluster) => cluster.hosts);
 

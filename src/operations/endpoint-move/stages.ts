@@ -3,9 +3,9 @@
  * anywhere, go on, and go back: a rollback is the same operation with the endpoints exchanged.
  */
 
-import type { BackupRequest } from '../components/backup/take-backup.ts';
-import { bindApiservers } from '../components/endpoint-move/bind-apiservers.ts';
-import { type EndpointLayout, type EndpointMove, membersAt, urlFirst } from '../components/endpoint-move/endpoint-move.ts';
+import type { BackupRequest } from '../../components/backup/take-backup.ts';
+import { bindApiservers } from '../../components/endpoint-move/bind-apiservers.ts';
+import { type EndpointLayout, type EndpointMove, membersAt, urlFirst } from '../../components/endpoint-move/endpoint-move.ts';
 import {
   endpointAnswers,
   endpointName,
@@ -15,26 +15,26 @@ import {
   kubeProxyEndpoint,
   ownApiservers,
   podsReachEndpoint,
-} from '../components/endpoint-move/move-clients.ts';
-import { completeLeg, recordMove } from '../components/endpoint-move/move-record.ts';
-import { endpointAsBuilt } from '../components/host/endpoint-as-built.ts';
-import { machine, machineSteps } from '../components/host/host.ts';
-import { kubernetesState } from '../components/kubeadm/kubernetes-state.ts';
-import { certificateSteps } from '../components/settings/certificate-names.ts';
-import { controlPlaneSettings } from '../components/settings/phases.ts';
-import { publishSettings } from '../components/settings/publish-settings.ts';
-import { clusterChecks } from '../health/checks.ts';
-import type { Check } from '../model/check.ts';
-import { type Cluster, masters } from '../model/cluster.ts';
-import { type Operation, parallel, rolling, type Stage } from '../model/operation.ts';
-import type { Phase } from '../model/phase.ts';
-import type { Step } from '../model/step.ts';
-import { endpoint } from '../schemes/endpoint.ts';
-import { backupFirst } from './backup.ts';
-import { countClients, endpointUnused } from './endpoint-move/former-clients.ts';
-import { closeEndpoint, retireEndpoint } from './endpoint-move/retire-endpoint.ts';
-import { undoEverything } from './reset/phases.ts';
-import { up } from './up.ts';
+} from '../../components/endpoint-move/move-clients.ts';
+import { completeLeg, recordMove } from '../../components/endpoint-move/move-record.ts';
+import { endpointAsBuilt } from '../../components/host/endpoint-as-built.ts';
+import { machine, machineSteps } from '../../components/host/host.ts';
+import { kubernetesState } from '../../components/kubeadm/kubernetes-state.ts';
+import { certificateSteps } from '../../components/settings/certificate-names.ts';
+import { controlPlaneSettings } from '../../components/settings/phases.ts';
+import { publishSettings } from '../../components/settings/publish-settings.ts';
+import { clusterChecks } from '../../health/checks.ts';
+import type { Check } from '../../model/check.ts';
+import { type Cluster, masters } from '../../model/cluster.ts';
+import { type Operation, parallel, rolling, type Stage } from '../../model/operation.ts';
+import type { Phase } from '../../model/phase.ts';
+import type { Step } from '../../model/step.ts';
+import { endpoint } from '../../schemes/endpoint.ts';
+import { backupFirst } from '../backup.ts';
+import { undoEverything } from '../reset/phases.ts';
+import { up } from '../up/stages.ts';
+import { countClients, endpointUnused } from './former-clients.ts';
+import { closeEndpoint, retireEndpoint } from './retire-endpoint.ts';
 
 export interface MoveOptions {
   /** undefined: an interrupted move goes on, which has made one. */

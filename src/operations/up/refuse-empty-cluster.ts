@@ -1,9 +1,9 @@
 /** Refuses to create a cluster where one has lost its control plane: the workers still belong to it, and its data may be in a backup. */
 
-import { type Cluster, masters, nodes } from '../model/cluster.ts';
-import type { ReadFact } from '../model/fact.ts';
-import { Failure } from '../model/failure.ts';
-import { stateOf } from './skipped-hosts.ts';
+import { type Cluster, masters, nodes } from '../../model/cluster.ts';
+import type { ReadFact } from '../../model/fact.ts';
+import { Failure } from '../../model/failure.ts';
+import { stateOf } from '../skipped-hosts.ts';
 
 /** Throws PREFLIGHT. An adopted control-plane node that is no node any more is a finding of preflight itself. */
 export async function refuseEmptyCluster(cluster: Cluster, read: ReadFact): Promise<void> {

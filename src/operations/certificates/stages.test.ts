@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { bind, clusterFile, specOf } from '../../test/fake-host/rehearsal.ts';
-import { renewCertificates } from './renew-certificates.ts';
+import { bind, clusterFile, specOf } from '../../../test/fake-host/rehearsal.ts';
+import { renewCertificates } from './stages.ts';
 
 const text = clusterFile({ masters: 3, workers: 1 });
 const members = ['e1', 'e2', 'e3']

@@ -1,9 +1,9 @@
 /** Refuses to remove a load balancer that is off, unless another one holds the VIP and the removed one would not claim it again. */
 
-import { type BalancerWitness, balancerWitness, vipBalancers } from '../components/fencing/balancer-fencing.ts';
-import { type Cluster, type LeavingHost, reachableHosts } from '../model/cluster.ts';
-import type { ReadFact } from '../model/fact.ts';
-import { Failure } from '../model/failure.ts';
+import { type BalancerWitness, balancerWitness, vipBalancers } from '../../components/fencing/balancer-fencing.ts';
+import { type Cluster, type LeavingHost, reachableHosts } from '../../model/cluster.ts';
+import type { ReadFact } from '../../model/fact.ts';
+import { Failure } from '../../model/failure.ts';
 
 /** `cluster`: without the leaving hosts; `skipped` is set. Throws UNSAFE_REMOVAL. */
 export async function refuseSilentBalancers(cluster: Cluster, leaving: readonly LeavingHost[], read: ReadFact): Promise<void> {

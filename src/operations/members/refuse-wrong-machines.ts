@@ -1,12 +1,12 @@
 /** Refuses to clean a machine that is not the leaving host: a wrong `address` in the cluster file may be that of a healthy node. */
 
-import { hostNetwork } from '../components/host/network.ts';
-import { machineId } from '../components/host/removal-record.ts';
-import type { ClusterNode } from '../components/nodes/cluster-nodes.ts';
-import type { Cluster, LeavingHost } from '../model/cluster.ts';
-import type { ReadFact } from '../model/fact.ts';
-import { Failure } from '../model/failure.ts';
-import type { Host } from '../model/host.ts';
+import { hostNetwork } from '../../components/host/network.ts';
+import { machineId } from '../../components/host/removal-record.ts';
+import type { ClusterNode } from '../../components/nodes/cluster-nodes.ts';
+import type { Cluster, LeavingHost } from '../../model/cluster.ts';
+import type { ReadFact } from '../../model/fact.ts';
+import { Failure } from '../../model/failure.ts';
+import type { Host } from '../../model/host.ts';
 
 /** `known`: the nodes as the cluster lists them. Throws UNSAFE_REMOVAL. */
 export async function refuseWrongMachines(

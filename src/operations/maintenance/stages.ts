@@ -1,8 +1,8 @@
 /** trivet reboot, maintenance, stop and start: hosts go out of service for a while, and return. */
 
-import { recentBackup } from '../components/backup/recent-backup.ts';
-import type { BackupRequest } from '../components/backup/take-backup.ts';
-import { maintenancePath } from '../components/host/maintenance-record.ts';
+import { recentBackup } from '../../components/backup/recent-backup.ts';
+import type { BackupRequest } from '../../components/backup/take-backup.ts';
+import { maintenancePath } from '../../components/host/maintenance-record.ts';
 import {
   awaitPhase,
   holdPhase,
@@ -13,15 +13,15 @@ import {
   releasePhase,
   returnPhases,
   type Turns,
-} from '../components/maintenance/host-turns.ts';
-import { hostPhase, maintenanceProgram, withHooks } from '../components/maintenance/maintenance-program.ts';
-import { servingChecks, settledChecks } from '../health/checks.ts';
-import { type Cluster, masters, nodes } from '../model/cluster.ts';
-import type { Host } from '../model/host.ts';
-import { type Operation, parallel, rolling, type Stage, tenthOfWorkers } from '../model/operation.ts';
-import { dueLater } from '../model/phase.ts';
-import { backupFirst } from './backup.ts';
-import { canSpare } from './maintenance/can-spare.ts';
+} from '../../components/maintenance/host-turns.ts';
+import { hostPhase, maintenanceProgram, withHooks } from '../../components/maintenance/maintenance-program.ts';
+import { servingChecks, settledChecks } from '../../health/checks.ts';
+import { type Cluster, masters, nodes } from '../../model/cluster.ts';
+import type { Host } from '../../model/host.ts';
+import { type Operation, parallel, rolling, type Stage, tenthOfWorkers } from '../../model/operation.ts';
+import { dueLater } from '../../model/phase.ts';
+import { backupFirst } from '../backup.ts';
+import { canSpare } from './can-spare.ts';
 
 export interface Plan extends Turns {
   /** They go first: the others may depend on their pods or their votes. */

@@ -3,36 +3,36 @@
  * interruption, no component is newer than an apiserver that it may reach.
  */
 
-import { offSite } from '../archive/recorder/phase.ts';
-import { backups } from '../components/backup/backups.ts';
-import type { BackupRequest } from '../components/backup/take-backup.ts';
-import { certificateRenewal } from '../components/certificates/certificate-renewal.ts';
-import { clusterFile } from '../components/cluster-file/cluster-file.ts';
-import { unpinImages } from '../components/containerd/pin-images.ts';
-import { nodeTurns } from '../components/drain/node-turns.ts';
-import type { KubeNode } from '../components/drain/objects.ts';
-import { etcdAuthority } from '../components/etcd/etcd-phases.ts';
-import { etcdRedundancy } from '../components/etcd/etcd-redundancy.ts';
-import { forgetUpgrade } from '../components/kubeadm/upgrade-record.ts';
-import { publishSettings } from '../components/settings/publish-settings.ts';
-import { checkArguments, untriedArguments } from '../components/upgrade/check-arguments.ts';
-import { recordUpgrade } from '../components/upgrade/record-upgrade.ts';
-import { upgradeDns, upgradeKubeProxy } from '../components/upgrade/upgrade-addons.ts';
-import { upgradeApiservers, upgradeControllers } from '../components/upgrade/upgrade-control-plane.ts';
-import { upgradeEtcd } from '../components/upgrade/upgrade-etcd.ts';
-import { upgradeKubelets } from '../components/upgrade/upgrade-kubelets.ts';
-import { upgradeRights } from '../components/upgrade/upgrade-rights.ts';
-import { upgradeSoftware } from '../components/upgrade/upgrade-software.ts';
-import { withBundledEtcd } from '../components/upgrade/upgraded-files.ts';
-import { clusterChecks, servingChecks } from '../health/checks.ts';
-import type { Bundle } from '../model/bundle.ts';
-import type { Check } from '../model/check.ts';
-import { type ClusterSpec, masters, workers } from '../model/cluster.ts';
-import type { Host } from '../model/host.ts';
-import { type Operation, parallel, rolling, type Stage, tenthOfWorkers } from '../model/operation.ts';
-import type { Phase } from '../model/phase.ts';
-import { backupFirst } from './backup.ts';
-import { failedApiservers } from './upgrade/failed-apiservers.ts';
+import { offSite } from '../../archive/recorder/phase.ts';
+import { backups } from '../../components/backup/backups.ts';
+import type { BackupRequest } from '../../components/backup/take-backup.ts';
+import { certificateRenewal } from '../../components/certificates/certificate-renewal.ts';
+import { clusterFile } from '../../components/cluster-file/cluster-file.ts';
+import { unpinImages } from '../../components/containerd/pin-images.ts';
+import { nodeTurns } from '../../components/drain/node-turns.ts';
+import type { KubeNode } from '../../components/drain/objects.ts';
+import { etcdAuthority } from '../../components/etcd/etcd-phases.ts';
+import { etcdRedundancy } from '../../components/etcd/etcd-redundancy.ts';
+import { forgetUpgrade } from '../../components/kubeadm/upgrade-record.ts';
+import { publishSettings } from '../../components/settings/publish-settings.ts';
+import { checkArguments, untriedArguments } from '../../components/upgrade/check-arguments.ts';
+import { recordUpgrade } from '../../components/upgrade/record-upgrade.ts';
+import { upgradeDns, upgradeKubeProxy } from '../../components/upgrade/upgrade-addons.ts';
+import { upgradeApiservers, upgradeControllers } from '../../components/upgrade/upgrade-control-plane.ts';
+import { upgradeEtcd } from '../../components/upgrade/upgrade-etcd.ts';
+import { upgradeKubelets } from '../../components/upgrade/upgrade-kubelets.ts';
+import { upgradeRights } from '../../components/upgrade/upgrade-rights.ts';
+import { upgradeSoftware } from '../../components/upgrade/upgrade-software.ts';
+import { withBundledEtcd } from '../../components/upgrade/upgraded-files.ts';
+import { clusterChecks, servingChecks } from '../../health/checks.ts';
+import type { Bundle } from '../../model/bundle.ts';
+import type { Check } from '../../model/check.ts';
+import { type ClusterSpec, masters, workers } from '../../model/cluster.ts';
+import type { Host } from '../../model/host.ts';
+import { type Operation, parallel, rolling, type Stage, tenthOfWorkers } from '../../model/operation.ts';
+import type { Phase } from '../../model/phase.ts';
+import { backupFirst } from '../backup.ts';
+import { failedApiservers } from './failed-apiservers.ts';
 
 export interface UpgradeOptions {
   /** undefined: an interrupted upgrade continues, which has made one. */

@@ -1,27 +1,27 @@
 /** The guard: the questions that every operation must answer before it changes a cluster, unless it names an exemption. */
 
-import { removalEffects } from '../components/drain/drain-effects.ts';
-import { etcdAlarms } from '../components/etcd/etcd-alarms.ts';
-import { lostLabels } from '../components/kept-labels/kept-labels.ts';
-import { keysByHost } from '../components/kubeadm/security/key-steps.ts';
-import { joiningNodes } from '../components/nodes/accepts-writes.ts';
-import { withEvictions } from '../components/settings/evicting-taints.ts';
-import { batchingFactReader } from '../engine/fact-reader.ts';
-import type { Problem } from '../model/check.ts';
-import type { LeavingHost } from '../model/cluster.ts';
-import type { Emit } from '../model/event.ts';
-import type { ReadFact } from '../model/fact.ts';
-import { isHostFailure } from '../model/failure.ts';
-import type { Decision, Proposal, Site } from './decision.ts';
-import { writeProblems } from './guard/can-finish.ts';
-import { refuseLivingNodes } from './guard/dead-hosts.ts';
-import { type FileCheck, fileChecks, fileProblems, refuseOtherCluster } from './guard/file-fits.ts';
-import { refuseMissingLines } from './guard/missing-lines.ts';
-import { ownedByNodes } from './guard/owned-by-nodes.ts';
-import { readUnderWay, refuseUnfinished, withRecords } from './guard/unfinished.ts';
-import { withUnlistedAddons } from './guard/unlisted-addons.ts';
-import { refuse, warn } from './preflight/run-preflight.ts';
-import { withSecurity } from './security/change-level.ts';
+import { removalEffects } from '../../components/drain/drain-effects.ts';
+import { etcdAlarms } from '../../components/etcd/etcd-alarms.ts';
+import { lostLabels } from '../../components/kept-labels/kept-labels.ts';
+import { keysByHost } from '../../components/kubeadm/security/key-steps.ts';
+import { joiningNodes } from '../../components/nodes/accepts-writes.ts';
+import { withEvictions } from '../../components/settings/evicting-taints.ts';
+import { batchingFactReader } from '../../engine/fact-reader.ts';
+import type { Problem } from '../../model/check.ts';
+import type { LeavingHost } from '../../model/cluster.ts';
+import type { Emit } from '../../model/event.ts';
+import type { ReadFact } from '../../model/fact.ts';
+import { isHostFailure } from '../../model/failure.ts';
+import type { Decision, Proposal, Site } from '../decision.ts';
+import { refuse, warn } from '../preflight/run-preflight.ts';
+import { withSecurity } from '../security/change-level.ts';
+import { writeProblems } from './can-finish.ts';
+import { refuseLivingNodes } from './dead-hosts.ts';
+import { type FileCheck, fileChecks, fileProblems, refuseOtherCluster } from './file-fits.ts';
+import { refuseMissingLines } from './missing-lines.ts';
+import { ownedByNodes } from './owned-by-nodes.ts';
+import { readUnderWay, refuseUnfinished, withRecords } from './unfinished.ts';
+import { withUnlistedAddons } from './unlisted-addons.ts';
 
 /** For each check that is left out, the reason. `writes` includes `alarms`. `upgrade`, `move`: it may run while one is unfinished. */
 export type Exemptions = Readonly<Partial<Record<FileCheck | 'writes' | 'alarms' | 'upgrade' | 'move', string>>>;

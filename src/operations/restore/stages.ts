@@ -1,16 +1,16 @@
 /** trivet restore: rebuilds etcd on all control-plane nodes from one backup, or creates the cluster again on new hosts. */
 
-import { forgetOldNodes, foundFromBackup } from '../components/backup/found-from-backup.ts';
-import { forgetOldData, restorePhases } from '../components/backup/restore-phases.ts';
-import type { Restore } from '../components/backup/restore-steps.ts';
-import { fencing } from '../components/fencing/fencing.ts';
-import { firstMaster } from '../components/kubeadm/first-master.ts';
-import { kubernetesState } from '../components/kubeadm/kubernetes-state.ts';
-import { podNetwork } from '../components/pod-network/pod-network.ts';
-import { outdatedObjects } from '../components/restored/outdated-objects.ts';
-import { type Operation, parallel } from '../model/operation.ts';
-import type { Phase } from '../model/phase.ts';
-import { up } from './up.ts';
+import { forgetOldNodes, foundFromBackup } from '../../components/backup/found-from-backup.ts';
+import { forgetOldData, restorePhases } from '../../components/backup/restore-phases.ts';
+import type { Restore } from '../../components/backup/restore-steps.ts';
+import { fencing } from '../../components/fencing/fencing.ts';
+import { firstMaster } from '../../components/kubeadm/first-master.ts';
+import { kubernetesState } from '../../components/kubeadm/kubernetes-state.ts';
+import { podNetwork } from '../../components/pod-network/pod-network.ts';
+import { outdatedObjects } from '../../components/restored/outdated-objects.ts';
+import { type Operation, parallel } from '../../model/operation.ts';
+import type { Phase } from '../../model/phase.ts';
+import { up } from '../up/stages.ts';
 
 /** All members stop before the first one starts with the restored data. `lastCheck` runs in between. */
 export function restoreMembers(restore: Restore, lastCheck?: Phase): Operation {

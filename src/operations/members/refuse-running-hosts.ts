@@ -1,12 +1,12 @@
 /** Refuses to remove a host as dead that is running, and that only this computer cannot reach: nobody would take it out of service first. */
 
-import { type EtcdMember, memberAt } from '../components/etcd/etcd-members.ts';
-import { answersOnLink } from '../components/host/answers-on-link.ts';
-import { hostNetwork } from '../components/host/network.ts';
-import { type Cluster, type LeavingHost, masters, reachableHosts } from '../model/cluster.ts';
-import type { ReadFact } from '../model/fact.ts';
-import { Failure } from '../model/failure.ts';
-import type { Host } from '../model/host.ts';
+import { type EtcdMember, memberAt } from '../../components/etcd/etcd-members.ts';
+import { answersOnLink } from '../../components/host/answers-on-link.ts';
+import { hostNetwork } from '../../components/host/network.ts';
+import { type Cluster, type LeavingHost, masters, reachableHosts } from '../../model/cluster.ts';
+import type { ReadFact } from '../../model/fact.ts';
+import { Failure } from '../../model/failure.ts';
+import type { Host } from '../../model/host.ts';
 
 export interface RunningHostsInput {
   /** Without the leaving hosts; `skipped` is set. */

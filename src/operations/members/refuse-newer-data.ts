@@ -1,14 +1,14 @@
 /** Refuses to clean a control-plane node that holds the real data, while another one has created an empty cluster. */
 
-import { readDisk } from '../components/backup/disk-state.ts';
-import { etcdRevision } from '../components/backup/etcd-revision.ts';
-import { dataDirectory } from '../components/backup/restore-program.ts';
-import { memberAt } from '../components/etcd/etcd-members.ts';
-import { membersSeenBy } from '../components/etcd/members-seen-by.ts';
-import type { Cluster } from '../model/cluster.ts';
-import type { ReadFact } from '../model/fact.ts';
-import { Failure } from '../model/failure.ts';
-import type { Host } from '../model/host.ts';
+import { readDisk } from '../../components/backup/disk-state.ts';
+import { etcdRevision } from '../../components/backup/etcd-revision.ts';
+import { dataDirectory } from '../../components/backup/restore-program.ts';
+import { memberAt } from '../../components/etcd/etcd-members.ts';
+import { membersSeenBy } from '../../components/etcd/members-seen-by.ts';
+import type { Cluster } from '../../model/cluster.ts';
+import type { ReadFact } from '../../model/fact.ts';
+import { Failure } from '../../model/failure.ts';
+import type { Host } from '../../model/host.ts';
 
 /**
  * Without its data, the first member of a stacked etcd creates a new etcd when it starts, if the others do not answer. That one has no other
