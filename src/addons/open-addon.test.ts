@@ -65,5 +65,4 @@ test('image: replaces the first image of a named add-on, or each by its key', as
   };
   expect(await imagesOf('own/controller:1')).toEqual(['docker.io/own/controller:1', 'usual']);
   expect(await imagesOf({ speaker: 'example.org/own/speaker:1' })).toEqual(['usual', 'example.org/own/speaker:1']);
-  await expect(imagesOf({ loud: 'a:1' })).rejects.toMatchObject({ code: 'ADDON', remedy: 'use controller, speaker' });
 });

@@ -163,7 +163,7 @@ function readDocument(contents: ParsedNode | null, problems: YamlProblem[], text
       const { value } = node;
       if (value === null || typeof value === 'string' || typeof value === 'boolean') return value;
       // An id with many digits would be rounded.
-      const isText = /^\d{16,}$/.test(node.source ?? '') || (String(value) !== node.source && textual?.test(path.join()));
+      const isText = String(value) !== node.source && (/^\d{16,}$/.test(node.source ?? '') || textual?.test(path.join()));
       if (typeof value === 'number' && Number.isFinite(value)) return isText ? node.source : value;
       return refuse('not a string, finite number, boolean or null', span);
     }

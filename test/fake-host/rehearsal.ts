@@ -86,7 +86,7 @@ export async function rehearse(
   const [settled] = await Promise.allSettled([run]);
   return {
     result: settled.status === 'fulfilled' ? settled.value : undefined,
-    error: settled.status === 'rejected' ? settled.reason : undefined,
+    error: settled.status === 'rejected' ? settled.reason : settled.value.unsettled,
     events,
     steps: (state) => events.flatMap((event) => (event.kind === 'step' && event.state === state ? [`${event.host} ${event.step}`] : [])),
   };

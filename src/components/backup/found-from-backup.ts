@@ -64,7 +64,7 @@ export function forgetOldNodes(restore: Restore): Phase {
       const removed = await keepRemovedHosts(input, step, restore);
       return [
         ...(await unbindSteps(input, 'forget-old-nodes')),
-        ...deleteNodes(cluster, host, step, restore),
+        ...(await deleteNodes(input, step, restore)),
         readmit,
         removed,
         ...clean(cluster, host, step),

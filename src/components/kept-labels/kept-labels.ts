@@ -33,16 +33,20 @@ export const keepLabels: Phase = {
     const returning = returningHosts(cluster);
     if (returning.length === 0) return [];
     const { master, nodes: known } = await answeringCluster(cluster, read);
-    if (master !== host) return [];
-    return returning.flatMap((one) => {
-      const node = known.find(({ name }) => name === one.name);
-      if (node === undefined || !hasOwn(node, one)) return [];
-      const metadata = { name: `trivet-node-${one.name}`, namespace: 'kube-system', labels: { [recordLabel]: '' } };
-      const record = { apiVersion: 'v1', kind: 'ConfigMap', metadata, data: { node: JSON.stringify(successor(node, one)) } };
-      return [step(host, 'keep', one.name, `record the labels and taints of ${one.name}`, record)];
-    });
+    return master === host ? keepSteps(master, returning, known) : [];
   },
 };
+
+/** Before the nodes of these hosts are deleted. */
+export function keepSteps(master: Host, returning: readonly Host[], known: readonly ClusterNode[]): readonly Step[] {
+  return returning.flatMap((one) => {
+    const node = known.find(({ name }) => name === one.name);
+    if (node === undefined || !hasOwn(node, one)) return [];
+    const metadata = { name: `trivet-node-${one.name}`, namespace: 'kube-system', labels: { [recordLabel]: '' } };
+    const record = { apiVersion: 'v1', kind: 'ConfigMap', metadata, data: { node: JSON.stringify(successor(node, one)) } };
+    return [step(master, 'keep', one.name, `record the labels and taints of ${one.name}`, record)];
+  });
+}
 
 interface NodeRecord {
   readonly metadata: { readonly name: string };

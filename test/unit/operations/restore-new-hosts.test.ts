@@ -72,7 +72,7 @@ test('restoreOntoNewHosts: the first node starts with the data and keys of the b
   for (const [index, name] of ['m2', 'm3', 'm9', 'w9'].entries()) {
     const node = {
       podCidr: `10.244.${index}.0/24`,
-      labels: {},
+      labels: { rack: name },
       annotations: {},
       taints: [],
       address: '198.51.100.1',
@@ -88,6 +88,7 @@ test('restoreOntoNewHosts: the first node starts with the data and keys of the b
   expect([...fake.applied].filter((name) => name.startsWith('trivet-removed-'))).toEqual(
     ['m2', 'm3', 'm9'].map((name) => `trivet-removed-${name}-old-${name}`),
   );
+  expect(['m2', 'm3'].map((name) => fake.nodes.get(name)?.labels.rack)).toEqual(['m2', 'm3']);
   expect(fake.nodes.delete('w9')).toBe(true);
   expect(fake.kubeadmRuns.filter((line) => line.endsWith(' init'))).toEqual(['m1 init']);
   expect([...fake.members.keys()].toSorted()).toEqual(['m1', 'm2', 'm3']);
