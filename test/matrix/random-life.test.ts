@@ -1,9 +1,10 @@
 /**
  * A life at random: commands, faults, interruptions and the work of users on a filled cluster with default settings, and the invariants after
- * each step. A step takes about a minute.
+ * each step. A step takes about two minutes.
  *
  *   TRIVET_SEED=7              replays that life; default: a new one
  *   TRIVET_LIFE_STEPS=40       its length
+ *   TRIVET_LIFE_ONLY='A; B'    only these steps, as a failure prints them
  *   TRIVET_LIFE_FROM_ONLY=12   with TRIVET_KEEP_LAB=1, resumes at this step; what earlier steps have forbidden is no longer checked
  */
 
@@ -16,14 +17,14 @@ import { endLabAfterAll, keptLab } from '../lab/parts/end-lab.ts';
 import { fill } from '../lab/parts/in-use.ts';
 import { checkInvariants, observe } from '../lab/parts/invariants.ts';
 import { runKilledAfter } from '../lab/parts/kill-often.ts';
-import { type LifeStep, planLife, stepText } from '../lab/parts/life/plan-life.ts';
+import { type LifeStep, planLife, stepOfText, stepText } from '../lab/parts/life/plan-life.ts';
 import { lifeSteps } from '../lab/parts/life/steps.ts';
 import { twoPatches } from '../lab/parts/two-patches.ts';
 import { expectingLosses } from '../lab/parts/under-invariants.ts';
 
 const name = 'randomlife';
 const seed = Number(process.env.TRIVET_SEED ?? Date.now() % 1_000_000);
-const life = planLife(seed, Number(process.env.TRIVET_LIFE_STEPS ?? 40));
+const life = process.env.TRIVET_LIFE_ONLY?.split(';').map(stepOfText) ?? planLife(seed, Number(process.env.TRIVET_LIFE_STEPS ?? 40));
 const from = Number(process.env.TRIVET_LIFE_FROM_ONLY ?? 1);
 const { file, run } = addonLab(name);
 const doings = lifeSteps(name);

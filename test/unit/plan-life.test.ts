@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { planLife } from '../lab/parts/life/plan-life.ts';
+import { planLife, stepOfText, stepText } from '../lab/parts/life/plan-life.ts';
 import { lifeSteps } from '../lab/parts/life/steps.ts';
 
 test('planLife: a seed gives the same life, and lives have every step that there is', () => {
@@ -9,4 +9,8 @@ test('planLife: a seed gives the same life, and lives have every step that there
     .flat()
     .flatMap(({ name, interruption }) => [name, ...(interruption ? [interruption.other] : [])]);
   expect(new Set(names)).toEqual(new Set(Object.keys(lifeSteps('none'))));
+});
+
+test('a life can be replayed from the steps that it prints', () => {
+  expect(planLife(1, 500).map(stepText).map(stepOfText)).toEqual(planLife(1, 500));
 });

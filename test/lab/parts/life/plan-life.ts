@@ -120,3 +120,11 @@ export function stepText({ name, host, absent, interruption }: LifeStep): string
   const killed = interruption ? `, killed after ${interruption.events} events, then ${interruption.other}` : '';
   return `${name}${host && ` ${host}`}${absent === undefined || absent === host ? '' : ` without ${absent}`}${killed}`;
 }
+
+/** The reverse of stepText(). */
+export function stepOfText(text: string): LifeStep {
+  const [, name = '', host = '', without, events, other = ''] =
+    /^(.+?)(?: ([mw]\d))?(?: without (\w+))?(?:, killed after (\d+) events, then (.+))?$/.exec(text.trim()) ?? [];
+  const absent = without ?? (/^(power on|maintenance end)$/.test(name) ? host : undefined);
+  return { kind: choices[name]?.kind ?? 'command', name, host, absent, ...(events && { interruption: { events: Number(events), other } }) };
+}
