@@ -11,7 +11,7 @@
 import { beforeAll, expect, test } from 'vitest';
 import { labDown } from '../../src/lab/lab-down.ts';
 import { labUp } from '../../src/lab/lab-up.ts';
-import { emit, expectNothingToChange, healthyStatus, printedByTrivet, trivet, trivetOk } from '../lab/on-lab.ts';
+import { emit, expectNothingToChange, healthyStatus, printedByTrivet, trivet } from '../lab/on-lab.ts';
 import { addonLab } from '../lab/parts/addon-lab.ts';
 import { endLabAfterAll, keptLab } from '../lab/parts/end-lab.ts';
 import { fill } from '../lab/parts/in-use.ts';
@@ -19,6 +19,7 @@ import { checkInvariants, observe } from '../lab/parts/invariants.ts';
 import { runKilledAfter } from '../lab/parts/kill-often.ts';
 import { type LifeStep, planLife, stepOfText, stepText } from '../lab/parts/life/plan-life.ts';
 import { lifeSteps } from '../lab/parts/life/steps.ts';
+import { spawnTrivet } from '../lab/parts/spawn-trivet.ts';
 import { twoPatches } from '../lab/parts/two-patches.ts';
 import { expectingLosses } from '../lab/parts/under-invariants.ts';
 
@@ -83,9 +84,9 @@ async function command(args: readonly string[], { host, absent, interruption }: 
     if (other) await attempt(other);
     if (complete) return false;
   }
-  // 4: doctor has only warnings.
-  if (args[0] === 'doctor') expect([0, 4]).toContain((await trivet([...args, '-f', file, '-y'])).code);
-  else await trivetOk(...args, '-f', file, '-y');
+  // The invariants follow for the whole step. 4: doctor has only warnings.
+  const { code, stderr } = await spawnTrivet([...args, '-f', file, '-y']);
+  expect(args[0] === 'doctor' ? [0, 4] : [0], stderr).toContain(code);
   // A restore asks for it if hosts have to join again.
   if (args[0] === 'restore' && printedByTrivet.some((text, at) => at >= start && text.includes('run trivet up'))) await run('up');
   return false;
