@@ -5,7 +5,6 @@
 
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { setTimeout as delay } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { z } from 'zod';
 import { type BenchLab, freshLab, removeLab } from './parts/bench-lab.ts';
@@ -33,7 +32,6 @@ const programs = { earlier: join(values.earlier, 'trivet'), today: trivetProgram
 const without = '  backup: { every: never }\n  addons: [{ name: network-policy, enforce: false }]';
 
 await interruptible(Number(values['limit-minutes']), async (signal) => {
-  for (const program of Object.values(programs)) await timedRun([program, '--version'], signal);
   const on = await surroundings();
   const runs: DefaultsRun[] = [];
   for (const peer of ['earlier', 'today', 'without', 'without', 'today', 'earlier'] as const) {
@@ -47,7 +45,8 @@ await interruptible(Number(values['limit-minutes']), async (signal) => {
 
 async function measure(peer: DefaultsRun['peer'], { lab, clusterFile }: BenchLab, signal: AbortSignal): Promise<DefaultsRun> {
   if (peer === 'without') await writeFile(clusterFile, (await readFile(clusterFile, 'utf8')).replace(/^spec:$/m, `$&\n${without}`));
-  await delay(5000, undefined, { signal });
+  // Builds the program for the hosts, which happens only once on a computer.
+  await timedRun([programs[peer], 'plan', '-f', clusterFile], signal);
   const { code, stderr, seconds } = await timedRun([programs[peer], 'up', '-f', clusterFile, '-y'], signal);
   if (code !== 0) throw new Error(`${peer} ended with status ${code}:\n${stderr}`);
   if (peer === 'without') return { peer, seconds, trials: [] };
