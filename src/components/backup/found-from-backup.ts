@@ -3,6 +3,7 @@
 import type { Phase } from '../../model/phase.ts';
 import { unbindSteps } from '../access/grants.ts';
 import { undoKubeadm } from '../kubeadm/kubeadm-undo.ts';
+import { kubectlAt } from '../kubeadm/kubectl.ts';
 import { restoredMarker } from './backup-paths.ts';
 import {
   areReadmitted,
@@ -15,6 +16,7 @@ import {
   recordsOfMembers,
   restoreStep,
   stepOf,
+  webhookHint,
 } from './restore-steps.ts';
 
 /**
@@ -62,11 +64,20 @@ export function forgetOldNodes(restore: Restore): Phase {
       });
       // All control-plane nodes of the backup are gone: the new ones may have other names. Workers that the file does not list may still run.
       const removed = await keepRemovedHosts(input, step, restore);
+      // The pods of the deleted nodes get successors after about a minute.
+      const admitted = step('admitted', 'wait until the webhooks of the backup admit a token for the other hosts', {
+        kind: 'wait',
+        argv: ['sh', '-c', `${kubectlAt(host)} -n kube-system create secret generic trivet-trial --dry-run=server`, 'admits-secrets'],
+        everySeconds: 2,
+        deadlineSeconds: 180,
+        hint: webhookHint,
+      });
       return [
         ...(await unbindSteps(input, 'forget-old-nodes')),
         ...(await deleteNodes(input, step, restore)),
         readmit,
         removed,
+        admitted,
         ...clean(cluster, host, step),
       ];
     },

@@ -33,6 +33,7 @@ function restoring(order: string[]): Answer {
       return {};
     }
     if (program !== 'sh') return undefined;
+    if (script.includes('create secret generic trivet-trial')) return {};
     if (script === `test "$(cat /var/lib/trivet-backup/restored)" = ${id}`) {
       return { code: machine.files.get('/var/lib/trivet-backup/restored')?.content === `${id}\n` ? 0 : 1 };
     }
