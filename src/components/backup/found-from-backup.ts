@@ -74,7 +74,7 @@ export function forgetOldNodes(restore: Restore): Phase {
       });
       return [
         ...(await unbindSteps(input, 'forget-old-nodes')),
-        ...(await deleteNodes(input, step, restore)),
+        ...deleteNodes(cluster, host, step, restore),
         readmit,
         removed,
         admitted,

@@ -126,7 +126,7 @@ async function finishSteps(input: PlanInput, restore: Restore): Promise<readonly
     ...(firstOf(cluster, restore) === host
       ? [
           ...(await unbindSteps(input, 'restored-control-plane')),
-          ...(await deleteNodes(input, step, restore)),
+          ...deleteNodes(cluster, host, step, restore),
           // The restored leases name leaders that no longer exist: the controllers would wait 15 s for them. If a webhook refuses, they do.
           step('leases', 'let the controllers elect new leaders now; forget earlier removals of these hosts', {
             kind: 'command',

@@ -2,16 +2,13 @@
 
 import { type Cluster, masters, reachableHosts } from '../../model/cluster.ts';
 import type { ReadFact } from '../../model/fact.ts';
-import { Failure } from '../../model/failure.ts';
 import type { Host } from '../../model/host.ts';
 import type { PlanInput } from '../../model/phase.ts';
 import { quote } from '../../model/quote.ts';
 import type { Action, Step } from '../../model/step.ts';
 import { recordText } from '../../model/stored-format.ts';
 import { machineId, recordsOf, removalRecord } from '../host/removal-record.ts';
-import { keepSteps } from '../kept-labels/kept-labels.ts';
 import { kubectlAt } from '../kubeadm/kubectl.ts';
-import { nodesAt } from '../nodes/cluster-nodes.ts';
 import { shellProgram } from '../shell-program.ts';
 import { backupSuffix, restoreDirectory, restoredMarker, snapshotDirectory, timeOf } from './backup-paths.ts';
 import { limitSeconds } from './backup-program.ts';
@@ -114,20 +111,11 @@ export const webhookHint =
   'the data are restored. If a webhook of the backup refuses this, wait for its pods, or set its failurePolicy to Ignore: kubectl edit validatingwebhookconfigurations,mutatingwebhookconfigurations. Then run the same command again';
 
 /**
- * Deletes old Node objects, and keeps their labels: kubeadm would refuse to join a node that is there. Control-plane nodes also get the record of their removal. With it, a
+ * Deletes old Node objects: kubeadm would refuse to join a node that is there. Control-plane nodes also get the record of their removal. With it, a
  * host that was given up takes itself out of service if it starts again; otherwise several of them would bring back the former cluster.
  */
-export async function deleteNodes({ cluster, host, read }: PlanInput, step: MakeStep, { forgotten }: Restore): Promise<readonly Step[]> {
-  const returning = cluster.hosts.filter(({ name }) => forgotten.includes(name));
-  // A dry run cannot know the nodes of the backup.
-  const known = returning.length === 0 ? [] : await read(host, { ...nodesAt(host.internalAddress), instead: [] });
-  if (known === undefined)
-    throw new Failure('KUBERNETES_UNREACHABLE', 'the restored apiserver does not answer', {
-      host: host.name,
-      remedy: 'run the same command again',
-    });
-  const labels = keepSteps(host, returning, known).map(({ id, title, action }) => step(id.replace('/', '-'), title, action));
-  const deletions = forgotten.map((name) => {
+export function deleteNodes(cluster: Cluster, host: Host, step: MakeStep, { forgotten }: Restore): readonly Step[] {
+  return forgotten.map((name) => {
     const isMaster = masters(cluster).some((one) => one.name === name);
     const program = shellProgram('components/nodes/delete-node.sh', {
       node: name,
@@ -138,7 +126,6 @@ export async function deleteNodes({ cluster, host, read }: PlanInput, step: Make
     const action = { kind: 'command', argv: run('delete'), check: run('check'), timeoutSeconds: 60, hint: webhookHint } as const;
     return step(`node-${name}`, `delete the old Node object of ${name}`, action);
   });
-  return [...labels, ...deletions];
 }
 
 /** For the hosts that the cluster file no longer lists, and for those that were removed since the backup. */

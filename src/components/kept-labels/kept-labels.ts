@@ -3,6 +3,7 @@
 import { createHash } from 'node:crypto';
 import { type Cluster, type JsonObject, type LeavingHost, masters, nodes, reachableHosts } from '../../model/cluster.ts';
 import type { ReadFact } from '../../model/fact.ts';
+import { Failure } from '../../model/failure.ts';
 import type { Host } from '../../model/host.ts';
 import type { Phase } from '../../model/phase.ts';
 import type { Step } from '../../model/step.ts';
@@ -15,7 +16,7 @@ import { completedMaster } from '../kubeadm/joining.ts';
 import { kubernetesState } from '../kubeadm/kubernetes-state.ts';
 import { workerLabel } from '../kubeadm-addons/dns.ts';
 import { controlPlaneLabel } from '../nodes/cluster-members.ts';
-import type { ClusterNode } from '../nodes/cluster-nodes.ts';
+import { type ClusterNode, nodesAt } from '../nodes/cluster-nodes.ts';
 import { answeringCluster } from '../nodes/living-cluster.ts';
 import { masterTaint, taintText } from '../nodes/node-labels.ts';
 import { shellProgram } from '../shell-program.ts';
@@ -37,8 +38,23 @@ export const keepLabels: Phase = {
   },
 };
 
-/** Before the nodes of these hosts are deleted. */
-export function keepSteps(master: Host, returning: readonly Host[], known: readonly ClusterNode[]): readonly Step[] {
+/** In a restore, before it deletes the nodes with these names. The first control-plane node among `restored` serves. */
+export function keepRestoredLabels(restored: readonly Host[], names: readonly string[]): Phase {
+  return {
+    ...keepLabels,
+    hosts: (cluster) => (names.length === 0 ? [] : restored.filter((host) => masters(cluster).includes(host)).slice(0, 1)),
+    plan: async ({ cluster, host, read }) => {
+      // A dry run cannot know the nodes of the backup.
+      const known = await read(host, { ...nodesAt(host.internalAddress), instead: [] });
+      const returning = cluster.hosts.filter(({ name }) => names.includes(name));
+      if (known !== undefined) return keepSteps(host, returning, known);
+      const remedy = 'run the same command again';
+      throw new Failure('KUBERNETES_UNREACHABLE', 'the restored apiserver does not answer', { host: host.name, remedy });
+    },
+  };
+}
+
+function keepSteps(master: Host, returning: readonly Host[], known: readonly ClusterNode[]): readonly Step[] {
   return returning.flatMap((one) => {
     const node = known.find(({ name }) => name === one.name);
     if (node === undefined || !hasOwn(node, one)) return [];

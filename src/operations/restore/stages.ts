@@ -4,6 +4,7 @@ import { forgetOldNodes, foundFromBackup } from '../../components/backup/found-f
 import { forgetOldData, restorePhases } from '../../components/backup/restore-phases.ts';
 import type { Restore } from '../../components/backup/restore-steps.ts';
 import { fencing } from '../../components/fencing/fencing.ts';
+import { keepRestoredLabels } from '../../components/kept-labels/kept-labels.ts';
 import { firstMaster } from '../../components/kubeadm/first-master.ts';
 import { kubernetesState } from '../../components/kubeadm/kubernetes-state.ts';
 import { podNetwork } from '../../components/pod-network/pod-network.ts';
@@ -15,11 +16,12 @@ import { up } from '../up/stages.ts';
 /** All members stop before the first one starts with the restored data. `lastCheck` runs in between. */
 export function restoreMembers(restore: Restore, lastCheck?: Phase): Operation {
   const { prepare, stop, start, finish } = restorePhases(restore);
+  const labels = keepRestoredLabels(restore.hosts, restore.forgotten);
   return {
     name: 'restore',
     summary: 'rebuild etcd on all control-plane nodes from one backup',
     needs: 'quorum',
-    stages: [prepare, stop, lastCheck, start, finish, outdatedObjects(restore.hosts), fencing].flatMap((phase) =>
+    stages: [prepare, stop, lastCheck, start, labels, finish, outdatedObjects(restore.hosts), fencing].flatMap((phase) =>
       phase === undefined ? [] : [parallel(phase)],
     ),
   };
@@ -41,7 +43,13 @@ export function restoreOntoNewHosts(restore: Restore): Operation {
     needs: 'every-host',
     stages: up.stages.flatMap((stage) =>
       stage.phases.includes(firstMaster)
-        ? [parallel(foundFromBackup(restore)), stage, parallel(networkFirst), parallel(forgetOldNodes(restore))]
+        ? [
+            parallel(foundFromBackup(restore)),
+            stage,
+            parallel(networkFirst),
+            parallel(keepRestoredLabels(restore.hosts, restore.forgotten)),
+            parallel(forgetOldNodes(restore)),
+          ]
         : [stage],
     ),
   };

@@ -28,7 +28,7 @@ export function lastClusterFile(lab: string): string {
   return usedFiles.findLast(isOfLab) ?? labDirectories(lab).clusterFile;
 }
 
-export function spawnTrivet(args: readonly string[], options: TrivetOptions): Promise<RunResult> {
+export function spawnTrivet(args: readonly string[], options: TrivetOptions = {}): Promise<RunResult> {
   const child = spawn(join(packageRoot(), 'trivet'), args, {
     env: { ...process.env, ...options.env },
     stdio: ['ignore', 'pipe', 'pipe'],
