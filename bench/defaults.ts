@@ -24,6 +24,7 @@ const { values } = parseArgs({
     earlier: { type: 'string' },
     /** On each cluster; etcd's leader is the victim in every other one. */
     trials: { type: 'string', default: '4' },
+    rounds: { type: 'string', default: '2' },
     'limit-minutes': { type: 'string', default: '60' },
   },
 });
@@ -34,7 +35,9 @@ const without = '  backup: { every: never }\n  addons: [{ name: network-policy, 
 await interruptible(Number(values['limit-minutes']), async (signal) => {
   const on = await surroundings();
   const runs: DefaultsRun[] = [];
-  for (const peer of ['earlier', 'today', 'without', 'without', 'today', 'earlier'] as const) {
+  const peers = ['earlier', 'today', 'without'] as const;
+  const rounds = Array.from({ length: Number(values.rounds) }, (_, index) => (index % 2 === 0 ? peers : peers.toReversed()));
+  for (const peer of rounds.flat()) {
     const benchLab = await freshLab({ name: values.name, vip: false }, signal);
     runs.push(await measure(peer, benchLab, signal).finally(() => removeLab(benchLab, false)));
     console.error(JSON.stringify(runs.at(-1)));
