@@ -331,3 +331,15 @@ it('judgeRecording: tells until when any request to the application failed, and 
   });
   expect(judgeRecording(pass).application).toBeUndefined();
 });
+
+it('a watch is not stuck if its counter has not been written since its last change', () => {
+  const endMs = Math.max(...pass.lines.map(({ event }) => (event.kind === 'probe' ? event.endedMs : 0)));
+  const stuck = (writtenMs: number) => {
+    const { lines, ...rest } = otherwise({
+      each: (event) => (event.kind === 'probe' && /watch|counter/.test(event.probe) && event.endedMs > endMs - 3000 ? [] : [event]),
+    });
+    const event = { kind: 'probe', probe: 'counter', from: 'outside', startedMs: writtenMs, endedMs: writtenMs + 10, ok: true } as const;
+    return rules(judgeRecording({ ...rest, lines: [...lines, { line: 0, event }] })).includes('fail watch-stuck');
+  };
+  expect([stuck(endMs - 3500), stuck(endMs - 2500)]).toEqual([false, true]);
+});

@@ -8,6 +8,13 @@ import { longestGap, type Window } from './longest-gap.ts';
 
 export type WatchFigures = WatchVerdict & { readonly from: string };
 
+/** Until when watches can be judged: they receive nothing while the counter that they watch cannot be written, which is a gap of the writes. */
+export function watchedUntil({ lines }: Recording, { injectedMs = 0 }: FaultTimes, untilMs: number): number {
+  const written = lines.flatMap(({ event }) => (event.kind === 'probe' && event.probe === 'counter' && event.ok ? [event] : []));
+  const last = written.findLast(({ startedMs, endedMs }) => startedMs > injectedMs && endedMs <= untilMs - lateMs);
+  return last === undefined ? untilMs : last.startedMs + lateMs;
+}
+
 /** Returns a result for each place. */
 export function judgeWatches(
   recording: Recording,
