@@ -41,8 +41,8 @@ export async function storageAccess(url: string, file: string | undefined): Prom
       throw new Failure('USAGE', `${url} names a bucket at AWS, and ${file} has no key of AWS`, { remedy: `write ${meant}` });
     // The url in a download of MinIO is that of its console.
     if (given.endpoint === undefined && /"url"\s*:/.test(text))
-      throw new Failure('USAGE', `${url} names a bucket at AWS, and ${file} is of another server`, {
-        remedy: `add the address of its S3 API: ${url}?endpoint=https://HOST:9000`,
+      throw new Failure('USAGE', `${url} names a bucket at AWS, and ${file} comes from another server`, {
+        remedy: `add the address of its S3 API: ${url}${url.includes('?') ? '&' : '?'}endpoint=https://HOST:9000`,
       });
     const provider = providerOf(given.endpoint);
     // The server checks each upload against its signature or its length, and the reader against its MAC.

@@ -52,7 +52,7 @@ export const unconfinedAccess: Check = {
   },
 };
 
-/** trivet 0.3 has granted `edit` for all namespaces. */
+/** Kubeconfigs from trivet 0.3 may have `edit` in all namespaces. */
 async function clusterEditors(host: Host, read: ReadFact): Promise<readonly Problem[]> {
   const grants = await validGrants(host, read, 'clusterrolebindings');
   return grants

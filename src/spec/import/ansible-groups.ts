@@ -29,7 +29,7 @@ export function readGroups(main: ParsedFile, problems: string[], implied: readon
   else for (const document of main.documents) readYamlGroups(record(document), group, 0, problems);
   for (const [name, { children }] of groups)
     for (const child of children)
-      if (!groups.has(child) && !implied.includes(child)) problems.push(`[${name}:children] names ${child}, which is no group`);
+      if (!groups.has(child) && !implied.includes(child)) problems.push(`[${name}:children] names ${child}, which is not a group`);
   return groups;
 }
 

@@ -132,8 +132,8 @@ test('numbers stay as they are written', async () => {
   expect([spec.oidc?.clientId, spec.hosts.at(-1)?.labels]).toEqual(['290341765432198765', { version: '1.10', rack: '010' }]);
 });
 
-test('an inventory that is cut off is refused, and a child that is no group is named', async () => {
-  const cut = { findings: [expect.stringContaining('hosts.ini:7 the name of a section lacks its ]')] };
+test('an inventory that is cut off is refused, and an undefined child group is named', async () => {
+  const cut = { findings: [expect.stringContaining('hosts.ini:7 the section name has no closing ]')] };
   await expect(kubespray('', '\n[kube_no')).rejects.toMatchObject(cut);
-  expect(notesOf(await kubespray('', '\n[kube_node:children]\nwokers')).join()).toContain('names wokers, which is no group');
+  expect(notesOf(await kubespray('', '\n[kube_node:children]\nwokers')).join()).toContain('names wokers, which is not a group');
 });

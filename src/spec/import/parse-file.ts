@@ -10,7 +10,7 @@ import type { ParsedFile, SourceFile } from './foreign-cluster.ts';
 export function parseFile(file: SourceFile): ParsedFile {
   if (isIni(file)) {
     const line = file.text.split(/\r\n|\n|\r/).findIndex((text) => /^\s*\[[^\]]*$/.test(text)) + 1;
-    const problems = line === 0 ? [] : [`${file.path}:${line} the name of a section lacks its ]; the file may be cut off`];
+    const problems = line === 0 ? [] : [`${file.path}:${line} the section name has no closing ]; the file may be cut off`];
     return { ...file, documents: [], problems, repeated: [] };
   }
   const toProblem = placer(file.text, file.path);

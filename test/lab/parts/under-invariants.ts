@@ -8,7 +8,7 @@ import { checkInvariants, type Losses, observeNow, standingViolations } from './
 
 const changing = new RegExp(
   `^(${[
-    'up|join|remove|replace|renumber|upgrade|reset|reboot|maintenance|stop|start|restore|drill run|endpoint move',
+    'up|join|remove|replace|renumber|upgrade|reset|reboot|maintenance|stop|start|restore|drill run|endpoint (move|rollback|retire)',
     'addon (add|remove)|access (add|revoke)|secrets rotate|certs renew|etcd defrag|backup now|past restore|doctor .*--fix',
   ].join('|')}) `,
 );
