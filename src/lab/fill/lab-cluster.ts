@@ -68,10 +68,15 @@ export async function openLabCluster(name: string, signal?: AbortSignal): Promis
   });
 }
 
-/** Logs in from the host's own network namespace, which also works after it got another address. */
+/**
+ * Logs in from the host's own network namespace, which also works after it got another address. Commands that follow soon share the login, which
+ * costs more CPU time than most of them. It ends with the host's sshd, so a power-off leaves no stale one.
+ */
 function runOnHost(lab: string, host: LabHost, argv: readonly string[], options: LocalOptions): Promise<RunResult> {
   const [ssh = '', ...rest] = labSshCommand(lab, host, [quote(argv)]);
-  const local = ['-o', 'HostName=127.0.0.1', '-o', `HostKeyAlias=${host.address}`, '-o', 'BatchMode=yes', '-o', 'ConnectTimeout=30'];
+  const shared = ['ControlMaster=auto', `ControlPath=/run/trivet-lab-${labHostId(lab, host.name)}.ssh`, 'ControlPersist=5'];
+  const settings = ['HostName=127.0.0.1', `HostKeyAlias=${host.address}`, 'BatchMode=yes', 'ConnectTimeout=30', ...shared];
+  const local = settings.flatMap((setting) => ['-o', setting]);
   const enter = ['nsenter', `--net=${namespacePath(labHostId(lab, host.name))}`, '--'];
   return runLocal([...enter, ssh, ...local, ...rest], { ...options, env: { PATH: toolPath() } });
 }
