@@ -45,7 +45,7 @@ await interruptible(Number(values['limit-minutes']), async (signal) => {
   }
 });
 
-async function compare<Request, Outcome>(site: Site, propose: Propose<Request, Outcome>, request: Request, options = {}) {
+async function compare<Request, Outcome, Next>(site: Site, propose: Propose<Request, Outcome, Next>, request: Request, options = {}) {
   const timed = async (work: () => Promise<unknown>) => {
     const start = performance.now();
     await work();

@@ -2,7 +2,6 @@
 
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { bindCluster } from '../../src/cli/bind-cluster.ts';
 import { joinDocuments, uploadCertsDocuments } from '../../src/components/kubeadm/kubeadm-config.ts';
 import { cniConfig, podRoutes } from '../../src/components/pod-network/pod-routes.ts';
 import { openConnections } from '../../src/connection/open-connections.ts';
@@ -11,6 +10,7 @@ import { enterLab } from '../../src/lab/run-in-lab.ts';
 import { type Cluster, masters, nodes } from '../../src/model/cluster.ts';
 import type { Host } from '../../src/model/host.ts';
 import type { Step } from '../../src/model/step.ts';
+import { bindCluster } from '../../src/operations/local-files/bind-cluster.ts';
 import { up } from '../../src/operations/up/stages.ts';
 import { quiet } from './bench-lab.ts';
 import { specOf, writeHosts } from './by-hand.ts';

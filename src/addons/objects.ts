@@ -3,8 +3,9 @@
 import { isMap, LineCounter, parseAllDocuments } from 'yaml';
 import * as z from 'zod';
 import { fullImageName, imagePattern } from '../model/addon.ts';
+import type { JsonObject } from '../model/cluster.ts';
 import { Failure, messageOf } from '../model/failure.ts';
-import { fieldsOf, listOf, recordsOf } from '../model/json.ts';
+import { fieldsOf, isObject, listOf, recordsOf } from '../model/json.ts';
 import { asKubectlReads } from '../model/yaml-style.ts';
 
 const name = z.string().regex(/^\P{Cc}+$/u);
@@ -75,6 +76,33 @@ export function isSame(one: KubeObject, other: KubeObject): boolean {
   const [first, second] = [one.metadata, other.metadata];
   const samePlace = !first.namespace || !second.namespace || first.namespace === second.namespace;
   return first.name === second.name && one.kind === other.kind && samePlace && groupOf(one) === groupOf(other);
+}
+
+const byName = new WeakMap<readonly KubeObject[], ReadonlyMap<string, readonly KubeObject[]>>();
+
+/** The first that is the same. `objects` must not change afterwards: an add-on may have thousands, so they are indexed. */
+export function findSame(objects: readonly KubeObject[], object: KubeObject): KubeObject | undefined {
+  const index = byName.get(objects) ?? Map.groupBy(objects, ({ metadata }) => metadata.name);
+  byName.set(objects, index);
+  return index.get(object.metadata.name)?.find((other) => isSame(object, other));
+}
+
+export function among(objects: readonly KubeObject[], object: KubeObject): boolean {
+  return findSame(objects, object) !== undefined;
+}
+
+export function isCustom(object: KubeObject): boolean {
+  return groupOf(object).includes('.') && !groupOf(object).endsWith('.k8s.io');
+}
+
+/** What a manifest decides: no status, only labels and annotations of the metadata, and a Secret as it is stored. */
+export function contentOf({ apiVersion: _, kind, status: __, metadata, ...rest }: KubeObject): JsonObject {
+  const { stringData, ...stored } = rest;
+  const encoded = Object.entries(fieldsOf(stringData)).map(([key, text]) => [key, Buffer.from(String(text)).toString('base64')]);
+  const content = kind === 'Secret' ? { ...stored, data: { ...fieldsOf(rest.data), ...Object.fromEntries(encoded) } } : rest;
+  const { 'deprecated.daemonset.template.generation': ___, ...annotations } = metadata.annotations ?? {};
+  const whole = { metadata: { labels: metadata.labels ?? {}, annotations }, ...content };
+  return isObject(whole) ? whole : {};
 }
 
 /** `Deployment shop/web` */

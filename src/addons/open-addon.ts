@@ -1,4 +1,4 @@
-/** An entry of spec.addons → a digest of all that defines it, and its objects. Only a changed add-on is rendered. */
+/** An entry of spec.addons → a digest of all that defines it, and its objects. Only a changed chart is rendered. */
 
 import { hash } from 'node:crypto';
 import { relative } from 'node:path';
@@ -28,6 +28,8 @@ export interface OpenAddon {
   readonly namespace: string;
   /** The same on every computer that has the same files. */
   readonly digest: string;
+  /** Of a chart. */
+  readonly values?: Readonly<Record<string, unknown>> | undefined;
   /** `apis`: GROUP/VERSION that the cluster has, beside those of Kubernetes. Throws ADDON. */
   readonly render: (kubernetesVersion: string, apis: readonly string[]) => Promise<Rendered>;
 }
@@ -42,6 +44,8 @@ export interface Rendered {
     readonly path: string;
     readonly archive: Buffer;
     readonly values: string;
+    /** `objects` from a second rendering: what differs is random. */
+    readonly again: readonly KubeObject[];
     /** Of its folder crds. */
     readonly definitions: readonly KubeObject[];
     /** Renders its hooks, which may depend on `.Release.IsUpgrade`. */
@@ -49,17 +53,18 @@ export interface Rendered {
   };
 }
 
-type Source = Pick<OpenAddon, 'render'> & { readonly inputs: unknown };
+type Source = Pick<OpenAddon, 'render' | 'values'> & { readonly inputs: unknown };
 
 /** Throws ADDON if a file cannot be read. */
 export async function openAddon(addon: Addon, helm: FindHelm): Promise<OpenAddon> {
   const definition = definitionOf(addon);
   const namespace = definition?.namespace ?? addon.namespace ?? 'default';
   const own = addon.chart === undefined ? manifests : chart;
-  const { inputs, render } = await (definition === undefined ? own(addon, namespace, helm) : named(addon, definition));
+  const { inputs, render, values } = await (definition === undefined ? own(addon, namespace, helm) : named(addon, definition));
   const further = (addon.images ?? []).map((image) => ({ image: fullImageName(image), always: false }));
   return {
     namespace,
+    values,
     digest: hash('sha256', JSON.stringify([namespace, inputs, further])).slice(0, 16),
     render: (version, apis) => render(version, apis).then((rendered) => ({ ...rendered, images: [...rendered.images, ...further] })),
   };
@@ -118,9 +123,11 @@ async function manifests({ manifests: paths = [] }: Addon, namespace: string): P
 
 async function chart(addon: Addon, namespace: string, helm: FindHelm): Promise<Source> {
   const { name, chart: given = '', repository, version } = addon;
-  const values = JSON.stringify(await readValues(addon));
+  const own = await readValues(addon);
+  const values = JSON.stringify(own);
   const files = repository === undefined ? await readFiles([given]) : undefined;
   return {
+    values: own,
     inputs: [values, files?.map(({ path, content }) => [relative(given, path), hash('sha256', content)]) ?? [repository, given, version]],
     render: async (kubernetesVersion, apis) => {
       const path = await localChart(addon, helm);
@@ -138,14 +145,18 @@ async function chart(addon: Addon, namespace: string, helm: FindHelm): Promise<S
         });
       const text = await template();
       const documents = readDocuments(text, 'the rendered chart');
-      const lasting = documents.filter(({ value }) => !('helm.sh/hook' in fieldsOf(fieldsOf(fieldsOf(value).metadata).annotations)));
-      const objects = lasting.flatMap(({ place, value }) => objectsIn(value, place, namespace));
+      const lasting = (some: typeof documents) =>
+        some
+          .filter(({ value }) => !('helm.sh/hook' in fieldsOf(fieldsOf(fieldsOf(value).metadata).annotations)))
+          .flatMap(({ place, value }) => objectsIn(value, place, namespace));
+      const objects = lasting(documents);
       // They come first. `show crds` has those of disabled subcharts too, and in Helm 3 joins files without ---.
       const all = readDocuments(await template('--include-crds'), 'the folder crds');
       const crds = all.slice(0, all.length - documents.length).flatMap(({ place, value }) => objectsIn(value, place, namespace));
       // Without a cluster, many charts refuse to render an upgrade, as they cannot look up their passwords.
       const hooks = async (isUpgrade: boolean) => hooksIn(isUpgrade ? await template('--is-upgrade').catch(() => text) : text, namespace);
-      const packed = { path, archive: await packedChart(path, helm), values, definitions: crds.filter(isDefinition), hooks };
+      const again = lasting(all.slice(all.length - documents.length));
+      const packed = { path, again, archive: await packedChart(path, helm), values, definitions: crds.filter(isDefinition), hooks };
       return { objects, apis: definedApis([...objects, ...crds]), images: imagesIn(documents), chart: packed };
     },
   };

@@ -1,27 +1,26 @@
-/** Runs an operation that changes a cluster: check, show the plan, ask, lock, check again, run. */
+/** The terminal's side of the runner: shows progress and plans, asks, and prints results. */
 
-import { hostname, userInfo } from 'node:os';
-import { lockHosts } from '../engine/lock.ts';
-import { patiently } from '../engine/patience.ts';
-import { type RunOperationInput, type RunOperationResult, runOperation } from '../engine/run-operation.ts';
-import { masters } from '../model/cluster.ts';
+import type { ClusterSpec } from '../model/cluster.ts';
+import type { Event } from '../model/event.ts';
 import { Failure } from '../model/failure.ts';
 import type { RunWatch } from '../model/operation.ts';
-import type { Decision } from '../operations/decision.ts';
-import { changedSince } from '../operations/preflight/run-preflight.ts';
+import type { Decision, Site } from '../operations/decision.ts';
+import { hasChanges, type Plan } from '../operations/runner/plan.ts';
+import { type Asking, type RunOptions as Hooks, type RunResult, run } from '../operations/runner/run.ts';
+import type { Planned } from '../operations/runner/saved-plan.ts';
 import type { ClusterOptions } from './cluster-options.ts';
 import { fitTerminal } from './fit-terminal.ts';
-import { briefPlanText, destroysData, destroysText, planData, planText } from './plan-text.ts';
+import { briefPlanText, destroysText, planData, planMarkdown, planText } from './plan-text.ts';
 import { isForPrograms, type OutputFormat, printResult } from './print-result.ts';
 import { confirm } from './prompt.ts';
 import { showEvents } from './show-events.ts';
-import { type Session, withCluster } from './with-cluster.ts';
+import { type Session, type SessionNeeds, withCluster } from './with-cluster.ts';
 
 /** Flags of every command that changes a cluster. */
 export interface RunOptions extends ClusterOptions {
   readonly yes?: boolean;
   readonly dryRun?: boolean;
-  /** With dryRun: exit 2 if there are changes. */
+  /** With dryRun: exit 2 if there are changes or edits. */
   readonly exitCode?: boolean;
   readonly from?: string;
   readonly only?: string;
@@ -32,42 +31,37 @@ export interface RunOptions extends ClusterOptions {
   readonly starts?: () => void;
 }
 
-/** Contains no process id, so that a run can take over the lock of an earlier one that was killed. */
-export const operator = `${userInfo().username}@${hostname()}`;
-
 /** How a command shows a decision, and what it watches while that runs. */
 export interface Presentation {
   /** As in Proposal, for clients that need this computer's programs and directories. */
-  readonly watch?: (session: Session) => Promise<RunWatch>;
+  readonly watch?: (session: Session) => Promise<RunWatch | undefined>;
   /** Shown above the plan: what the change means, such as the quorum before and after. Ends with a newline. */
   readonly explanation?: string;
   readonly question: string;
-  /** As in Plan. */
+  /** Why there are no steps, if there are none. Default: the hosts match the cluster file. */
   readonly whyEmpty?: string;
   /** Shown before the question: every step (default), or only the explanation. */
   readonly shows?: 'steps' | 'explanation';
 }
 
-export interface Change<Outcome> {
+/** One run of a command. */
+export type Shown<Outcome> = Omit<Decision<Outcome>, 'next'>;
+
+export interface Change<Outcome> extends Pick<SessionNeeds, 'bundle' | 'finds' | 'everyHost' | 'direct'> {
   /** For the name of the log: remove. */
   readonly command: string;
-  /** Whether the bundle is opened and verified first. */
-  readonly bundle: boolean;
-  /** As in SessionNeeds. */
-  readonly finds?: boolean;
-  /** As in SessionNeeds. */
-  readonly everyHost?: boolean;
-  /** As in SessionNeeds. */
-  readonly direct?: boolean;
-  /** Reads the hosts and decides what to do. Throws a Failure to refuse. Called again under the lock if the hosts have changed. */
-  readonly decide: (session: Session) => Promise<Decision<Outcome>>;
-  readonly present: (decision: Decision<Outcome>) => Presentation;
+  /** Decides the first run. */
+  readonly decide: (site: Site) => Promise<Decision<Outcome>>;
+  /** Throws to refuse a decision for what the flags or the cluster file lack. */
+  readonly check?: (decision: Shown<Outcome>, site: Site) => Promise<void> | void;
+  readonly provide?: (session: Session, ...need: Parameters<NonNullable<Hooks<Outcome>['provide']>>) => Promise<ClusterSpec>;
+  readonly present: (decision: Shown<Outcome>) => Presentation;
+  /** Gets the plan of a dry run. */
+  readonly save?: ((planned: Planned) => Promise<void>) | undefined;
+  /** Takes the place of the question. Throws to refuse. */
+  readonly approve?: ((planned: Planned, follows: boolean) => Promise<void>) | undefined;
   /** Returns what to print after a successful run: a text for people, or data for `-o json` and `-o yaml`. undefined: the caller prints. */
-  readonly report: (
-    decision: Omit<Decision<Outcome>, 'watch'>,
-    result: RunOperationResult,
-    session: Session,
-  ) => Report | Promise<Report | undefined>;
+  readonly report: (decision: Shown<Outcome>, result: RunResult, session: Session) => Report | Promise<Report | undefined>;
 }
 
 export interface Report {
@@ -76,135 +70,95 @@ export interface Report {
   readonly json: Readonly<Record<string, unknown>>;
 }
 
-/** How long a refusal waits for an etcd or an apiserver that does not answer. */
-const decidingSeconds = 25;
-
-/** Returns the outcome of the decision that was run, or shown in a dry run. `open`: opens the session; a parameter for tests. */
-export async function changeCluster<Outcome>(
-  options: RunOptions,
-  { command, bundle, finds = false, everyHost = false, direct = false, decide: decideOnce, present, report }: Change<Outcome>,
-  open = withCluster,
-): Promise<Outcome> {
-  type Prepared = Omit<Decision<Outcome>, 'watch'> & Presentation;
-  const format = options.output;
+/** `open`: opens the session; a parameter for tests. */
+export async function changeCluster<Outcome>(options: RunOptions, change: Change<Outcome>, open = withCluster): Promise<void> {
+  const { output: format, verbose = false } = options;
+  const { present, provide, save, approve } = change;
   const json = isForPrograms(format);
-  const screen = showEvents({ stream: process.stderr, tty: process.stderr.isTTY === true, verbose: options.verbose ?? false });
-  const needs = { bundle, finds, everyHost, direct, listeners: json ? [] : [screen.listen], beforeAsking: screen.pause, command };
-  const run = async (
-    session: Session,
-    { operation, cluster, ahead }: Prepared,
-    how: Pick<RunOperationInput, 'mode' | 'verify'>,
-  ): Promise<RunOperationResult> => {
-    if (operation === undefined) return { changed: 0, planned: [], seconds: 0, skipped: [] };
-    const only = options.only === undefined ? undefined : [options.only];
-    const { connect, emit, signal, clock } = session;
-    const { from, workloadTimeout: workloadSeconds } = options;
-    return runOperation({ operation, cluster, connect, emit, signal, clock, operator, from, workloadSeconds, only, ahead, ...how });
+  const screen = showEvents({ stream: process.stderr, tty: process.stderr.isTTY === true, verbose });
+  const show = (text: string) => {
+    screen.pause();
+    process.stderr.write(fitTerminal(text, process.stderr));
   };
-  const decide = async (session: Session): Promise<Prepared> => {
-    // A refusal must not be due to a pause of etcd or of an apiserver.
-    const decision = await patiently({ ...session, task: 'preflight', limitSeconds: decidingSeconds }, () => decideOnce(session));
-    return { ...decision, ...present(decision) };
-  };
-  /** Shows what would be done and asks, unless `-y` was given. */
-  const confirmed = async (session: Session): Promise<Prepared> => {
-    const prepared = await decide(session);
-    const explain = () => {
-      screen.pause();
-      if (!json) process.stderr.write(fitTerminal(`${prepared.explanation ?? ''}${destroysText(prepared.destroys)}`, process.stderr));
-    };
-    if (options.yes && !options.dryRun) {
-      explain();
-      return prepared;
-    }
-    if (options.dryRun || prepared.shows !== 'explanation') {
+
+  const confirmed = async (site: Session, { decision, plan: planned, follows, agreed }: Asking<Outcome>): Promise<boolean> => {
+    await change.check?.(decision, site);
+    const { explanation = '', question, whyEmpty, shows } = present(decision);
+    const view = { explanation, whyEmpty, verbose };
+    const asks = !options.yes && !agreed && approve === undefined;
+    if (options.dryRun || (asks && shows !== 'explanation')) {
       // On a terminal, phases that are planned look like phases that run.
-      if (!json && process.stderr.isTTY) {
-        screen.pause();
-        process.stderr.write('Planning; nothing is changed yet.\n');
+      if (!json && process.stderr.isTTY) show('Planning; nothing is changed yet.\n');
+      const own = await planned();
+      const plan = { ...own, warnings: [...site.fileWarnings, ...own.warnings] };
+      screen.pause();
+      if (options.dryRun) {
+        const isStrict = options.exitCode || save !== undefined;
+        if (isStrict && json) refuseSkipped(plan);
+        const text = () => (format === 'markdown' ? planMarkdown(plan, view) : fitTerminal(planText(plan, view), process.stdout));
+        if (plan.skipped.length === 0) await save?.({ site, decision, plan });
+        await printResult(format, { data: planData(plan, view), text });
+        if (isStrict) refuseSkipped(plan);
+        if (options.exitCode && (hasChanges(plan) || plan.edits.length > 0)) process.exitCode = 2;
+        return false;
       }
-      const { planned, skipped } = await run(session, prepared, { mode: 'plan' });
-      // A long plan would scroll the explanation away.
-      const explainsLast = options.dryRun === true && planned.length > 0;
-      if (explainsLast) screen.pause();
-      else explain();
-      const plan = { steps: planned, skipped, whyEmpty: prepared.whyEmpty };
-      const data = { ...planData(plan), ...destroysData(prepared.destroys) };
-      if (options.dryRun) await printResult(format, { data, text: () => fitTerminal(planText(plan), process.stdout) });
-      else {
-        const phases = prepared.operation?.stages.flatMap((stage) => stage.phases) ?? [];
-        process.stderr.write(fitTerminal(briefPlanText(plan, phases), process.stderr));
+      show(briefPlanText(plan, view, decision.operation?.stages.flatMap((stage) => stage.phases) ?? []));
+      if (!hasChanges(plan)) return true;
+    } else {
+      if (approve !== undefined) {
+        const plan = await planned();
+        refuseSkipped(plan);
+        await approve({ site, decision, plan }, follows);
       }
-      if (explainsLast) explain();
-      if (options.dryRun && options.exitCode && planned.length > 0) process.exitCode = 2;
-      if (options.dryRun || planned.length === 0) return prepared;
-    } else explain();
-    if (!(await confirm(prepared.question))) throw new Failure('CONFIRMATION', 'not confirmed; nothing was changed');
-    return prepared;
+      if (!json) show(`${explanation}${destroysText(decision.destroys)}`);
+    }
+    if (!asks || (await confirm(question))) return true;
+    throw new Failure('CONFIRMATION', `not confirmed; nothing ${follows ? 'more ' : ''}was changed`);
   };
+
+  const finished = async (session: Session, decision: Decision<Outcome>, result: RunResult, warnings: readonly string[]) => {
+    screen.pause();
+    const printed = await change.report(decision, result, session);
+    if (printed === undefined || result.unsettled) return;
+    const { destroys } = decision;
+    const data = { ...printed.json, ...(destroys.length > 0 && { destroys }), ...(warnings.length > 0 && { warnings }) };
+    await printResult(format, { data, text: () => fitTerminal(printed.text, process.stdout) });
+  };
+
+  // The plan has the warnings: a terminal would show them twice.
+  const isRepeated = ({ kind }: Event) => kind === 'warning' && options.dryRun && process.stdout.isTTY && process.stderr.isTTY;
+  const listeners = json ? [] : [(event: Event) => void (isRepeated(event) || screen.listen(event))];
   try {
-    return await open(options, needs, async (session) => {
-      const first = await confirmed(session);
-      if (options.dryRun) return first.outcome;
-      const { connect, emit, signal } = session;
-      const { cluster } = first;
-      const lock = await lockHosts({
-        hosts: first.lockOn ?? masters(cluster),
-        skipped: cluster.skipped,
-        reboots: first.reboots,
-        connect,
-        emit,
-        operator,
-        signal,
-      });
-      void lock.lost.then(session.abort);
-      try {
-        let prepared = first;
-        let verify: (() => Promise<void>) | undefined;
-        const changed = new Failure('CONFIRMATION', 'the hosts have changed since the first check; checking them again');
-        const isChanged = async ({ traces }: Prepared) => traces !== undefined && (await changedSince({ cluster, traces }, session));
-        if (first.agreedState !== undefined) {
-          prepared = await decide({ ...session, agreed: true });
-          if (prepared.question !== first.question || prepared.agreedState !== first.agreedState) {
-            throw new Failure('CONFIRMATION', 'the cluster has changed since the first check; nothing was changed', {
-              remedy: 'run the same command again',
-            });
-          }
-        } else if (first.ahead && first.watch === undefined && options.starts === undefined) {
-          // Saves a round trip: planning only reads.
-          verify = async () => {
-            if (await isChanged(first)) throw changed;
-          };
-        } else if (await isChanged(first)) {
-          emit({ kind: 'warning', message: changed.message });
-          prepared = await confirmed(session);
-        }
-        options.starts?.();
-        const watch = await prepared.watch?.(session);
-        void watch?.lost.then(session.abort);
-        const result = await run(session, prepared, { mode: 'apply', verify })
-          .catch(async (error: unknown) => {
-            if (error !== changed) throw error;
-            emit({ kind: 'warning', message: changed.message });
-            prepared = await confirmed(session);
-            return run(session, prepared, { mode: 'apply' });
-          })
-          .finally(() => watch?.release());
-        screen.close();
-        const printed = await report(prepared, result, session);
-        // Only now: the report also brings the cluster file up to date.
-        if (result.unsettled) throw result.unsettled;
-        if (printed !== undefined)
-          await printResult(format, {
-            data: { ...printed.json, ...destroysData(prepared.destroys) },
-            text: () => fitTerminal(printed.text, process.stdout),
-          });
-        return prepared.outcome;
-      } finally {
-        await lock.release();
-      }
-    });
+    await open(options, { ...change, listeners, beforeAsking: screen.pause }, (session) =>
+      run(session, change.decide, {
+        from: options.from,
+        only: options.only === undefined ? undefined : [options.only],
+        workloadSeconds: options.workloadTimeout,
+        locksFirst: approve !== undefined,
+        starts: options.starts,
+        provide:
+          provide &&
+          ((...need) => {
+            screen.pause();
+            return provide(session, ...need);
+          }),
+        question: (decision) => present(decision).question,
+        confirm: (asking) => confirmed(session, asking),
+        watch: (decision) => {
+          const { watch } = present(decision);
+          return watch && (() => watch(session));
+        },
+        finished: (...ended) => finished(session, ...ended),
+      }),
+    );
   } finally {
     screen.close();
   }
+}
+
+function refuseSkipped({ skipped }: Plan): void {
+  if (skipped.length === 0) return;
+  throw new Failure('HOST_SKIPPED', `${skipped.join(', ')} cannot be reached, so the plan is incomplete`, {
+    remedy: 'start it, or give it state: absent; trivet up without --plan applies the cluster file to the other hosts',
+  });
 }

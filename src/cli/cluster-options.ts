@@ -2,7 +2,7 @@
 
 import { homedir } from 'node:os';
 import { type Command, Option } from 'commander';
-import { sshDefaults } from '../connection/ssh-defaults.ts';
+import { sshDefaults } from '../local/ssh-defaults.ts';
 import type { ClusterSpec } from '../model/cluster.ts';
 import { Failure } from '../model/failure.ts';
 import { firstUser } from '../spec/host-addresses.ts';

@@ -2,14 +2,14 @@
 
 import { existsSync } from 'node:fs';
 import { isSea } from 'node:sea';
-import type { ConnectionOptions } from '../connection/open-connections.ts';
 import { joinOperators } from '../lab/operator-group.ts';
 import { enteredVariable, labSwitchNamespace, enterLab as withNsenter } from '../lab/run-in-lab.ts';
 import { Failure } from '../model/failure.ts';
+import type { HostAccess } from '../operations/open-hosts.ts';
 import { withStandardInput } from './standard-input.ts';
 
 /** Lets ssh enter the lab's namespace: starting this process again would take as long as all that `status` does before it connects. */
-export function sshAccess(lab: string | undefined): Pick<ConnectionOptions, 'environment' | 'prefix'> {
+export function sshAccess(lab: string | undefined): Pick<HostAccess, 'environment' | 'prefix'> {
   if (lab === undefined || process.env[enteredVariable] === lab) return { environment: process.env };
   checkLabIsUp(lab);
   return { environment: { ...process.env, [enteredVariable]: lab }, prefix: withNsenter(lab, []) };

@@ -18,6 +18,12 @@ export const flags = {
       '--dry-run',
       'show what would be changed',
     ),
+  /** Of `plan` and `up`. */
+  applies: (command: Command): Command =>
+    command
+      .option('--revert-edits', 'take back what was changed by hand in add-ons and in the kubelets')
+      .option('--discard-volumes', 'let an absent host leave although it has the only copy of a volume')
+      .option('--drain-timeout <seconds>', 'how long evicting the pods of a host may take; 0 does not evict them (default: 300)', seconds),
   storage: (command: Command): Command =>
     command
       .option('--storage <url>', 's3://…, sftp://… or a directory (default: spec.backup.copies.url)')
@@ -59,7 +65,7 @@ function addWorkloadTimeout(command: Command): Command {
 }
 
 /** `more`: formats that only some commands have. */
-function outputOption(...more: readonly ('wide' | 'name')[]): Option {
+function outputOption(...more: readonly ('wide' | 'name' | 'markdown')[]): Option {
   return new Option('-o, --output <format>', 'output format').choices(['text', ...more, 'json', 'yaml']).default('text');
 }
 

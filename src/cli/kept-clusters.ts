@@ -2,8 +2,8 @@
 
 import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import { sshDefaults } from '../connection/ssh-defaults.ts';
 import { stateDirectory } from '../local/directories.ts';
+import { sshDefaults } from '../local/ssh-defaults.ts';
 import type { ClusterSpec } from '../model/cluster.ts';
 import { Failure } from '../model/failure.ts';
 import type { SpecResult } from '../spec/problem.ts';

@@ -5,11 +5,9 @@ import { createBundle } from '../bundle/create-bundle.ts';
 import { createdBundle } from '../bundle/find-bundle.ts';
 import { sourcesOf, unreachable } from '../bundle/official/sources.ts';
 import { hasTool } from '../bundle/require-tool.ts';
-import { type HostIdentity, hostIdentity } from '../components/host/identity.ts';
-import { batchingFactReader } from '../engine/fact-reader.ts';
 import type { Architecture } from '../model/bundle.ts';
 import type { ClusterSpec } from '../model/cluster.ts';
-import { Failure } from '../model/failure.ts';
+import { Failure, type Platform } from '../model/failure.ts';
 import { type FileChange, planFileChange, writeFileChange } from '../operations/local-files/edit-cluster-file.ts';
 import { withKey } from '../spec/edit-endpoint.ts';
 import { minorOf, versionsToBuild } from '../versions/versions.ts';
@@ -18,7 +16,6 @@ import { clusterFileOf } from './cluster-options.ts';
 import { interruptible } from './interruptible.ts';
 import { printProgress } from './print-progress.ts';
 import { confirm } from './prompt.ts';
-import { withCluster } from './with-cluster.ts';
 
 /** What the hosts need. */
 export interface WantedBundle {
@@ -26,22 +23,6 @@ export interface WantedBundle {
   /** Debian's code names, sorted. Empty if there is no bundle for a host's architecture. */
   readonly releases: readonly string[];
   readonly architectures?: readonly Architecture[];
-}
-
-/** Asks the hosts that can be reached. */
-export function wantedBundle(options: RunOptions): Promise<WantedBundle> {
-  return withCluster(options, { bundle: false }, async (session) => {
-    const read = batchingFactReader(session);
-    const found = await Promise.all(session.cluster.hosts.map((host) => read(host, hostIdentity).catch(() => undefined)));
-    return {
-      architectures: [...new Set(found.flatMap((host) => host?.architecture ?? []))].sort(),
-      version: session.cluster.kubernetes.version,
-      releases: await releasesFor(
-        session.cluster,
-        found.filter((host) => host !== undefined),
-      ),
-    };
-  });
 }
 
 /**
@@ -85,7 +66,7 @@ async function namedInFile(options: RunOptions, path: string): Promise<FileChang
 /** Every bundle serves every distribution. Debian's releases matter for hosts with their own programs, or if the operator made a bundle for them. */
 export async function releasesFor(
   { kubernetes, programs, containerd }: ClusterSpec,
-  hosts: readonly Pick<HostIdentity, 'os' | 'architecture'>[],
+  hosts: readonly Platform[],
 ): Promise<readonly string[]> {
   if (hosts.length === 0 || hosts.some(({ architecture }) => architecture === undefined)) return [];
   const own = [...new Set(hosts.flatMap(({ os }) => (os.id === 'debian' && os.codename !== '' ? [os.codename] : [])))].sort();

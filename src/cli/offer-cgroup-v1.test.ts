@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { clusterFile, specOf } from '../../test/fake-host/rehearsal.ts';
-import { formatFindings } from '../health/preflight/format-findings.ts';
 import { Failure } from '../model/failure.ts';
+import { refuse } from '../operations/preflight/run-preflight.ts';
 import { offerCgroupV1 } from './offer-cgroup-v1.ts';
 
 const text = clusterFile({ masters: 1, workers: 0 });
@@ -26,22 +26,29 @@ afterEach(() => {
 });
 
 function refusalOf(...checks: readonly string[]): Failure {
-  const findings = formatFindings(checks.map((check) => ({ severity: 'error', check, host: 'm1', message: 'wrong', remedy: 'fix it' })));
-  return new Failure('PREFLIGHT', 'preflight found errors', { findings });
+  try {
+    refuse(checks.map((check) => ({ severity: 'error', check, host: 'm1', message: 'wrong', remedy: 'fix it' })));
+  } catch (error) {
+    if (error instanceof Failure) return error;
+  }
+  return expect.fail('it was not refused');
 }
 
+test('refuse: needs only consent unless the setting would hide another error', () => {
+  expect(refusalOf('programs', 'cgroup-v1').need).toEqual({ kind: 'cgroup-v1', finding: expect.stringMatching(/^cgroup-v1: .*wrong\.?$/) });
+  expect([refusalOf('cgroup-v1', 'memory-cgroup').need, refusalOf('programs').need]).toEqual([undefined, undefined]);
+});
+
 test('offerCgroupV1: writes the setting if the operator agrees', async () => {
-  await offerCgroupV1(refusalOf('programs', 'cgroup-v1'), { file }, async () => true);
+  await offerCgroupV1(refusalOf('cgroup-v1'), '', { file }, async () => true);
   expect(specOf(readFileSync(file, 'utf8')).kubernetes.ignorePreflightErrors).toEqual(['SystemVerification']);
 });
 
 test.each([
-  ['the operator declines', ['cgroup-v1'], {}, false],
-  ['with -y', ['cgroup-v1'], { yes: true }, true],
-  ['the setting would hide another error', ['cgroup-v1', 'memory-cgroup'], {}, true],
-  ['of other errors', ['programs'], {}, true],
-])('offerCgroupV1: the refusal stands: %s', async (_, checks, flags, answer) => {
-  const refusal = refusalOf(...checks);
-  await expect(offerCgroupV1(refusal, { file, ...flags }, async () => answer)).rejects.toBe(refusal);
+  ['the operator declines', {}, false],
+  ['with -y', { yes: true }, true],
+])('offerCgroupV1: the refusal stands: %s', async (_, flags, answer) => {
+  const refusal = refusalOf('cgroup-v1');
+  await expect(offerCgroupV1(refusal, '', { file, ...flags }, async () => answer)).rejects.toBe(refusal);
   expect(readFileSync(file, 'utf8')).toBe(text);
 });

@@ -12,15 +12,11 @@ import { confirm } from './prompt.ts';
  * `refusal`: PREFLIGHT. Adds the setting to the cluster file if the operator agrees; otherwise throws the refusal. Only a person can agree: -y
  * never turns a check off.
  */
-export async function offerCgroupV1(refusal: Failure, options: RunOptions, ask = confirm): Promise<void> {
-  const checks = refusal.findings.map((finding) => finding.slice(0, finding.indexOf(':')));
-  // Missing programs come with the bundle, which is offered next.
-  const isAlone = checks.includes('cgroup-v1') && checks.every((check) => check === 'cgroup-v1' || check === 'programs');
-  const file = isAlone && !options.yes && options.file !== '-' && process.stdin.isTTY === true ? clusterFileOf(options) : undefined;
+export async function offerCgroupV1(refusal: Failure, finding: string, options: RunOptions, ask = confirm): Promise<void> {
+  const file = !options.yes && options.file !== '-' && process.stdin.isTTY === true ? clusterFileOf(options) : undefined;
   const edit = (text: string) => withKubernetesKey(text, 'ignorePreflightErrors', ['SystemVerification']);
   const change = file === undefined ? undefined : await planFileChange(file, 'with cgroup v1 accepted', edit);
   if (change === undefined) throw refusal;
-  const [finding = ''] = (refusal.findings[checks.indexOf('cgroup-v1')] ?? '').split(' Remedy: ');
   const advice =
     'Version 1 still works, but Kubernetes will drop it. If you accept it, this error and kubeadm’s checks of the kernel become warnings. For production, boot the hosts with systemd.unified_cgroup_hierarchy=1 instead.';
   process.stderr.write(fitTerminal(`${finding}\n${advice}\n`, process.stderr));

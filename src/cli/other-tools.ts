@@ -4,7 +4,8 @@
 export const aliases: Readonly<Record<string, string>> = {
   ...toEach('up', 'create', 'apply', 'install', 'deploy'),
   ...toEach('status', 'health', 'nodes', 'ps', 'info'),
-  ...toEach('plan', 'diff', 'preview', 'validate', 'lint'),
+  ...toEach('plan', 'diff', 'preview'),
+  ...toEach('validate', 'lint'),
   ...toEach('doctor', 'check', 'diagnose'),
   ...toEach('join', 'add', 'add-node'),
   ...toEach('adopt', 'import'),

@@ -1,91 +1,156 @@
-/** Describes planned steps: by phase and host for people, as a list for programs. */
+/** The views of a plan: text, Markdown and data, all with the same content. */
 
+import { type Change, fieldLines } from '../model/change.ts';
 import type { Phase } from '../model/phase.ts';
-import type { Step } from '../model/step.ts';
-import { count } from './run-view.ts';
+import { listed, plural } from '../model/text.ts';
+import { hasChanges, type Plan, type PlannedStep, sortedNames } from '../operations/runner/plan.ts';
 
-export interface Plan {
-  readonly steps: readonly Step[];
-  /** Names of hosts that are skipped because they cannot be reached. */
-  readonly skipped: readonly string[];
-  /** Why there are no steps, if there are none. Default: the hosts match the cluster file. */
+export interface PlanView {
+  /** As in Presentation. */
+  readonly explanation?: string;
   readonly whyEmpty?: string | undefined;
+  /** With the bookkeeping. */
+  readonly verbose?: boolean;
 }
 
-export function planText(plan: Plan): string {
-  return `${stepsText(plan)}${skippedText(plan)}`;
+type Section = readonly [title: string, lines: readonly string[]];
+
+export function planText(plan: Plan, view: PlanView = {}): string {
+  return textOf(plan, view, [...summary(plan), ['Warnings', plan.warnings], ['Steps', stepLines(shownSteps(plan, view))]]);
 }
 
-/** Before a question: a long plan is summed up by phase. `phases`: those of the operation. */
-export function briefPlanText(plan: Plan, phases: readonly PhaseSummary[]): string {
-  const text = stepsText(plan);
-  return `${text.split('\n').length > mostLines ? summary(plan.steps, phases) : text}${skippedText(plan)}`;
-}
-
-/** For `-o json`. Long contents are left out: trivet render shows them. */
-export function planData({ steps, skipped }: Plan) {
-  return { steps: steps.map(({ id, host, title, action }) => ({ id, host, title, kind: action.kind })), skipped };
-}
-
-/** Above the question. */
-export function destroysText(destroys: readonly string[]): string {
-  return destroys.length === 0 ? '' : `This destroys:\n${destroys.map((line) => `  ${line}\n`).join('')}`;
-}
-
-export function destroysData(destroys: readonly string[]): { readonly destroys?: readonly string[] } {
-  return destroys.length === 0 ? {} : { destroys };
-}
-
-function skippedText({ skipped }: Plan): string {
-  return skipped.length === 0 ? '' : `Skipped, because they cannot be reached: ${skipped.join(', ')}.\n`;
-}
+type PhaseSummary = Pick<Phase, 'name' | 'summary'>;
 
 /** As many as fit on a small terminal, with the question. */
 const mostLines = 20;
 
-type PhaseSummary = Pick<Phase, 'name' | 'summary'>;
+/** Before a question, below the warnings: many steps are summed up by phase. `phases`: those of the operation. */
+export function briefPlanText(plan: Plan, view: PlanView, phases: readonly PhaseSummary[]): string {
+  const steps = shownSteps(plan, view);
+  const lines = stepLines(steps);
+  const isLong = lines.length > mostLines;
+  const last: Section = isLong ? ['Phases; --dry-run lists their steps', phaseLines(steps, phases)] : ['Steps', lines];
+  // What is lost must not scroll away.
+  return textOf(plan, view, isLong ? [last, ...summary(plan)] : [...summary(plan), last]);
+}
+
+/** Users' text is in code blocks only. */
+export function planMarkdown(plan: Plan, view: PlanView = {}): string {
+  const block = (lines: readonly string[]) => {
+    const fence = '`'.repeat(Math.max(2, ...(lines.join('').match(/`+/g) ?? []).map(({ length }) => length)) + 1);
+    return `${fence}text\n${lines.join('\n')}\n${fence}`;
+  };
+  const steps = stepLines(shownSteps(plan, view));
+  const notes = notesOf(view);
+  const parts = [
+    `## ${headline(plan, view)}`,
+    ...(notes.length === 0 ? [] : [block(notes)]),
+    ...[...summary(plan), ['Warnings', plan.warnings] as const].flatMap(([title, lines]) =>
+      lines.length === 0 ? [] : `### ${title}\n\n${block(lines)}`,
+    ),
+    ...(steps.length === 0 ? [] : [`<details><summary>Steps</summary>\n\n${block(steps)}\n\n</details>`]),
+    ...totals(plan, view),
+  ];
+  return `${parts.join('\n\n')}\n`;
+}
+
+/** For `-o json`. Long contents are left out: trivet render shows them. */
+export function planData(plan: Plan, view: PlanView = {}): object {
+  const steps = shownSteps(plan, view);
+  return { ...plan, notes: notesOf(view), steps, bookkeeping: plan.steps.filter((step) => step.bookkeeping).length };
+}
+
+/** Above the question. */
+export function destroysText(destroys: readonly string[]): string {
+  return sectionText(['This destroys', destroys]);
+}
+
+function textOf(plan: Plan, view: PlanView, sections: readonly Section[]): string {
+  const parts = [
+    `${headline(plan, view)}\n`,
+    view.explanation ?? '',
+    ...sections.map(sectionText),
+    ...totals(plan, view).map((line) => `${line}\n`),
+  ];
+  return parts.join('');
+}
+
+function sectionText([title, lines]: Section): string {
+  return lines.length === 0 ? '' : `${title}:\n${lines.map((line) => `  ${line}\n`).join('')}`;
+}
+
+function headline(plan: Plan, { whyEmpty = 'the hosts match the cluster file' }: PlanView): string {
+  if (hasChanges(plan)) return `Plan for ${plan.cluster}`;
+  return plan.edits.length === 0 ? `Nothing to do: ${whyEmpty}.` : `Nothing to apply, but ${plan.cluster} differs from its cluster file.`;
+}
+
+function notesOf({ explanation = '' }: PlanView): readonly string[] {
+  return explanation.split('\n').filter((line) => line !== '');
+}
+
+function summary(plan: Plan): readonly Section[] {
+  const { file, changes, restarts, interrupts, destroys, edits } = plan;
+  // Only a command that knows all of its effects says that there are none.
+  const or = (none: string, lines: readonly string[] = []) => (lines.length === 0 && restarts && hasChanges(plan) ? [none] : lines);
+  return [
+    ['The cluster file, since the last run', file.flatMap(fieldLines)],
+    ['This changes', changes.flatMap(changeLines)],
+    [
+      'This restarts',
+      or(
+        'nothing',
+        restarts?.map(({ what, hosts }) => `${what}${hostsText(hosts)}`),
+      ),
+    ],
+    ['This interrupts', or('nobody', interrupts)],
+    ['This destroys', or('nothing', destroys)],
+    ['Changed by hand, and stays; with --revert-edits', edits.flatMap(changeLines)],
+  ];
+}
+
+function changeLines({ verb, object, fields = [], hosts }: Change): readonly string[] {
+  return [`${verb} ${object}${hostsText(hosts)}`, ...fields.flatMap(fieldLines).map((line) => `  ${line}`)];
+}
+
+function hostsText(hosts: readonly string[] | undefined): string {
+  return hosts === undefined ? '' : `  [${listed(hosts, 50)}]`;
+}
+
+function shownSteps({ steps }: Plan, { verbose }: PlanView): readonly PlannedStep[] {
+  return steps.filter(({ bookkeeping }) => verbose || !bookkeeping);
+}
+
+function totals(plan: Plan, view: PlanView): readonly string[] {
+  const steps = shownSteps(plan, view);
+  const hidden = plan.steps.length - steps.length;
+  const work = `${plural(steps.length, 'step')} on ${plural(hostsOf(steps).length, 'host')}`;
+  const more = steps.length === 0 ? 'Only records of trivet change' : `${work}, and ${hidden} of bookkeeping`;
+  return [
+    ...(plan.steps.length === 0 ? [] : [hidden === 0 ? `${work}.` : `${more}; --verbose lists them.`]),
+    ...(plan.skipped.length === 0 ? [] : [`Skipped, because they cannot be reached: ${plan.skipped.join(', ')}.`]),
+  ];
+}
+
+const hostsOf = (steps: readonly PlannedStep[]): readonly string[] => sortedNames(steps.map(({ host }) => host));
+const phaseOf = ({ id }: PlannedStep): string => id.slice(0, id.indexOf('/'));
 
 /** One line for each phase, with its hosts unless they are all. */
-function summary(steps: readonly Step[], phases: readonly PhaseSummary[]): string {
-  const all = hostNames(steps).length;
-  const lines = [...Map.groupBy(steps, ({ id }) => id.slice(0, id.indexOf('/')))].map(([phase, some]) => {
-    const hosts = hostNames(some);
-    const what = phases.find(({ name }) => name === phase)?.summary ?? count(some.length, 'step');
-    return `  ${phase.padEnd(19)} ${what}${hosts.length === all ? '' : `  [${hosts.join(', ')}]`}\n`;
+function phaseLines(steps: readonly PlannedStep[], phases: readonly PhaseSummary[]): readonly string[] {
+  const all = hostsOf(steps).length;
+  return [...Map.groupBy(steps, phaseOf)].map(([phase, some]) => {
+    const hosts = hostsOf(some);
+    const what = phases.find(({ name }) => name === phase)?.summary ?? plural(some.length, 'step');
+    return `${phase.padEnd(19)} ${what}${hostsText(hosts.length === all ? undefined : hosts)}`;
   });
-  return `${lines.join('')}${total(steps)}, listed by --dry-run. More may follow from their results.\n`;
 }
 
-function hostNames(steps: readonly Step[]): readonly string[] {
-  return sorted([...new Set(steps.map(({ host }) => host))]);
-}
-
-/** The same order on each line, whichever host answered first: m2 before m10. */
-function sorted(names: readonly string[]): readonly string[] {
-  return names.toSorted((one, other) => one.localeCompare(other, 'en', { numeric: true }));
-}
-
-function total(steps: readonly Step[]): string {
-  return `${count(steps.length, 'step')} on ${count(hostNames(steps).length, 'host')}`;
-}
-
-/** Hosts with the same steps share a line. */
-function stepsText({ steps, whyEmpty = 'the hosts match the cluster file' }: Plan): string {
-  if (steps.length === 0) return `Nothing to do: ${whyEmpty}.\n`;
-  const lines: string[] = [];
-  const byStep = new Map<string, { readonly title: string; readonly hosts: string[] }>();
-  for (const step of steps) {
-    const key = `${step.id}\n${step.title}`;
-    const known = byStep.get(key);
-    if (known === undefined) byStep.set(key, { title: step.title, hosts: [step.host] });
-    else known.hosts.push(step.host);
-  }
+/** Below the name of their phase. Hosts with the same step share a line. */
+function stepLines(steps: readonly PlannedStep[]): readonly string[] {
   let phase = '';
-  for (const [key, { title, hosts }] of byStep) {
-    const name = key.slice(0, key.indexOf('/'));
-    if (name !== phase) lines.push(`${name}`);
-    phase = name;
-    lines.push(`  ${title}  [${sorted([...new Set(hosts)]).join(', ')}]`);
-  }
-  return `${lines.join('\n')}\n${total(steps)}.\n`;
+  return [...Map.groupBy(steps, ({ id, title }) => `${id}\n${title}`).values()].flatMap(([first, ...others]) => {
+    if (first === undefined) return [];
+    const heading = phaseOf(first) === phase ? [] : [phaseOf(first)];
+    phase = phaseOf(first);
+    return [...heading, `  ${first.title}  [${hostsOf([first, ...others]).join(', ')}]`];
+  });
 }

@@ -2,8 +2,8 @@
 
 import { formatVersion } from './format-version.ts';
 
-/** text for people, wide with more columns, name with one name a line, json and yaml for programs. */
-export type OutputFormat = 'text' | 'wide' | 'name' | 'json' | 'yaml';
+/** text and markdown for people, wide with more columns, name with one name a line, json and yaml for programs. */
+export type OutputFormat = 'text' | 'markdown' | 'wide' | 'name' | 'json' | 'yaml';
 
 export interface Result {
   /** For json and yaml. */

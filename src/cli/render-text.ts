@@ -1,6 +1,6 @@
 /** Formats rendered files as text: the assumptions first, then each file under its path. */
 
-import type { RenderedFile, RenderedHost } from './render-host.ts';
+import type { RenderedFile, RenderedHost } from '../operations/render/render-host.ts';
 
 /** `why`: why no host was contacted; undefined if hosts were. */
 export function renderText({ host, assumptions, files }: RenderedHost, why: string | undefined): string {

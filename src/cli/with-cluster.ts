@@ -2,23 +2,23 @@
 
 import { existsSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { openConnections } from '../connection/open-connections.ts';
-import { realClock } from '../engine/clock.ts';
-import { recorder } from '../engine/event-recorder.ts';
 import { stateDirectory } from '../local/directories.ts';
+import type { ClusterSpec } from '../model/cluster.ts';
 import type { Event } from '../model/event.ts';
 import { Failure } from '../model/failure.ts';
 import type { Site } from '../operations/decision.ts';
-import { bindCluster, localFiles } from './bind-cluster.ts';
-import { type ClusterOptions, readClusterSpec } from './cluster-options.ts';
+import { findCluster } from '../operations/inspect/find-cluster.ts';
+import { runningDefaults } from '../operations/inspect/running-defaults.ts';
+import { bindCluster, localFiles } from '../operations/local-files/bind-cluster.ts';
+import { openHosts } from '../operations/open-hosts.ts';
+import { type ClusterOptions, connectionFlags, readClusterSpec } from './cluster-options.ts';
 import { enterLab, sshAccess } from './enter-lab.ts';
-import { findCluster } from './find-cluster.ts';
 import { keptFile, originOf } from './kept-clusters.ts';
 import { askSecret } from './prompt.ts';
 
 export interface Session extends Site {
-  /** Ends the run, as Ctrl-C does. */
-  readonly abort: (why: Failure) => void;
+  /** About the cluster file and the flags. They are printed already. */
+  readonly fileWarnings: readonly string[];
   /** The log of this run: every event, as NDJSON. */
   readonly logFile: string;
 }
@@ -37,7 +37,7 @@ export interface SessionNeeds {
   /** Called before a question, so that a live screen can pause. */
   readonly beforeAsking?: () => void;
   /** Whether this process itself connects to the hosts, as drills do. Default: only ssh does. */
-  readonly direct?: boolean;
+  readonly direct?: boolean | ((spec: ClusterSpec) => boolean);
   /** Whether the command always connects to every host. Default false. */
   readonly everyHost?: boolean;
   /** For the log's name; default: the command reads only, and writes no log. */
@@ -54,47 +54,34 @@ export async function withCluster<T>(options: ClusterOptions, needs: SessionNeed
   if (kept !== undefined) process.stderr.write(`using ${kept}\n`);
   const chosen = kept === undefined ? options : { ...options, file: kept };
   const given = await readClusterSpec(finds ? { ...options, allowEven: true } : chosen, (message) => finds || warnings.push(message));
-  if (needs.direct) enterLab(given.lab);
+  if (typeof needs.direct === 'function' ? needs.direct(given) : needs.direct) enterLab(given.lab);
   const access = sshAccess(given.lab);
   for (const warning of warnings) process.stderr.write(`warning: ${warning}\n`);
   const logFile = needs.command === undefined ? '/dev/null' : newLogFile(given.name, needs.command);
-  const { emit, close } = recorder({ file: logFile, now: () => new Date(), listeners: needs.listeners ?? [] });
-  const interrupt = new AbortController();
-  const stop = () => interrupt.abort(new Failure('INTERRUPTED', 'stopped', { remedy: 'run the same command again to continue' }));
-  process.once('SIGINT', stop);
-  process.once('SIGTERM', stop);
   const ask = (question: string) => {
     needs.beforeAsking?.();
     return askSecret(question);
   };
-  const connections = openConnections({ emit, ...access, ask });
+  const { begin, close, ...hosts } = openHosts({ ...access, ask, logFile, listeners: needs.listeners ?? [] });
+  const { connect, emit, signal } = hosts;
+  const stop = () => hosts.abort(new Failure('INTERRUPTED', 'stopped', { remedy: 'run the same command again to continue' }));
+  process.once('SIGINT', stop);
+  process.once('SIGTERM', stop);
   try {
-    if (needs.everyHost && !finds) await connections.begin(given.hosts, interrupt.signal);
-    const { connect } = connections;
+    if (needs.everyHost && !finds) await begin(given.hosts);
     const byFlags = !finds && !needs.asGiven && options.master !== undefined;
-    const running = byFlags
-      ? await (await import('./running-defaults.ts')).withRunningDefaults(chosen, given, connect, interrupt.signal)
-      : chosen;
-    const readAgain = () => readClusterSpec(running, () => undefined);
-    const spec = finds ? await findCluster({ given, options, connect }) : running === chosen ? given : await readAgain();
+    const { knownNames, version } = (byFlags ? await runningDefaults(given, hosts.reader()) : undefined) ?? {};
+    const running = knownNames && { ...(version && !options.kubeadmConfig && { version }), ...chosen, knownNames };
+    const readAgain = () => readClusterSpec(running ?? chosen, () => undefined);
+    const withLogin = (found: ClusterSpec) => connectionFlags(found, options);
+    const spec = finds ? await findCluster({ given, withLogin, connect }) : running ? await readAgain() : given;
     const cluster = await bindCluster(needs.bundle ? spec : { ...spec, bundle: undefined }, emit, { plans: needs.bundle, files: !finds });
-    return await work({
-      cluster,
-      connect,
-      tunnel: connections.tunnel,
-      emit,
-      signal: interrupt.signal,
-      clock: realClock,
-      files: localFiles(readAgain, emit, interrupt.signal),
-      abort: (why) => interrupt.abort(why),
-      logFile,
-    });
+    return await work({ ...hosts, cluster, files: localFiles(readAgain, emit, signal), logFile, fileWarnings: warnings });
   } catch (error) {
     throw withLog(error, logFile);
   } finally {
     process.removeListener('SIGINT', stop);
     process.removeListener('SIGTERM', stop);
-    await connections.closeAll();
     await close();
   }
 }

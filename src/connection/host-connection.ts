@@ -4,6 +4,7 @@ import type { Duplex } from 'node:stream';
 import { setTimeout as delay } from 'node:timers/promises';
 import pLimit from 'p-limit';
 import { hostScript } from '../local/host-script.ts';
+import { formatSshCommand } from '../local/ssh-login.ts';
 import type { Connection, RunResult } from '../model/connection.ts';
 import type { Host } from '../model/host.ts';
 import { stopped, unfinished } from './command-failure.ts';
@@ -13,7 +14,6 @@ import type { Master } from './open-master.ts';
 import { openTunnel, type TunnelTarget } from './open-tunnel.ts';
 import { type RemoteCommand, remoteCommandOf, type StopReason, untilStopped } from './remote-command.ts';
 import { type LinkContext, type ReopeningLink, reopeningLink } from './reopening-link.ts';
-import { formatSshCommand } from './ssh-argv.ts';
 import { isSessionRefused } from './ssh-failure.ts';
 import { type RunningScript, type SessionInput, startSession } from './start-session.ts';
 

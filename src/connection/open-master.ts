@@ -2,14 +2,15 @@
 
 import { dirname, join } from 'node:path';
 import { makeDirectory } from '../local/directories.ts';
+import { setsCiphers } from '../local/ssh-defaults.ts';
+import { formatSshCommand } from '../local/ssh-login.ts';
 import { Failure } from '../model/failure.ts';
 import type { Host } from '../model/host.ts';
 import { openAskpass } from './askpass.ts';
 import { type LastingShell, lastingShell } from './lasting-shell.ts';
 import type { Passwords } from './read-passwords.ts';
 import { type SshProcess, spawnSsh, sshEnd } from './spawn-ssh.ts';
-import { formatSshCommand, masterArgv } from './ssh-argv.ts';
-import { setsCiphers } from './ssh-defaults.ts';
+import { masterArgv } from './ssh-argv.ts';
 import { asksForOtherUser, isOldClient, sshFailure } from './ssh-failure.ts';
 import type { Link } from './start-session.ts';
 

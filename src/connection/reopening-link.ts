@@ -1,6 +1,7 @@
 /** The open connection to a host, with root access. Reconnects on demand. */
 
 import { setTimeout as delay } from 'node:timers/promises';
+import { formatSshCommand } from '../local/ssh-login.ts';
 import { Failure } from '../model/failure.ts';
 import type { Host } from '../model/host.ts';
 import { becomeRoot } from './become-root.ts';
@@ -8,7 +9,6 @@ import { unfinished } from './command-failure.ts';
 import type { ConnectionBudget } from './connection-budget.ts';
 import { type Master, type MasterContext, openMaster } from './open-master.ts';
 import type { RootAccess } from './remote-script.ts';
-import { formatSshCommand } from './ssh-argv.ts';
 import { wasDropped } from './ssh-failure.ts';
 import { startSession } from './start-session.ts';
 

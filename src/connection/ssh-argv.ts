@@ -1,7 +1,7 @@
 /** Builds the argv of all ssh processes: the master that opens a connection, and the sessions over it. */
 
+import { loginArguments } from '../local/ssh-login.ts';
 import type { Host } from '../model/host.ts';
-import { quote } from '../model/quote.ts';
 import { unsentMarker } from './remote-script.ts';
 
 export interface MasterArgv {
@@ -48,12 +48,6 @@ export function masterArgv({ host, prefix, socket, password, remote, oldClient, 
   return [...prefix, 'ssh', ...options.flatMap((option) => ['-o', option]), '-T', ...loginArguments(host), '--', host.address, remote];
 }
 
-/** The host's SSH settings of the cluster file. */
-export function loginArguments({ ssh: { knownHosts, keyFile, port, user } }: Host): readonly string[] {
-  const known = knownHosts === undefined ? [] : ['-o', `UserKnownHostsFile=${pathOption(knownHosts)}`];
-  return [...known, '-p', String(port), '-l', user, ...(keyFile === undefined ? [] : ['-o', 'IdentitiesOnly=yes', '-i', keyFile])];
-}
-
 /** Starts a session over an open connection. */
 export function sessionArgv(socket: string, token: string, remote: string): readonly string[] {
   return [...throughSocket(socket, token), '-T', '--', 'machine', remote];
@@ -74,19 +68,4 @@ function throughSocket(socket: string, token: string): readonly string[] {
   const proxy = `ProxyCommand=sh -c 'echo "${unsentMarker(token)}" >&2; exit 1'`;
   const options = ['ControlMaster=no', `ControlPath=${socket}`, proxy, 'BatchMode=yes', 'LogLevel=ERROR', 'EscapeChar=none'];
   return ['ssh', '-F', 'none', ...options.flatMap((option) => ['-o', option])];
-}
-
-/** Returns the equivalent ssh command to run by hand. */
-export function formatSshCommand(host: Host, prefix: readonly string[] = []): string {
-  const { port, keyFile, knownHosts, user } = host.ssh;
-  const known = knownHosts === undefined ? [] : ['-o', `UserKnownHostsFile=${pathOption(knownHosts)}`];
-  const key = keyFile === undefined ? [] : ['-i', keyFile];
-  const at = port === 22 ? [] : ['-p', String(port)];
-  return quote([...prefix, 'ssh', ...at, ...key, ...known, `${user}@${host.address}`]);
-}
-
-/** Escapes a path for ssh, which splits some options at blanks and expands %. */
-function pathOption(path: string): string {
-  const escaped = path.replaceAll('%', '%%');
-  return /\s/.test(escaped) ? `"${escaped}"` : escaped;
 }

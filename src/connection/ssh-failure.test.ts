@@ -1,8 +1,9 @@
 /** Uses the real output of OpenSSH 9.2 (LogLevel=ERROR) for each kind of failure. */
 
 import { expect, test } from 'vitest';
+import { formatSshCommand } from '../local/ssh-login.ts';
 import type { Host } from '../model/host.ts';
-import { formatSshCommand, masterArgv } from './ssh-argv.ts';
+import { masterArgv } from './ssh-argv.ts';
 import { isSessionRefused, sshFailure, wasDropped } from './ssh-failure.ts';
 
 const host: Host = {

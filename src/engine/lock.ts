@@ -14,6 +14,8 @@ export interface LockInput {
   readonly hosts: readonly Host[];
   /** Hosts already known to be unreachable: no connection to them is tried. */
   readonly skipped?: readonly Host[] | undefined;
+  /** The lock of the run before. The new one takes it over without a gap, and it need not be released. */
+  readonly after?: Lock | undefined;
   readonly connect: Connect;
   /** user@host */
   readonly operator: string;
@@ -34,6 +36,8 @@ export interface Lock {
   /** Settles if, before release(), fewer than a majority are still locked: another operator could start. */
   readonly lost: Promise<Failure>;
   readonly release: () => Promise<void>;
+  /** Ends this lock, and returns the hosts that stay locked. */
+  readonly handOver: () => readonly Hold[];
 }
 
 interface Hold {
@@ -54,10 +58,11 @@ const takeOverSeconds = 75;
 export async function lockHosts(input: LockInput): Promise<Lock> {
   const hosts = [...input.hosts].sort((one, other) => (one.name < other.name ? -1 : 1));
   const needed = majority(hosts.length);
-  const holds: Hold[] = [];
+  const former = input.after?.handOver() ?? [];
+  const holds = former.filter((hold) => hosts.some((host) => isAt(hold, host)));
   const unreachable: Failure[] = [];
   const release = async () => {
-    await Promise.allSettled(holds.map(({ held }) => held.release()));
+    await Promise.allSettled([...new Set([...holds, ...former])].map(({ held }) => held.release()));
   };
   const lock = async (host: Host) => {
     try {
@@ -68,7 +73,7 @@ export async function lockHosts(input: LockInput): Promise<Lock> {
     }
   };
   try {
-    const others = hosts.filter((candidate) => input.skipped?.includes(candidate) !== true);
+    const others = hosts.filter((candidate) => input.skipped?.includes(candidate) !== true && !holds.some((hold) => isAt(hold, candidate)));
     while (holds.length === 0) {
       const first = others.shift();
       if (first === undefined) break;
@@ -83,6 +88,8 @@ export async function lockHosts(input: LockInput): Promise<Lock> {
     throw error;
   }
   const released = new AbortController();
+  const living = new Set([...holds, ...former]);
+  for (const hold of living) void Promise.allSettled([hold.held.ended]).then(() => living.delete(hold));
   return {
     lost: input.reboots
       ? relocking({ ...input, signal: AbortSignal.any([input.signal, released.signal]) }, holds, needed)
@@ -91,7 +98,15 @@ export async function lockHosts(input: LockInput): Promise<Lock> {
       released.abort();
       await release();
     },
+    handOver: () => {
+      released.abort();
+      return [...living];
+    },
   };
+}
+
+function isAt({ host }: Hold, { address, ssh }: Host): boolean {
+  return host.address === address && host.ssh.port === ssh.port;
 }
 
 function lossOf(holds: readonly Hold[], needed: number, released: () => boolean): Promise<Failure> {

@@ -1,5 +1,6 @@
 /** The content of a cluster file with its defaults, and the scheme and etcd topology that it selects. */
 
+import type { ListedAccess } from './access.ts';
 import type { Addon } from './addon.ts';
 import type { Architecture, Bundle, BundleTrust } from './bundle.ts';
 import type { EtcdTopology } from './etcd-topology.ts';
@@ -201,12 +202,23 @@ export interface ClusterSpec extends HostExtras {
   readonly ended?: readonly string[];
   /** In the order of their installation. Absent: none. */
   readonly addons?: readonly Addon[];
+  readonly access?: readonly ListedAccess[];
+  /** The entries with `state: absent`, which the other fields do not have. No copy of the cluster file keeps them. */
+  readonly absent?: Absent;
   /** Name of the lab that the hosts belong to; commands enter its network namespace. */
   readonly lab: string | undefined;
   /** The user's drill budgets by name (drill-budgets.ts): milliseconds, or a number of failed requests. The scheme sets the others. */
   readonly drillBudgets: Readonly<Record<string, number>>;
   /** Why this cannot be a new cluster, though an existing one may look like this: it lost a host. Absent: it can. */
   readonly refusedIfNew?: Failure;
+}
+
+export interface Absent {
+  /** `index`: its place among all hosts of the file. */
+  readonly hosts: readonly { readonly host: Host; readonly index: number }[];
+  /** Names. */
+  readonly addons: readonly string[];
+  readonly access: readonly string[];
 }
 
 /** A host that a run removes from the running cluster. */
@@ -305,6 +317,14 @@ export function certifiedNames(cluster: Pick<ClusterSpec, 'hosts' | 'endpoint' |
 /** The server name for TLS, which must not be an address, as the endpoint of an adopted cluster may be. kubeadm certifies `kubernetes` too. */
 export function tlsServerName({ endpoint: { domain } }: Pick<ClusterSpec, 'endpoint'>): string {
   return /^[\d.]+$/.test(domain) ? 'kubernetes' : domain;
+}
+
+/** The cluster as it is while these hosts with `state: absent` are in it. The order decides who holds a virtual IP. */
+export function withAbsentHosts(cluster: Cluster, names: readonly string[]): Cluster {
+  const hosts = [...cluster.hosts];
+  const absent = cluster.absent?.hosts ?? [];
+  for (const { host, index } of absent) hosts.splice(index, 0, host);
+  return { ...cluster, hosts: hosts.filter((host) => names.includes(host.name) || !absent.some((one) => one.host === host)) };
 }
 
 /** Returns the hosts that this run does not skip. */

@@ -1,5 +1,6 @@
 /** The only error class: what failed, where, the likely cause, and the next command. */
 
+import type { Architecture } from './bundle.ts';
 import type { FailureCode } from './failure-codes.ts';
 
 export interface FailureDetails {
@@ -11,6 +12,18 @@ export interface FailureDetails {
   readonly findings?: readonly string[];
   /** Path of a log; HOST:PATH if it is on a host. */
   readonly log?: string;
+  readonly need?: Need | undefined;
+}
+
+/** All that a refused decision lacks, if the operator can give it on the spot. */
+export type Need =
+  | { readonly kind: 'bundle'; readonly hosts: readonly Platform[] }
+  | { readonly kind: 'cgroup-v1'; readonly finding: string };
+
+export interface Platform {
+  readonly os: { readonly id: string; readonly codename: string };
+  /** undefined: no bundle has it. */
+  readonly architecture: Architecture | undefined;
 }
 
 export class Failure extends Error {
@@ -20,6 +33,7 @@ export class Failure extends Error {
   readonly host: string | undefined;
   readonly findings: readonly string[];
   readonly log: string | undefined;
+  readonly need: Need | undefined;
 
   constructor(code: FailureCode, message: string, details: FailureDetails = {}) {
     super(message, details.cause === undefined ? undefined : { cause: details.cause });
@@ -28,6 +42,7 @@ export class Failure extends Error {
     this.host = details.host;
     this.findings = details.findings ?? [];
     this.log = details.log;
+    this.need = details.need;
   }
 }
 

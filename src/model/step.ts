@@ -1,5 +1,6 @@
 /** A step: one change on one host, with a check whether it is done, and a way to undo it. */
 
+import type { Effects } from './change.ts';
 import type { Host } from './host.ts';
 import type { Secret } from './secret.ts';
 
@@ -145,6 +146,10 @@ export interface Step {
   readonly action: Action;
   /** Required for every command that leaves something on the host, since the engine cannot derive that. */
   readonly undo?: Undo;
+  /** For the summary of a plan. The engine knows only the units that files restart. */
+  readonly effects?: Effects;
+  /** It only keeps a record for trivet. Waits, and files in the directory of the receipt, need not say so. */
+  readonly bookkeeping?: true;
   /** Shown when the step is executed. */
   readonly warning?: string;
   /** Hosts with a problem that does not concern this run. The run warns of them, and does not wait for their health in the end. */

@@ -1,7 +1,8 @@
 /** trivet backup now: backs up etcd and the keys of the cluster on one control-plane node. */
 
+import { join } from 'node:path';
 import type { BackupManifest } from '../components/backup/backup-manifest.ts';
-import { timeStamp } from '../components/backup/backup-paths.ts';
+import { backupSuffix, snapshotDirectory, timeStamp } from '../components/backup/backup-paths.ts';
 import { type StoredBackup, storedBackups } from '../components/backup/stored-backups.ts';
 import { type BackupRequest, takeBackup } from '../components/backup/take-backup.ts';
 import { clusterTraces } from '../components/host/cluster-traces.ts';
@@ -74,4 +75,11 @@ export function refuseUserEtcd(etcd: string): void {
   throw new Failure('USAGE', 'this cluster uses an etcd that you manage, and trivet does not back it up', {
     remedy: 'use the backups of your etcd; docs/backup.md lists the keys that belong to them',
   });
+}
+
+/** Returns the path of the copy. */
+export async function downloadBackup({ connect, signal }: Site, { name, host }: NewBackup, directory: string): Promise<string> {
+  const path = join(directory, `${name}${backupSuffix}`);
+  await (await connect(host, signal)).download(`${snapshotDirectory}/${name}${backupSuffix}`, path, { signal });
+  return path;
 }

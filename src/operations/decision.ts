@@ -3,9 +3,12 @@
 import type { Tunnel } from '../connection/open-connections.ts';
 import type { Clock } from '../engine/clock.ts';
 import type { Bundle, BundleTrust } from '../model/bundle.ts';
+import type { Change, Effects, FieldChange } from '../model/change.ts';
 import type { Cluster, ClusterSpec, ControlPlaneFile, FindExecutable } from '../model/cluster.ts';
 import type { Connect } from '../model/connection.ts';
 import type { Emit } from '../model/event.ts';
+import type { ReadFact } from '../model/fact.ts';
+import type { Failure } from '../model/failure.ts';
 import type { Host } from '../model/host.ts';
 import type { Operation, RunWatch } from '../model/operation.ts';
 
@@ -15,12 +18,18 @@ export interface Site {
   readonly connect: Connect;
   /** Opens a TCP connection from a host. */
   readonly tunnel: Tunnel;
+  /** Returns a reader that has no facts yet. */
+  readonly reader: () => ReadFact;
   readonly emit: Emit;
   readonly signal: AbortSignal;
+  /** Ends the run, as Ctrl-C does. */
+  readonly abort: (why: Failure) => void;
   readonly clock: Clock;
   readonly files: LocalFiles;
   /** True for the second decision, under the lock, after the operator has agreed to `agreedState`. */
   readonly agreed?: true;
+  /** This command holds the lock. */
+  readonly locked?: true;
 }
 
 /** The files on the operator's computer that only some decisions need. */
@@ -37,7 +46,7 @@ export interface LocalFiles {
 }
 
 /** What an operation wants to do. The guard turns it into a Decision, or refuses it. */
-export interface Proposal<Outcome> {
+export interface Proposal<Outcome, Next = Outcome> {
   /** undefined: no host has to change. */
   readonly operation: Operation | undefined;
   /** With `skipped` set to the hosts that this run does not change. */
@@ -48,7 +57,7 @@ export interface Proposal<Outcome> {
   readonly traces?: string;
   /** Plans all stages at once first, because there may be nothing to change. */
   readonly ahead?: boolean;
-  /** The control-plane nodes of which a majority is locked. Default: all in the cluster file. */
+  /** The control-plane nodes of which a majority is locked. Default: all in the cluster file. Empty: no lock. */
   readonly lockOn?: readonly Host[];
   /** Started before the operation, and released after it. */
   readonly watch?: (site: Site) => Promise<RunWatch>;
@@ -59,10 +68,27 @@ export interface Proposal<Outcome> {
    * have repaired the cluster while this one was asked.
    */
   readonly agreedState?: string;
+  /** What the run does beside the effects of its steps. Absent: they do not tell all that restarts. */
+  readonly effects?: Effects;
+  /** Names of the hosts that it sets up, where nothing is in use yet. */
+  readonly setsUp?: readonly string[];
+  /** Changes by hand that the run leaves as they are. */
+  readonly edits?: readonly Change[];
+  /** Decides the run that follows this one, under the same lock. undefined: nothing is left to do. */
+  readonly next?: ((site: Site) => Promise<Decision<Next> | undefined>) | undefined;
+  /** For a run that follows another: the question about that one has not covered it. */
+  readonly unannounced?: true;
 }
 
 /** Only guarded() makes one, and only a Decision can be run. */
-export interface Decision<Outcome> extends Proposal<Outcome> {
+export interface Decision<Outcome, Next = Outcome> extends Proposal<Outcome, Next> {
   /** What the run destroys for good, one line each. */
   readonly destroys: readonly string[];
+  /** How the cluster file differs from that of the last run. Absent: this run keeps none. */
+  readonly file?: readonly FieldChange[];
+}
+
+/** For a run that follows another, which may have changed the cluster file. */
+export async function reloaded(site: Site): Promise<Site> {
+  return { ...site, cluster: await site.files.bind(await site.files.spec()) };
 }

@@ -3,7 +3,7 @@
 import * as z from 'zod';
 import { namedAddons } from '../addons/named-addons.ts';
 import { imagePattern } from '../model/addon.ts';
-import { dnsLabel, expects, integer, map, path, text } from './schema-values.ts';
+import { dnsLabel, expects, integer, map, path, state, text } from './schema-values.ts';
 
 const names = namedAddons.map(({ name }) => name).join(', ');
 /** Helm's limit for a release. */
@@ -37,6 +37,7 @@ const entry = z.strictObject(
     timeoutSeconds: integer('a number of seconds, 10–3600', 10, 3600)
       .optional()
       .describe('How long it may take to become ready. Default: 300.'),
+    state: state('absent: trivet up removes the add-on, as trivet addon remove does; its data stay. No other key than name is needed.'),
     ...Object.fromEntries(namedAddons.flatMap(({ options = {} }) => Object.entries(options))),
   },
   map('a map with name'),
@@ -47,5 +48,5 @@ export const addons = z
   .max(100, expects('at most 100 add-ons'))
   .nullish()
   .describe(
-    `What trivet up installs into the cluster, in this order: ${names}, your manifests, and Helm charts. To remove one: trivet addon remove.`,
+    `What trivet up installs into the cluster, in this order: ${names}, your manifests, and Helm charts. To remove one: state: absent, or trivet addon remove.`,
   );

@@ -24,11 +24,12 @@ export function addonFindings(data: unknown, draft: Draft): readonly Finding[] {
   const spec = record(record(data).spec);
   const entries = listOf(spec.addons).map((item): Entry => (typeof item === 'string' ? { name: item } : record(item)));
   const pods = record(record(spec.network).cni).addon;
-  const network = pods === undefined ? -1 : entries.findIndex(({ name }) => name === pods);
+  const network = pods === undefined ? -1 : entries.findIndex(({ name, state }) => name === pods && state !== 'absent');
   const each = entries.slice(0, 100).flatMap((entry, index) => {
     const [path, { name }] = [['spec', 'addons', index], entry];
     if (typeof name !== 'string' || !labelPattern.test(name)) return [];
     if (entries.findIndex((other) => other.name === name) < index) return [finding(path, `${name} is listed twice`, 'each name once')];
+    if (entry.state === 'absent') return [];
     if (kindOf(entry) === 'named' && index <= network)
       return [finding(path, `${name} needs a pod network`, `${pods} before it, with chart or manifests`)];
     if (name === 'metrics-server' && kindOf(entry) === 'named' && record(draft.kubeadm.kubeletConfiguration).serverTLSBootstrap === false)
@@ -110,7 +111,7 @@ function parseRange(text: string): Range | undefined {
 /** Without a pool that has it, a Service would wait for its address for ever. */
 function poolFindings({ address }: Entry, earlier: readonly Entry[], path: Path): readonly Finding[] {
   const number = typeof address === 'string' ? parseIpv4(address) : undefined;
-  const metallb = earlier.find(({ name }) => name === 'metallb');
+  const metallb = earlier.find(({ name, state }) => name === 'metallb' && state !== 'absent');
   if (number === undefined || (metallb !== undefined && kindOf(metallb) !== 'named')) return [];
   if (metallb === undefined)
     return [

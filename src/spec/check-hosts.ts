@@ -5,7 +5,7 @@ import type { Finding } from './finding.ts';
 import { isHostAddress } from './ipv4.ts';
 
 export function hostFindings(draft: Draft): readonly Finding[] {
-  const { hosts } = draft;
+  const hosts = draft.listedHosts;
   const byLogin = Map.groupBy(hosts, loginOf);
   return [
     ...repeated(hosts, 'name', (host) => host.name),

@@ -40,6 +40,7 @@ export function clusterFileData(spec: ClusterSpec, shared: Partial<Ssh> = common
       ...(spec.reservedMemory && { reservedMemory: spec.reservedMemory }),
       ...(spec.security && !spec.keepsLevel && { security: spec.security }),
       ...(spec.oidc && { oidc: spec.oidc }),
+      ...(spec.access && { access: spec.access }),
       certificates: spec.certificates,
       dns: spec.dns,
       backup: backup(spec.backup),

@@ -27,7 +27,7 @@ import {
   text,
 } from './schema-values.ts';
 import { scheme } from './scheme-schema.ts';
-import { oidc, security } from './security-schema.ts';
+import { access, oidc, security } from './security-schema.ts';
 
 const dns = z.strictObject(
   {
@@ -213,7 +213,9 @@ export const clusterSchema = z
             hosts: z
               .array(host, expects('a list of hosts'))
               .min(1, expects('at least one host'))
-              .describe(`The hosts, at most ${mostHosts}. To add one, add a line and run trivet up again. To remove one: trivet remove.`),
+              .describe(
+                `The hosts, at most ${mostHosts}. To add one, add a line and run trivet up again. To remove one: state: absent, or trivet remove.`,
+              ),
             controlPlaneEndpoint: controlPlaneEndpoint.prefault({}).describe('Address that clients use for the Kubernetes API.'),
             scheme,
             etcd,
@@ -235,6 +237,7 @@ export const clusterSchema = z
               ),
             security,
             oidc,
+            access,
             reservedMemory: text('auto, none, or a size such as 512Mi or 1.5Gi', new RegExp(`^(auto|none|${sizePattern.source})$`))
               .optional()
               .describe(

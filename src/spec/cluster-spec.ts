@@ -34,7 +34,13 @@ export interface PathContext {
 export function toClusterSpec(file: ClusterFile, context: PathContext): ClusterSpec {
   const { spec } = file;
   const path = (text: string) => absolutePath(text, context);
-  const hosts = spec.hosts.map((host) => toHost(host, spec.ssh ?? {}, path, context.sshDefaults));
+  const [allHosts, absentHosts] = byState(
+    spec.hosts.map((host, index) => ({ state: host.state, index, host: toHost(host, spec.ssh ?? {}, path, context.sshDefaults) })),
+  );
+  const [addons, absentAddons] = byState((spec.addons ?? []).map((one) => (typeof one === 'string' ? { name: one } : one)));
+  const [access, absentAccess] = byState((spec.access ?? []).map((one) => ({ ...one, name: one.name.normalize(), role: one.role ?? '' })));
+  const hosts = allHosts.map(({ host }) => host);
+  const absent = { hosts: absentHosts, addons: absentAddons.map(({ name }) => name), access: absentAccess.map(({ name }) => name) };
   const { kubeadm } = spec.kubernetes;
   const [proxy, ended] = [unlessNone(spec.proxy), endedSettings(spec)];
   const schemeOptions = toSchemeOptions(spec.scheme, spec.controlPlaneEndpoint.address !== undefined, spec.profile);
@@ -85,13 +91,21 @@ export function toClusterSpec(file: ClusterFile, context: PathContext): ClusterS
     programs: spec.programs,
     directories: spec.directories,
     ...(spec.registries.length === 0 ? {} : { registryOptions: spec.registries.map((registry) => toRegistry(registry, path)) }),
-    ...(spec.addons?.length ? { addons: spec.addons.map((one) => withPaths(typeof one === 'string' ? { name: one } : one, path)) } : {}),
+    ...(addons.length > 0 && { addons: addons.map((one) => withPaths(one, path)) }),
+    ...(access.length > 0 && { access }),
+    ...(Object.values(absent).some(({ length }) => length > 0) && { absent }),
     ...withExtrasPaths({ files: spec.files, proxy: proxy && { ...proxy, login: toLogin(proxy.login, path) } }, path),
     ...(ended.length > 0 && { ended }),
     ...(spec.hooks && { hooks: spec.hooks }),
     lab: spec.lab,
     drillBudgets: toBudgets(spec.drill.budgets),
   };
+}
+
+/** Returns the present entries and the absent ones. */
+function byState<T extends { readonly state?: unknown }>(entries: readonly T[]): readonly [Omit<T, 'state'>[], Omit<T, 'state'>[]] {
+  const those = (isAbsent: boolean) => entries.flatMap(({ state, ...entry }) => ((state === 'absent') === isAbsent ? [entry] : []));
+  return [those(false), those(true)];
 }
 
 /** `~/x` from home, anything else from the file's directory. */

@@ -50,6 +50,8 @@ export interface DraftEtcd {
 
 export interface Draft {
   readonly hosts: readonly DraftHost[];
+  /** With those that are absent. */
+  readonly listedHosts: readonly DraftHost[];
   /** False when there is no list of hosts, or an unknown role in it: it may be a misspelled master. */
   readonly rolesAreKnown: boolean;
   readonly scheme: Scheme | undefined;
@@ -80,8 +82,10 @@ export function readDraft(data: unknown): Draft {
   const { kubeadm, files } = record(spec.kubernetes);
   const scheme = probableScheme(spec.scheme, endpoint.address !== undefined);
   const usualAddress = scheme?.address.kind === 'every-node' && !scheme.address.fixed ? scheme.address.default : undefined;
+  const listedHosts = items.map((item, index) => readHost(record(item), ['spec', 'hosts', index], defaultPort));
   return {
-    hosts: items.map((item, index) => readHost(record(item), ['spec', 'hosts', index], defaultPort)),
+    hosts: listedHosts.filter((_, index) => record(items[index]).state !== 'absent'),
+    listedHosts,
     rolesAreKnown: items.length > 0 && items.every((item) => rolesAreKnown(record(item).roles)),
     scheme,
     schemePath: ['spec', 'scheme', ...(typeof spec.scheme === 'object' ? ['kind'] : [])],

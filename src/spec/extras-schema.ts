@@ -116,7 +116,7 @@ export function extrasFindings(data: unknown, draft: Draft): Meaning {
       .slice(0, 200)
       .map((item, index) => ({ at: ['spec', ...keys, index], target: record(item).path, words: listOf(record(item).hosts) }));
   const copied = entries(spec.files, 'files');
-  const known = new Set([...roles.flatMap(roleWords), ...draft.hosts.flatMap(wordsOf)]);
+  const known = new Set([...roles.flatMap(roleWords), ...draft.listedHosts.flatMap(wordsOf)]);
   const warnings = [...copied, ...Object.entries(record(spec.hooks)).flatMap(([key, items]) => entries(items, 'hooks', key))].flatMap(
     ({ at, words }) =>
       words

@@ -12,6 +12,7 @@ import {
   path,
   port,
   qualifiedPattern,
+  state,
   text,
 } from './schema-values.ts';
 
@@ -80,6 +81,7 @@ export const host = z.strictObject(
       .literal(true, expects('true, or leave it out'))
       .optional()
       .describe('Written by trivet adopt: the host was set up without trivet, which leaves its software alone.'),
+    state: state('absent: trivet up takes the host out of the cluster, as trivet remove does. Delete its line afterwards.'),
   },
   map('a map with name, address and roles'),
 );

@@ -3,11 +3,13 @@
 import { homedir } from 'node:os';
 import { isNode, LineCounter, parseAllDocuments } from 'yaml';
 import type { ClusterSpec } from '../model/cluster.ts';
+import { listOf } from '../model/json.ts';
 import { asKubectlReads } from '../model/yaml-style.ts';
 import type { SshDefaults } from './cluster-spec.ts';
 import { type Finding, formatPath, type Path } from './finding.ts';
 import { type Problem, type SpecResult, withoutPasswords } from './problem.ts';
 import { maximumCharacters, readYaml, type Span } from './read-yaml.ts';
+import { record } from './record.ts';
 import { isAnsibleInventory, isManifest, otherTool } from './unsupported.ts';
 import { validate } from './validate.ts';
 
@@ -88,7 +90,7 @@ export function parseClusterFile(text: string, options: ParseOptions): SpecResul
     });
   }
   if (spec !== undefined && problems.length === 0) {
-    const whole = withHelmValues(spec, text, (path) => {
+    const whole = withHelmValues(spec, document.value, text, (path) => {
       const message = 'a merge key (<<) in these values must refer to a map';
       // The line is not shown: it may contain a secret.
       const { source: _, ...problem } = toProblem(document.locate(path, 'key'), formatPath(path), message, '<<: *anchor');
@@ -105,11 +107,12 @@ function mayHoldPassword({ path, at, suggestion }: Finding): boolean {
 }
 
 /** Values are pasted from files for Helm, to which `no` is false and 0644 is octal. */
-function withHelmValues(spec: ClusterSpec, text: string, refuse: (path: Path) => void): ClusterSpec {
+function withHelmValues(spec: ClusterSpec, data: unknown, text: string, refuse: (path: Path) => void): ClusterSpec {
   if (!spec.addons?.some(({ values }) => values)) return spec;
   const document = parseAllDocuments(text, asKubectlReads).find((each) => each.has('spec'));
-  const addons = spec.addons.map((addon, index) => {
-    const path = ['spec', 'addons', index, 'values'];
+  const names = listOf(Object(data).spec.addons).map((one) => record(one).name);
+  const addons = spec.addons.map((addon) => {
+    const path = ['spec', 'addons', names.indexOf(addon.name), 'values'];
     const node = document?.getIn(path, true);
     if (!addon.values || document === undefined || !isNode(node)) return addon;
     try {

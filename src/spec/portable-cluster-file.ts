@@ -19,7 +19,11 @@ export function portableClusterFile(spec: ClusterSpec): string {
   const { kubeadm } = kubernetes;
   const portable: ClusterSpec = {
     ...spec,
-    kubernetes: { ...kubernetes, kubeadm: { ...kubeadm, init: withoutSecrets(kubeadm.init), join: withoutSecrets(kubeadm.join) } },
+    kubernetes: {
+      ...kubernetes,
+      files: kubernetes.files.map(({ path, source }) => ({ path, source: basename(source) })),
+      kubeadm: { ...kubeadm, init: withoutSecrets(kubeadm.init), join: withoutSecrets(kubeadm.join) },
+    },
     hosts: hosts.map((host) => ({ ...host, ssh: { ...host.ssh, keyFile: undefined, password: undefined, knownHosts: undefined } })),
     etcdOptions: portableEtcd(spec.etcdOptions),
     network: { ...network, podNetwork: podNetwork.kind === 'manifest' ? { ...podNetwork, path: basename(podNetwork.path) } : podNetwork },

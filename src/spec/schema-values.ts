@@ -67,3 +67,6 @@ export const passthrough = (kind: string) =>
 export function orNone<Schema extends z.ZodType>(schema: Schema, what: string) {
   return z.union([schema, z.literal('none')], expects(`${what}, or none`));
 }
+
+/** For an entry that `up` can remove. */
+export const state = (description: string) => z.enum(['present', 'absent'], expects('present or absent')).optional().describe(description);

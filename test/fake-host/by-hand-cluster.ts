@@ -3,12 +3,12 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse, stringify } from 'yaml';
-import { adoptedCluster } from '../../src/cli/adopt/adopted-cluster.ts';
 import { clusterTraces } from '../../src/components/host/cluster-traces.ts';
 import { parseStoredSettings } from '../../src/components/settings/cluster-settings.ts';
 import { hostReceipt } from '../../src/engine/receipt.ts';
 import type { JsonObject } from '../../src/model/cluster.ts';
 import type { Host } from '../../src/model/host.ts';
+import { adoptedCluster } from '../../src/operations/adopt/adopted-cluster.ts';
 import { renderClusterFile } from '../../src/spec/render-cluster-file.ts';
 import { specByHand } from '../../src/spec/spec-by-hand.ts';
 import { appliedManifest, caCertificate, fakeCluster } from './fake-cluster.ts';

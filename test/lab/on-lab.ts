@@ -119,10 +119,10 @@ export async function expectNothingToChange(file: string): Promise<void> {
     'there is nothing to change',
     60,
     async () => {
-      const { stdout, stderr } = await trivet(['plan', '-f', file, '-o', 'json'], options);
+      const { stdout, stderr } = await trivet(['plan', '-f', file, '--verbose', '-o', 'json'], options);
       if (stdout === '') throw new Error(stderr);
-      const { steps, skipped } = JSON.parse(stdout);
-      if (steps.length + skipped.length > 0) throw new Error(stdout);
+      const { steps, skipped, edits } = JSON.parse(stdout);
+      if (steps.length + skipped.length + edits.length > 0) throw new Error(stdout);
       return true;
     },
     2000,

@@ -49,7 +49,8 @@ async function newLab(masters: number): Promise<{ readonly bundle: string; reado
 }
 
 const move = (...args: readonly string[]) => trivet(['endpoint', 'move', ...args, '-f', file, '-y']);
-const nothingToDo = async () => expect(JSON.parse(await trivetOk('plan', '-f', file, '-o', 'json'))).toMatchObject({ steps: [] });
+const nothingToDo = async () =>
+  expect(JSON.parse(await trivetOk('plan', '-f', file, '--verbose', '-o', 'json'))).toMatchObject({ steps: [] });
 
 /** The kubelets on the workers and kubectl have no failed request meanwhile. */
 async function unnoticed(work: () => Promise<unknown>): Promise<void> {

@@ -37,7 +37,7 @@ systemctl list-unit-files --no-legend | grep -vw transient | sort`,
     ),
   );
 
-const plannedSteps = async () => JSON.parse(await trivetOk('plan', '-f', file, '-o', 'json'));
+const plannedSteps = async () => JSON.parse(await trivetOk('plan', '-f', file, '--verbose', '-o', 'json'));
 
 const kubectl = 'kubectl --kubeconfig /etc/kubernetes/admin.conf';
 

@@ -54,7 +54,7 @@ async function createHosts(): Promise<Lab> {
 endLabAfterAll(lab, file);
 
 test('plan on new hosts lists the steps and changes nothing', async () => {
-  const plan = JSON.parse(await trivetOk('plan', '-f', file, '-o', 'json'));
+  const plan = JSON.parse(await trivetOk('plan', '-f', file, '--verbose', '-o', 'json'));
   expect(plan.steps.map((step: { id: string }) => step.id)).toContain('first-master/kubeadm-init');
   expect(plan.steps.filter((step: { id: string }) => step.id === 'join-masters/etcd-join')).toHaveLength(2);
   expect((await onHost(lab, 'm1', 'test -e /var/lib/trivet')).code).toBe(1);
@@ -244,7 +244,7 @@ test('reset removes everything in the receipts and verifies it; plan then starts
   }
   const again = await trivet(['reset', '-f', file, '-y']);
   expect(again.stdout).toContain('nothing to remove');
-  const plan = JSON.parse(await trivetOk('plan', '-f', file, '-o', 'json'));
+  const plan = JSON.parse(await trivetOk('plan', '-f', file, '--verbose', '-o', 'json'));
   expect(plan.steps.map((step: { id: string }) => step.id)).toContain('first-master/kubeadm-init');
 });
 

@@ -91,7 +91,7 @@ step('1: vip-on-masters to local-proxy, which takes two legs', 'local-proxy/hapr
 step('2: to local-care, by the cluster file and up', 'local-care/nft', async () => {
   const settings = { scheme: 'local-care', address: '10.112.97.2', port: undefined, serviceSubnet: '10.96.0.0/12', without: [] };
   await writeFile(file, withEndpoint(await readFile(file, 'utf8'), settings) ?? '');
-  expect(await trivet(['plan', '--exit-code', '-f', file])).toMatchObject({ code: 2, stderr: expect.stringContaining('The API moves') });
+  expect(await trivet(['plan', '--exit-code', '-f', file])).toMatchObject({ code: 2, stdout: expect.stringContaining('The API moves') });
   await trivetOk('up', '-f', file, '-y');
 });
 

@@ -100,7 +100,8 @@ async function unnoticed(what: string, work: () => Promise<unknown>): Promise<vo
 }
 
 const joining = () => ['m2', 'm3'].map((host) => ({ name: host, address: requireHost(lab, host).address, role: 'master' as const }));
-const nothingToDo = async () => expect(JSON.parse(await trivetOk('plan', '-f', file, '-o', 'json'))).toMatchObject({ steps: [] });
+const nothingToDo = async () =>
+  expect(JSON.parse(await trivetOk('plan', '-f', file, '--verbose', '-o', 'json'))).toMatchObject({ steps: [] });
 
 step(`the endpoint moves to ${scheme}, and nobody notices`, async () => {
   for (const host of joining()) await podNetworkDaemon(name, host.name);

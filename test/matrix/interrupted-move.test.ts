@@ -69,7 +69,7 @@ async function expectEndpoint(server: string, clusterFile = file): Promise<void>
   ]);
   expect(found.join('\n').split('\n')).toEqual(Array(6).fill(server));
   await healthyStatus(clusterFile);
-  expect(JSON.parse(await trivetOk('plan', '-f', clusterFile, '-o', 'json'))).toMatchObject({ steps: [] });
+  expect(JSON.parse(await trivetOk('plan', '-f', clusterFile, '--verbose', '-o', 'json'))).toMatchObject({ steps: [] });
 }
 
 async function expectAsBefore(): Promise<void> {

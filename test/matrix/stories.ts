@@ -17,7 +17,7 @@ const restore = ['operations/{backup.ts,restore*,lost-quorum.ts}', '{components,
 const upgrade = ['{operations,cli}/upgrade*', 'components/{upgrade,drain}', 'versions'];
 const move = ['operations/endpoint-move*', 'components/endpoint-move', 'cli/endpoint', '**/adopt*'];
 const hosts = ['health/preflight', 'components/{host,packages,tools,containerd,data-directories,pod-network}'];
-const settings = ['{operations,components,cli}/*certificates*', 'components/{settings,control-plane-files}'];
+const settings = ['{operations,components}/*certificates*', 'components/{settings,control-plane-files}'];
 
 export const stories: readonly Story[] = [
   {
@@ -86,6 +86,12 @@ export const stories: readonly Story[] = [
     proves: '40 commands, faults and interruptions at random keep the invariants of a cluster in use',
     files: ['random-life'],
     source: ['operations', 'engine'],
+  },
+  {
+    name: 'pipeline',
+    proves: 'from git: changes are planned, approved and applied; stale plans are refused; edits by hand are found',
+    files: ['pipeline'],
+    source: ['operations/{runner,up}', 'addons/install', 'components/settings/kubelet-edits.ts', 'cli/plan-text.ts'],
   },
   {
     name: 'schemes',

@@ -20,7 +20,7 @@ export const onReadmeCluster = [
   'trivet adopt root@192.0.2.11',
   'trivet kubeconfig',
   'trivet kubeconfig -o production.conf',
-  'trivet plan',
+  'trivet validate',
   // Stores what the test has added to the cluster file.
   'trivet up -f production.yaml -y',
   'trivet plan --exit-code -o json',

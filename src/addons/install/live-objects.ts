@@ -48,9 +48,25 @@ export async function getObjects(
     throw new Failure('KUBERNETES', `the objects of an add-on cannot be read: ${error ?? `exit status ${code}`}`, {
       remedy: 'trivet status',
     });
+  return objectsOfAnswer(stdout);
+}
+
+function objectsOfAnswer(stdout: string): readonly KubeObject[] {
   if (stdout.trim() === '') return [];
   const answer = JSON.parse(stdout);
   return answer.kind === 'List' ? answer.items : [answer];
+}
+
+/** A dry run of what apply-addon.sh does. `format`: of kubectl. */
+export function tryToApply(input: AddonInput, objects: readonly KubeObject[], format: string): Promise<RunResult> {
+  const args = ['apply', '--server-side', '--force-conflicts', '--field-manager=trivet', '--dry-run=server', '-o', format, '-f', '-'];
+  return askKubectl(input, args, objects);
+}
+
+/** As the cluster would have them. None if it refuses one. */
+export async function onceApplied(input: AddonInput, objects: readonly KubeObject[]): Promise<readonly KubeObject[]> {
+  const { code, stdout = '' } = objects.length === 0 ? { code: 1 } : await tryToApply(input, objects, 'json');
+  return code === 0 ? objectsOfAnswer(stdout) : [];
 }
 
 /** Those that exist, as the cluster has them. */
@@ -107,11 +123,22 @@ async function inRevisions(
   release: Release,
   objectsOf: (revision: Readonly<Record<string, unknown>>) => readonly KubeObject[],
 ): Promise<readonly KubeObject[]> {
+  const objects = (await latestRevisions(input, release)).flatMap(objectsOf);
+  return [...new Map(objects.map((object) => [JSON.stringify(referenceTo(object)), object])).values()];
+}
+
+/** The values of the release. undefined: Helm has none. */
+export async function releasedValues(input: AddonInput, release: Release): Promise<Readonly<Record<string, unknown>> | undefined> {
+  const newest = (await latestRevisions(input, release)).at(-1);
+  return newest && fieldsOf(newest.config);
+}
+
+/** From the deployed one on. */
+async function latestRevisions(input: AddonInput, release: Release): Promise<readonly Readonly<Record<string, unknown>>[]> {
   const number = ({ metadata }: KubeObject) => Number(metadata.labels?.version);
   const all = (await revisionsOf(input, release)).toSorted((one, other) => number(one) - number(other));
   const deployed = all.findLastIndex(({ metadata }) => metadata.labels?.status === 'deployed');
-  const objects = all
+  return all
     .slice(Math.max(0, deployed))
-    .flatMap(({ data }) => objectsOf(JSON.parse(gunzipSync(Buffer.from(atob(String(fieldsOf(data).release)), 'base64')).toString())));
-  return [...new Map(objects.map((object) => [JSON.stringify(referenceTo(object)), object])).values()];
+    .map(({ data }) => JSON.parse(gunzipSync(Buffer.from(atob(String(fieldsOf(data).release)), 'base64')).toString()));
 }

@@ -5,7 +5,7 @@ import { quote } from '../../model/quote.ts';
 import { type AddonInput, addonProblem } from '../named-addon.ts';
 import { definedApis, groupOf, type KubeObject, ownerKey, titleOf } from '../objects.ts';
 import type { AddonRecord } from '../records.ts';
-import { askKubectl, belongsTo, isForeignRelease } from './live-objects.ts';
+import { belongsTo, isForeignRelease, tryToApply } from './live-objects.ts';
 
 export async function ownerProblems(input: AddonInput, record: AddonRecord, live: readonly KubeObject[]): Promise<readonly Problem[]> {
   const { name, kind, namespace } = record;
@@ -42,8 +42,7 @@ export async function refusals(
   objects: readonly KubeObject[],
   follows: boolean,
 ): Promise<readonly Problem[]> {
-  const args = ['apply', '--server-side', '--force-conflicts', '--field-manager=trivet', '--dry-run=server', '-o', 'name', '-f', '-'];
-  const { stderr } = await askKubectl(input, args, objects);
+  const { stderr } = await tryToApply(input, objects, 'name');
   const defined = definedApis(objects);
   return stderr.split(/\n(?![* ])/).flatMap((line) => {
     const [, kind, version = ''] = /no matches for kind "(\w+)" in version "([^"]+)"/.exec(line) ?? [];

@@ -1,271 +1,116 @@
-/** Decides which add-ons a run applies, and finds what would stop them. Changes nothing. */
+/** Decides which add-ons a run applies or repairs. Changes nothing. */
 
-import { hash } from 'node:crypto';
-import { hostListeners } from '../../components/host/listeners.ts';
 import { type Addon, kindOf } from '../../model/addon.ts';
 import type { Problem } from '../../model/check.ts';
-import { reachableHosts } from '../../model/cluster.ts';
-import type { Emit } from '../../model/event.ts';
 import { Failure } from '../../model/failure.ts';
-import { fieldsOf, recordsOf } from '../../model/json.ts';
-import { quote } from '../../model/quote.ts';
-import { listed, plural } from '../../model/text.ts';
+import { listed } from '../../model/text.ts';
 import { findHelm } from '../helm.ts';
-import { abandonedData } from '../local-path/abandoned-data.ts';
 import { movedAddresses } from '../metallb/moved-addresses.ts';
-import { type AddonInput, addonProblem } from '../named-addon.ts';
-import { definitionOf } from '../named-addons.ts';
-import { isSame, type KubeObject, ownerKey, referenceTo, titleOf } from '../objects.ts';
-import { openAddon, unlistedImages } from '../open-addon.ts';
+import { addonProblem } from '../named-addon.ts';
+import { among } from '../objects.ts';
+import { openAddon } from '../open-addon.ts';
 import type { AddonRecord } from '../records.ts';
-import { isChartHook, replacedIn } from './chart-hooks.ts';
-import { deletedByHooks, goesWith, isKeptByHelm } from './held-data.ts';
-import { bundledImages, imageProblems } from './image-problems.ts';
-import { outdatedClasses, outdatedDefinitions, revokedKeys } from './left-behind.ts';
-import { belongsTo, liveObjects, nextActions, releasedObjects, servedApis } from './live-objects.ts';
-import { ownerProblems, refusals } from './object-problems.ts';
-import { type Installation, isHook } from './steps.ts';
-import { findStuck } from './stuck-pods.ts';
+import { bundledImages } from './image-problems.ts';
+import { liveObjects, releasedObjects, releasedValues } from './live-objects.ts';
+import { knownSecrets } from './object-changes.ts';
+import { asApplied, type InstallPlan, type PlanningInput, planChange, type Wanted } from './plan-change.ts';
+import { editedValues, planRepair } from './plan-repair.ts';
 
-type PlanningInput = AddonInput & { readonly emit: Emit };
-
-export interface InstallPlan {
-  readonly installations: Installation[];
-  readonly problems: Problem[];
-  readonly destroys: string[];
+export interface InstallRequest {
+  /** Applied although they have not changed. */
+  readonly again?: readonly string[] | undefined;
+  /** Takes back what was changed by hand. */
+  readonly revertEdits?: boolean | undefined;
 }
 
-/** `again`: add-ons that are applied although they have not changed. */
-export async function planInstall(input: PlanningInput, records: readonly AddonRecord[], again: readonly string[]): Promise<InstallPlan> {
-  const plan: InstallPlan = { installations: [], problems: [], destroys: [] };
-  for (const addon of input.cluster.addons ?? []) {
+export function emptyPlan(...problems: readonly Problem[]): InstallPlan {
+  return { installations: [], problems: [...problems], destroys: [], edits: [] };
+}
+
+export async function planInstall(input: PlanningInput, records: readonly AddonRecord[], request: InstallRequest): Promise<InstallPlan> {
+  const plan = emptyPlan();
+  const noting = (addon: Addon) => (error: unknown) => {
+    if (!(error instanceof Failure) || error.code !== 'ADDON') throw error;
+    plan.problems.push(addonProblem('error', addon.name, error.message, error.remedy ?? ''));
+  };
+  const look = async (addon: Addon) => {
     const former = records.find(({ name }) => name === addon.name);
-    await addTo(plan, input, { addon, former, isForced: again.includes(addon.name) }).catch((error: unknown) => {
-      if (!(error instanceof Failure) || error.code !== 'ADDON') throw error;
-      plan.problems.push(addonProblem('error', addon.name, error.message, error.remedy ?? ''));
-    });
+    const open = await openAddon(addon, () => findHelm(input.cluster.openBundle));
+    const isForced = request.again?.includes(addon.name) === true;
+    const wanted = { addon, former, open, reverts: isForced || request.revertEdits === true };
+    return { wanted, repair: former?.applied === open.digest && !isForced ? await planUnchanged(input, wanted, former) : undefined };
+  };
+  // A changed add-on may depend on those before it.
+  for (const one of await Promise.all((input.cluster.addons ?? []).map((addon) => look(addon).catch(noting(addon))))) {
+    if (one?.repair) addPlan(plan, one.repair);
+    else if (one) await planChange(plan, input, one.wanted).catch(noting(one.wanted.addon));
   }
   const moved = await movedAddresses(input, {
     wanted: plan.installations.flatMap(({ objects }) => objects),
     deleted: plan.installations.flatMap(({ deleted }) => deleted),
   });
-  plan.destroys.push(...moved.destroys);
-  plan.problems.push(...moved.problems);
+  return addPlan(plan, { ...emptyPlan(...moved.problems), destroys: [...moved.destroys] });
+}
+
+export function addPlan(plan: InstallPlan, { installations, problems, destroys, edits }: InstallPlan): InstallPlan {
+  plan.installations.push(...installations);
+  plan.problems.push(...problems);
+  plan.destroys.push(...destroys);
+  plan.edits.push(...edits);
   return plan;
 }
 
-interface Wanted {
-  readonly addon: Addon;
-  readonly former: AddonRecord | undefined;
-  readonly isForced: boolean;
-}
-
-async function addTo(plan: InstallPlan, input: PlanningInput, { addon, former, isForced }: Wanted): Promise<void> {
-  const { openBundle, kubernetes } = input.cluster;
-  const { namespace, digest, render } = await openAddon(addon, () => findHelm(openBundle));
-  const [name, kind, inBundle] = [addon.name, kindOf(addon), bundledImages(openBundle)];
-  if (former?.applied === digest && !isForced) {
-    const lost = former.bundled.filter((image) => !inBundle.has(image));
-    const message = `the bundle no longer has ${listed(lost, 2)}, which new nodes need: trivet bundle create -f FILE`;
-    if (lost.length > 0) plan.problems.push(addonProblem('warning', name, message, ''));
-    return;
-  }
-  if (former !== undefined && (former.kind !== kind || former.namespace !== namespace)) {
-    throw new Failure(
-      'ADDON',
-      `it is installed (${former.kind}, in the namespace ${former.namespace}), and cannot change its kind or namespace`,
-      {
-        remedy: `give the new entry another name; or first: trivet addon remove ${name}`,
-      },
-    );
-  }
-  input.emit({ kind: 'progress', task: 'add-ons', message: `checking the add-on ${name}`, usualSeconds: 2 });
-  const earlier = plan.installations.flatMap(({ objects }) => objects);
-  const served = kind === 'chart' ? await servedApis(input) : [];
-  const {
-    images,
-    chart,
-    apis,
-    objects: rendered,
-  } = await render(kubernetes.version, [...served, ...plan.installations.flatMap((one) => one.apis)]);
-  const wanted = kind === 'chart' ? rendered : withNamespace(rendered, namespace).map((object) => marked(object, name));
-  const owner = { name, kind, namespace };
-  const before = kind === 'chart' ? await releasedObjects(input, owner) : (former?.objects ?? []);
-  const gone = before.filter((object) => !among(wanted, object));
-  const existing = await liveObjects(input, [...wanted, ...gone]);
-  // Add-ons may share a namespace, which stays as its owner has made it.
-  const foreign = [...existing.filter((object) => !belongsTo(owner, object)), ...earlier];
-  const objects = wanted.filter((object) => kind === 'chart' || object.kind !== 'Namespace' || !among(foreign, object));
-  const live = existing.filter((object) => among(objects, object));
-  const replaced = chart === undefined ? [] : await replacedByHooks(input, owner, chart);
-  const dropped = existing.filter(
-    (object) => among(gone, object) && !among(replaced, object) && (kind === 'chart' || belongsTo(owner, object)),
-  );
-  const record: AddonRecord = {
-    ...owner,
-    objects: [...objects.map(recorded), ...dropped.map((object) => ({ ...referenceTo(object), dropped: true }))],
-    bundled: [...new Set(images.map(({ image }) => image))].filter((image) => inBundle.has(image)),
-    worked: former?.worked ?? live.some(isHook),
-  };
-  // A Job may have completed a webhook that the failed attempt has deleted.
-  const lostHooks = former?.worked === false && objects.some(isHook);
-  const jobs = live.filter(
-    (object) => object.kind === 'Job' && (lostHooks || recordsOf(fieldsOf(object.status).conditions).some(({ type }) => type === 'Failed')),
-  );
-  const stuck = await findStuck(input, live, objects);
-  const classes = kind === 'named' ? outdatedClasses(objects, live) : [];
-  const repeated = [...new Set([...jobs, ...stuck.objects, ...classes])];
-  const found = await Promise.all([
-    ownerProblems(input, record, [
-      ...live,
-      ...dropped.filter((object) => !isKeptByHelm(object)),
-      ...replaced.filter((object) => !isChartHook(object)),
-    ]),
-    abandonedData(input, name, objects),
-    imageProblems(input, addon, images),
-    unlistedImages(addon, { objects, images }).map((message) => addonProblem('warning', name, message, '')),
-    kind === 'chart'
-      ? []
-      : refusals(
-          input,
-          name,
-          objects.filter((object) => !among(repeated, object)),
-          earlier.length > 0,
-        ),
-    former === undefined ? portProblems(input, addon) : [],
-    definitionOf(addon)?.problems?.(addon, input) ?? [],
-  ]);
-  const twice = objects.filter(
-    (object, index) => among(earlier, object) || (object.kind !== 'Namespace' && among(objects.slice(0, index), object)),
-  );
+/** What stands in the way of a repair does not hold up the run, which may be needed for something else. */
+async function planUnchanged(input: PlanningInput, wanted: Wanted, record: AddonRecord): Promise<InstallPlan> {
+  const { name } = record;
+  const warning = (message: string) => addonProblem('warning', name, message, '');
+  const inBundle = bundledImages(input.cluster.openBundle);
+  const lost = record.bundled.filter((image) => !inBundle.has(image));
+  const lacking = `the bundle no longer has ${listed(lost, 2)}, which new nodes need: trivet bundle create -f FILE`;
+  const plan = emptyPlan(...(lost.length === 0 ? [] : [warning(lacking)]));
+  const repair = await compared(input, wanted, record).catch((error: unknown) => {
+    if (!(error instanceof Failure) || !/^(ADDON|KUBERNETES)/.test(error.code)) throw error;
+    const unknown = { verb: 'change', object: `the add-on ${name}, which cannot be compared` } as const;
+    return { ...emptyPlan(warning(`${error.message}: ${error.remedy}`)), edits: [unknown] };
+  });
+  const errors = repair.problems.filter(({ severity }) => severity === 'error');
+  if (errors.length === 0) return addPlan(plan, repair);
   plan.problems.push(
-    ...found.flat(),
-    ...twice.map((object) => addonProblem('error', name, `${titleOf(object)} is defined twice`, 'keep one of them')),
+    ...errors.map((one): Problem => ({ ...one, severity: 'warning', message: `${one.message}; so it is not repaired: ${one.remedy}` })),
   );
-  const deleted = await noteDropped(plan, input, record, dropped);
-  const lost = await deletedByHooks(input, replaced);
-  plan.destroys.push(...lost.map((what) => `${what}: a hook of the chart of ${name} replaces it`));
-  plan.destroys.push(...(await goesWith(input, { deleted: [], live, wanted: objects })).values());
-  const revoked = revokedKeys(objects, before, live);
-  plan.destroys.push(
-    ...revoked.map(
-      ({ secret, keys }) =>
-        `${keys.join(', ')} in the ${titleOf(secret)}: the add-on ${name} no longer has that${chart ? ', unless its chart finds it by lookup' : ''}`,
-    ),
-  );
-  const definitions = chart === undefined ? [] : await newDefinitions(plan, input, { addon, former }, chart);
-  const summary = [
-    former === undefined ? plural(objects.length, 'object') : changesSince(former, record, live, definitions),
-    ...repeated.map((object) => `create ${object.kind} ${object.metadata.name} again`),
-    ...stuck.pods.map(({ pod }) => `replace the pod ${pod.metadata.name}, which does not start, if it is outdated`),
-  ].join('; ');
-  plan.installations.push({
-    record,
-    digest,
-    objects,
-    chart,
-    summary,
-    former,
-    live,
-    deleted,
-    repeated,
-    stuck: stuck.pods,
-    revoked,
-    definitions,
-    apis,
-    seconds: addon.timeoutSeconds ?? 300,
-  });
+  plan.edits.push(...repair.edits, ...repair.installations.flatMap(({ effects }) => effects.changes ?? []));
+  return plan;
 }
 
-/** As the cluster has them. */
-async function replacedByHooks(
-  input: AddonInput,
-  release: Pick<AddonRecord, 'name' | 'namespace'>,
-  { hooks }: NonNullable<Installation['chart']>,
-): Promise<readonly KubeObject[]> {
-  const actions = await nextActions(input, release);
-  return liveObjects(input, replacedIn(actions, await hooks(actions.includes('upgrade'))));
-}
-
-/** Returns those of the folder crds that trivet applies, and names the others. */
-async function newDefinitions(
-  plan: InstallPlan,
-  input: AddonInput,
-  { addon, former }: Omit<Wanted, 'isForced'>,
-  { definitions, path }: NonNullable<Installation['chart']>,
-): Promise<readonly KubeObject[]> {
-  return outdatedDefinitions(definitions, await liveObjects(input, definitions)).flatMap(({ definition, lacks, isSafe }) => {
-    if (isSafe && former !== undefined) return [definition];
-    const command = `${quote(['helm', 'show', 'crds', path])} | kubectl apply --server-side --force-conflicts -f -`;
-    const message = `the definition ${definition.metadata.name} lacks ${listed(lacks, 3)}, so Kubernetes drops that from objects. It stays, as others may need it as it is; to replace it, first: ${command}`;
-    plan.problems.push(addonProblem('warning', addon.name, message, ''));
-    return [];
-  });
-}
-
-const among = (objects: readonly KubeObject[], object: KubeObject): boolean => objects.some((other) => isSame(object, other));
-
-function withNamespace(objects: readonly KubeObject[], name: string): readonly KubeObject[] {
-  const own = { apiVersion: 'v1', kind: 'Namespace', metadata: { name } };
-  return /^(default|kube-(system|public))$/.test(name) || among(objects, own) ? objects : [own, ...objects];
-}
-
-/** Also drops what kubectl get has added to an exported object. */
-function marked(object: KubeObject, addon: string): KubeObject {
-  const { resourceVersion: _, uid: __, managedFields: ___, ...metadata } = object.metadata;
-  return { ...object, metadata: { ...metadata, annotations: { ...metadata.annotations, [ownerKey]: addon } } };
-}
-
-/** Short enough to tell nothing about a password. */
-function recorded(object: KubeObject): KubeObject {
-  return { ...referenceTo(object), digest: hash('sha256', JSON.stringify(object)).slice(0, object.kind === 'Secret' ? 2 : 8) };
-}
-
-function changesSince(
-  former: AddonRecord,
-  { objects }: AddonRecord,
-  live: readonly KubeObject[],
-  definitions: readonly KubeObject[],
-): string {
-  const changes = objects.flatMap((object) => {
-    if (object.dropped) return [];
-    const title = `${object.kind} ${object.metadata.name}`;
-    if (!among(live, object)) return [`create ${title}`];
-    return former.objects.find((other) => isSame(object, other))?.digest === object.digest ? [] : [`change ${title}`];
-  });
-  return (
-    listed([...definitions.map(({ metadata }) => `extend the definition ${metadata.name}`), ...changes], 6) || 'apply its objects again'
-  );
-}
-
-/** Helm deletes what a chart no longer has; trivet does not. Returns what is deleted. */
-async function noteDropped(
-  plan: InstallPlan,
-  input: AddonInput,
-  { name, kind }: AddonRecord,
-  dropped: readonly KubeObject[],
-): Promise<readonly KubeObject[]> {
-  const deleted = kind === 'chart' ? dropped.filter((object) => !isKeptByHelm(object)) : [];
-  const data = await goesWith(input, { deleted });
-  for (const object of dropped) {
-    const stays = `${titleOf(object)} is no longer in its files, and stays until you delete it with kubectl`;
-    if (kind !== 'chart' || isKeptByHelm(object)) plan.problems.push(addonProblem('warning', name, stays, ''));
-    else plan.destroys.push(`${data.get(object) ?? titleOf(object)}: the chart of ${name} no longer has it`);
-  }
-  return deleted;
-}
-
-/** An interrupted run may have started the nginx of monitoring. */
-async function portProblems({ cluster, read }: AddonInput, addon: Addon): Promise<readonly Problem[]> {
-  const ports = definitionOf(addon)?.ports;
-  if (ports === undefined) return [];
-  const each = reachableHosts(cluster, cluster.hosts).map(async (host) =>
-    (await read(host, hostListeners(ports)))
-      .filter(({ process }) => process !== 'nginx')
-      .map(({ port, process = 'another program' }) => ({
-        ...addonProblem('error', addon.name, `it needs port ${port}, which ${process} uses`, 'stop that program, or give it another port'),
-        host: host.name,
-      })),
-  );
-  return (await Promise.all(each)).flat();
+async function compared(input: PlanningInput, wanted: Wanted, record: AddonRecord): Promise<InstallPlan> {
+  const { addon, open, reverts } = wanted;
+  const isChart = kindOf(addon) === 'chart';
+  const own = record.objects.filter(({ dropped }) => !dropped);
+  const rendered = async () => asApplied((await open.render(input.cluster.kubernetes.version, [])).objects, addon.name, open.namespace);
+  const [recorded, all, values] = await Promise.all([
+    liveObjects(input, own),
+    isChart ? releasedObjects(input, record) : rendered(),
+    isChart ? releasedValues(input, record) : {},
+  ]);
+  // In the cluster, a chart may have rendered other objects than here.
+  const objects = isChart ? all : all.filter((object) => among(own, object));
+  const live = [
+    ...recorded,
+    ...(await liveObjects(
+      input,
+      objects.filter((object) => !among(own, object)),
+    )),
+  ];
+  const secrets = knownSecrets([...objects, ...live], open.values, values);
+  const released = editedValues(record, values, open.values, secrets);
+  const plan = emptyPlan();
+  if (values === undefined || (reverts && released.length > 0)) return planChange(plan, input, wanted).then(() => plan);
+  const seconds = addon.timeoutSeconds ?? 300;
+  const { installation, problems, destroys, edits } = await planRepair(input, { record, objects, live, secrets, reverts, seconds });
+  return {
+    installations: installation ? [installation] : [],
+    problems: [...problems],
+    destroys: [...destroys],
+    edits: [...released, ...edits],
+  };
 }

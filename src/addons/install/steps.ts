@@ -7,13 +7,16 @@ import { kubectl } from '../../components/kubeadm/kubectl.ts';
 import { shellProgram } from '../../components/shell-program.ts';
 import { runsHere } from '../../local/platform.ts';
 import { type Bundle, isHelm } from '../../model/bundle.ts';
+import type { Effects } from '../../model/change.ts';
+import { recordsOf } from '../../model/json.ts';
 import { readyCondition } from '../../model/readiness.ts';
 import { Secret } from '../../model/secret.ts';
 import type { ClusterStep, CommandAction } from '../../model/step.ts';
 import { findHelm } from '../helm.ts';
-import { groupOf, isDefinition, isSame, isWorkload, type KubeObject, referenceTo } from '../objects.ts';
+import { among, groupOf, isCustom, isDefinition, isWorkload, type KubeObject, referenceTo, titleOf } from '../objects.ts';
 import type { Rendered } from '../open-addon.ts';
 import { type AddonRecord, recordObject } from '../records.ts';
+import { type Edited, isByHand } from './edits.ts';
 import { isForData, isKeptByHelm } from './held-data.ts';
 import type { Revoked } from './left-behind.ts';
 import { objectsText } from './live-objects.ts';
@@ -26,6 +29,9 @@ export interface Installation {
   readonly chart: Rendered['chart'];
   /** What changes. */
   readonly summary: string;
+  readonly effects: Effects;
+  /** What was added to these by hand is removed first. */
+  readonly reverted: readonly Pick<Edited, 'live' | 'edits'>[];
   readonly former: AddonRecord | undefined;
   /** Those of its objects that exist. */
   readonly live: readonly KubeObject[];
@@ -57,11 +63,44 @@ export const isHook = ({ kind }: KubeObject): boolean => /^(APIService|(Mutating
 const isBase = (object: KubeObject): boolean => object.kind === 'Namespace' || isDefinition(object);
 const isAwaited = (object: KubeObject): boolean =>
   isWorkload(object) || /^(v1 Pod|\S+ APIService)$/.test(`${object.apiVersion} ${object.kind}`);
-const isCustom = (object: KubeObject): boolean => groupOf(object).includes('.') && !groupOf(object).endsWith('.k8s.io');
 const references = (objects: readonly KubeObject[]): string => objectsText(objects.map(referenceTo));
 
-export function installStep(installation: Installation): ClusterStep {
-  const { record, digest, objects, chart, summary, former, live, repeated, stuck, revoked, definitions, seconds } = installation;
+export function installSteps(installation: Installation): readonly ClusterStep[] {
+  return [...installation.reverted.flatMap((one) => revertStep(installation.record.name, one)), installStep(installation)];
+}
+
+/** The patch fails if a value is no longer the one that the plan has shown. */
+function revertStep(addon: string, { live, edits }: Pick<Edited, 'live' | 'edits'>): readonly ClusterStep[] {
+  const added = edits.flatMap(({ added: path, from: value }) => (path === undefined ? [] : { path, value }));
+  if (added.length === 0) return [];
+  // A value that equals its default comes back at once, and would still count as an edit.
+  const managers = recordsOf(live.metadata.managedFields).filter(({ manager }) => !isByHand(String(manager)));
+  const patch = [
+    ...added.map((one) => ({ op: 'test', ...one })),
+    ...added.toReversed().map(({ path }) => ({ op: 'remove', path })),
+    ...(added.length === edits.length ? [{ op: 'replace', path: '/metadata/managedFields', value: managers }] : []),
+  ];
+  const { name, namespace = 'default' } = live.metadata;
+  const [type, marker] = [[live.kind, groupOf(live)].filter(Boolean).join('.'), `/run/trivet/reverted-${randomUUID()}`];
+  const script = `${kubectl} -n "$1" patch "$2" "$3" --field-manager=trivet --type=json --patch-file /dev/stdin && touch ${marker}`;
+  return [
+    {
+      id: `${addon}/${titleOf(live)}`,
+      title: `remove what was added by hand to the ${titleOf(live)}`,
+      action: {
+        kind: 'command',
+        argv: ['sh', '-c', script, 'revert', `${namespace}`, type, name],
+        stdin: new Secret(JSON.stringify(patch)),
+        check: ['test', '-e', marker],
+        timeoutSeconds: 60,
+        hint: 'it may have been edited again: trivet plan',
+      },
+    },
+  ];
+}
+
+function installStep(installation: Installation): ClusterStep {
+  const { record, digest, objects, chart, summary, effects, former, live, repeated, stuck, revoked, definitions, seconds } = installation;
   const { name, namespace } = record;
   // The digest would not tell a repeated application from the former one.
   const run = randomUUID();
@@ -79,7 +118,7 @@ export function installStep(installation: Installation): ClusterStep {
     repeated: references(repeated),
     stuck: stuck.map(({ pod, set }) => `${placeOf(pod)} ${set.metadata.name}\n`).join(''),
     awaited: references(objects.filter(isAwaited)),
-    custom: references(objects.filter((object) => isCustom(object) && !broken.some((other) => isSame(object, other)))),
+    custom: references(objects.filter((object) => isCustom(object) && !among(broken, object))),
     jobs: objects
       .flatMap((object) => (!chart && object.kind === 'Job' && groupOf(object) === 'batch' ? `${placeOf(object)}\n` : []))
       .join(''),
@@ -89,6 +128,7 @@ export function installStep(installation: Installation): ClusterStep {
   return {
     id: name,
     title: `${former === undefined ? 'install' : 'update'} the add-on ${name} (${summary}), and wait until it is ready`,
+    effects,
     action: {
       ...program('apply-addon', { name, namespace, seconds, holders, resumes: former && !former.applied ? 'yes' : '' }, files),
       check: ['sh', '-c', `${kubectl} -n kube-system get configmap ${ready.metadata.name} --show-labels | grep -qF ${run}`],
@@ -112,6 +152,7 @@ export function removalStep({ record, byHelm, objects, freed }: Removal): Cluste
   return {
     id: name,
     title: `remove the add-on ${name}`,
+    effects: { changes: [{ verb: 'remove', object: `the add-on ${name}`, hosts: [] }] },
     action: {
       ...program('remove-addon', { name, namespace }, files),
       check: ['sh', '-c', `left=$(${kubectl} -n kube-system get configmap trivet-addon-${name} --ignore-not-found) && [ -z "$left" ]`],

@@ -5,7 +5,6 @@ import { dirname, isAbsolute, relative, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { namedAddons } from '../../addons/named-addons.ts';
 import { isTurnedOff, networkPolicy } from '../../addons/network-policy/network-policy.ts';
-import { batchingFactReader } from '../../engine/fact-reader.ts';
 import { addonStates } from '../../health/addon-status.ts';
 import { type Addon, withPaths } from '../../model/addon.ts';
 import { Failure } from '../../model/failure.ts';
@@ -36,7 +35,7 @@ interface AddOptions extends RunOptions {
 export function addonList(options: RunOptions): Promise<void> {
   return withCluster(options, { bundle: false, finds: true }, async (session) => {
     const { cluster } = session;
-    const addons = await addonStates({ cluster, hosts: cluster.hosts, read: batchingFactReader(session) });
+    const addons = await addonStates({ cluster, hosts: cluster.hosts, read: session.reader() });
     const available = namedAddons
       .filter(({ name }) => !addons.some((one) => one.name === name))
       .map(({ name, summary }) => ({ name, summary }));
@@ -83,15 +82,15 @@ export async function addonAdd(
   }).filter(([, value]) => value !== undefined);
   if (names.length > 1 && settings.length > 0)
     throw new Failure('USAGE', 'these flags describe one add-on', { remedy: 'add one at a time' });
-  const { addons = [] } = await readClusterSpec(options, () => undefined);
+  const { addons = [], absent } = await readClusterSpec(options, () => undefined);
   const edits = [...new Set(names)].flatMap((name): readonly Edit[] => {
     const entry: Addon = { name, ...Object.fromEntries(settings) };
     const listed = addons.find((one) => one.name === name);
     const nearby = (path: string) => (relative(dirname(file), path) || '.').replace(/^\.\.\/\.\.\/.*/, () => resolve(path));
     const fromFile = (path: string) => (isAbsolute(path) || /^$|:\/\//.test(path) ? path : nearby(path));
     const add: Edit = (text) => withAddon(text, withPaths(entry, fromFile));
+    if (absent?.addons.includes(name) || (listed && isTurnedOff(listed))) return [(text) => withoutAddon(text, name), add];
     if (listed === undefined) return [add];
-    if (isTurnedOff(listed)) return [(text) => withoutAddon(text, name), add];
     if (isDeepStrictEqual({ ...listed, ...withPaths(entry, resolve) }, listed)) return [];
     throw new Failure('USAGE', `${file} has ${name} already, with other settings`, { remedy: 'change its entry there, and run trivet up' });
   });
@@ -125,6 +124,6 @@ async function apply(what: string, edits: readonly Edit[], options: RunOptions, 
   const change = await planFileChange(file, what, editAll, 'correct the command; see trivet addon add --help');
   if (change === undefined)
     throw new Failure('USAGE', `${file} cannot be edited`, { remedy: 'change spec.addons there, then run the same command again' });
-  await withFileChange(change, options.dryRun, (changed) => up({ ...options, ...changed, addons }));
+  await withFileChange(change, options.dryRun, (changed) => up({ ...options, ...changed }, { addons }));
   if (!options.dryRun && change.after !== change.before) process.stderr.write(`saved ${file} ${what}\n`);
 }

@@ -2,16 +2,18 @@
 
 import { lookup } from 'node:dns/promises';
 import { dirname, resolve } from 'node:path';
-import { sshDefaults } from '../../connection/ssh-defaults.ts';
+import { enteredVariable } from '../../lab/run-in-lab.ts';
+import { sshDefaults } from '../../local/ssh-defaults.ts';
 import { Failure } from '../../model/failure.ts';
+import { type RecoveredCluster, recoveredCluster } from '../../operations/adopt/recovered-cluster.ts';
+import { type AdoptReport, surveyCluster } from '../../operations/adopt/survey-cluster.ts';
+import { bindCluster } from '../../operations/local-files/bind-cluster.ts';
 import { parseClusterFile } from '../../spec/parse-cluster-file.ts';
 import { problemsFailure } from '../../spec/problem.ts';
 import { renderClusterFile } from '../../spec/render-cluster-file.ts';
-import { type AdoptReport, adoptText, endpointLine } from '../adopt/adopt-text.ts';
-import { type RecoveredCluster, recoveredCluster } from '../adopt/recovered-cluster.ts';
-import { surveyCluster } from '../adopt/survey-cluster.ts';
-import { bindCluster } from '../bind-cluster.ts';
+import { adoptText, endpointLine } from '../adopt-text.ts';
 import type { ClusterOptions } from '../cluster-options.ts';
+import { connectionFlags } from '../cluster-options.ts';
 import { doctorJson, doctorText } from '../doctor-text.ts';
 import { isForPrograms, type OutputFormat, printResult } from '../print-result.ts';
 import { withCluster } from '../with-cluster.ts';
@@ -27,9 +29,10 @@ export async function adopt(targets: readonly string[], { file = 'cluster.yaml',
   refuseExisting(file, '-f');
   const options = { ...connection, ...(await loginOf(targets, connection.user)) };
   await withCluster(options, { bundle: false, finds: true }, async (session) => {
-    const recovered = await recoveredCluster(session, options, dirname(resolve(file)));
-    if (recovered !== undefined) return writeRecovered(recovered, file, output);
-    const report = await surveyCluster(session, dirname(resolve(file)));
+    const lab = process.env[enteredVariable];
+    const recovered = await recoveredCluster(session, (spec) => connectionFlags(spec, options), dirname(resolve(file)));
+    if (recovered !== undefined) return writeRecovered({ ...recovered, spec: { ...recovered.spec, lab } }, file, output);
+    const report = await surveyCluster(session, dirname(resolve(file)), lab);
     const text = renderClusterFile(report.spec, { sshDefaults: sshDefaults() });
     const result = parseClusterFile(text, { path: file, directory: dirname(resolve(file)), allowEven: true });
     if (result.kind === 'problems') throw problemsFailure(result.problems);

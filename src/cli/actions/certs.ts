@@ -1,15 +1,12 @@
 /** Implements trivet certs status and trivet certs renew. */
 
 import { readFile } from 'node:fs/promises';
-import type { HostCertificates } from '../../components/certificates/host-certificates.ts';
-import { certificateProblems, timeOf } from '../../components/certificates/judge-certificates.ts';
-import { missingFileProblems } from '../../components/certificates/needed-files.ts';
-import { validitySeconds } from '../../components/certificates/renewal-schedule.ts';
+import { timeOf } from '../../model/text.ts';
+import { certificatesText, timeLeft } from '../../operations/certificates/certificates-text.ts';
 import { decideRenewal, isOurs } from '../../operations/certificates/decide.ts';
-import { readCertificates } from '../../operations/certificates/read-certificates.ts';
+import { type ClusterCertificates, readCertificates } from '../../operations/certificates/read-certificates.ts';
+import { renewedCertificates } from '../../operations/certificates/renewed-certificates.ts';
 import { kubeconfigPath } from '../../operations/kubeconfig/kubeconfig-file.ts';
-import { certificatesText, timeLeft } from '../certificates/certificates-text.ts';
-import { renewedCertificates } from '../certificates/renewed-certificates.ts';
 import { changeCluster, type RunOptions } from '../change-cluster.ts';
 import type { ClusterOptions } from '../cluster-options.ts';
 import { type OwnAccess, ownAccess } from '../kubeconfig/own-access.ts';
@@ -21,8 +18,7 @@ import { withCluster } from '../with-cluster.ts';
 export async function certsStatus(options: ClusterOptions & { readonly output?: OutputFormat }): Promise<void> {
   await withCluster(options, { bundle: false }, async (session) => {
     const { cluster } = session;
-    const { hosts, unreachable } = await readCertificates(cluster, session);
-    const problems = [...[...hosts].flatMap(([host, seen]) => certificateProblems(host, seen)), ...missingFileProblems(cluster, hosts)];
+    const { hosts, problems, unreachable } = await readCertificates(cluster, session);
     const own = await accessFromHere(hosts);
     const iso = (milliseconds: number) => new Date(milliseconds).toISOString();
     const certificates = [...hosts].flatMap(([host, seen]) =>
@@ -47,11 +43,11 @@ export async function certsRenew(options: RunOptions): Promise<void> {
     command: 'certs-renew',
     bundle: false,
     decide: (session) => decideRenewal(session, undefined),
-    present: ({ cluster, outcome: { kubelets } }) => {
+    present: ({ cluster, outcome: { kubelets, validSeconds } }) => {
       const { skipped = [] } = cluster;
       const renewing = skipped.length === 0 ? '' : `; not on ${skipped.map(({ name }) => name).join(', ')}, which cannot be reached`;
       const requesting = kubelets.length === 0 ? '' : `Kubelets with expired certificates request new ones: ${kubelets.join(', ')}.\n`;
-      const validity = timeLeft(validitySeconds(cluster) * 1000);
+      const validity = timeLeft(validSeconds * 1000);
       return {
         explanation: `New certificates are valid for ${validity}${renewing}. Controller managers and schedulers restart; apiservers only if their loopback certificate ends within a year.\n${requesting}`,
         question: 'Renew the certificates?',
@@ -81,7 +77,7 @@ interface AccessFromHere {
 }
 
 /** The access that kubectl on this computer has to the cluster. */
-async function accessFromHere(hosts: ReadonlyMap<string, HostCertificates>): Promise<AccessFromHere> {
+async function accessFromHere(hosts: ClusterCertificates['hosts']): Promise<AccessFromHere> {
   const file = kubeconfigPath(process.env);
   const text = await readFile(file, 'utf8').catch(() => '');
   const ca = [...hosts.values()].flatMap(({ certificates }) => certificates).find(({ name }) => name === 'ca');

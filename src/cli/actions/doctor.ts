@@ -1,7 +1,6 @@
 /** Implements trivet doctor: every health check, with an explanation of each finding, and the safe fixes. */
 
 import { setTimeout as delay } from 'node:timers/promises';
-import { batchingFactReader } from '../../engine/fact-reader.ts';
 import { clusterChecks, doctorChecks, securityChecks } from '../../health/checks.ts';
 import { clusterFacts } from '../../health/cluster-facts.ts';
 import { notCreated } from '../../health/not-created.ts';
@@ -59,15 +58,15 @@ async function fixCluster(options: RunOptions): Promise<void> {
 
 /** Repeats the checks after errors: a host that is busy for a moment is not a failure. */
 export async function diagnose(
-  { cluster, connect, signal }: Pick<Session, 'cluster' | 'connect' | 'signal'>,
+  { cluster, reader, signal }: Pick<Session, 'cluster' | 'reader' | 'signal'>,
   wanted = doctorChecks,
 ): Promise<Diagnosis> {
   const begun = performance.now();
   // Half a control plane lets the other checks wait for minutes, and explains what they would find.
-  const halted = (await unfinished.run({ cluster, hosts: cluster.hosts, read: batchingFactReader({ connect, signal }) })).some(isHalting);
+  const halted = (await unfinished.run({ cluster, hosts: cluster.hosts, read: reader() })).some(isHalting);
   const checks = halted ? [unfinished, ...clusterChecks] : wanted;
   const look = async (): Promise<Diagnosis['problems']> => {
-    const input = { cluster, hosts: cluster.hosts, read: batchingFactReader({ connect, signal }) };
+    const input = { cluster, hosts: cluster.hosts, read: reader() };
     const [found, facts] = await Promise.all([runChecks(checks, input), clusterFacts(input)]);
     const missing = found.some(({ check }) => check === unfinished.name) ? undefined : await notCreated(cluster, facts, input.read);
     return missing === undefined ? causesFirst(found) : [missing];

@@ -3,7 +3,7 @@
 import { existsSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, resolve } from 'node:path';
-import { sshDefaults } from '../../connection/ssh-defaults.ts';
+import { sshDefaults } from '../../local/ssh-defaults.ts';
 import { Failure } from '../../model/failure.ts';
 import type { Role } from '../../model/host.ts';
 import { quote } from '../../model/quote.ts';

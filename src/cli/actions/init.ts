@@ -1,7 +1,7 @@
 /** Implements trivet init: creates a cluster file from flags. Never writes an invalid file, and never overwrites one. */
 
 import { existsSync, fstatSync, readFileSync, statSync } from 'node:fs';
-import { sshDefaults } from '../../connection/ssh-defaults.ts';
+import { sshDefaults } from '../../local/ssh-defaults.ts';
 import { Failure } from '../../model/failure.ts';
 import type { Host } from '../../model/host.ts';
 import { quote } from '../../model/quote.ts';

@@ -1,6 +1,5 @@
 /** Implements trivet join: adds hosts to the cluster file and runs `up`; --print: a command for kubeadm instead. */
 
-import { factReader } from '../../engine/fact-reader.ts';
 import { Failure } from '../../model/failure.ts';
 import { refuseOtherCluster } from '../../operations/guard/file-fits.ts';
 import { findControlPlaneNode } from '../../operations/kubeconfig/find-control-plane-node.ts';
@@ -34,15 +33,15 @@ export async function join({ master, node, print, ...options }: JoinOptions): Pr
   );
   if (change === undefined)
     throw new Failure('USAGE', `${file} cannot be edited`, { remedy: `add the hosts to ${file}, then run trivet up` });
-  await withFileChange(change, options.dryRun, (changed) => up({ ...options, ...changed, joining: added.map(({ name }) => name) }));
+  await withFileChange(change, options.dryRun, (changed) => up({ ...options, ...changed }, { joining: added.map(({ name }) => name) }));
   if (!options.dryRun) process.stderr.write(`added ${added.map(({ name }) => name).join(', ')} to ${file}\n`);
 }
 
 /** The secrets are printed on request only. */
 async function printCommand(options: RunOptions, role: 'worker' | 'master'): Promise<void> {
-  await withCluster(options, { bundle: false }, async ({ cluster, connect, signal }) => {
+  await withCluster(options, { bundle: false }, async ({ cluster, connect, reader }) => {
     const master = await findControlPlaneNode(cluster, connect);
-    const read = factReader({ connect, signal, mode: 'apply' });
+    const read = reader();
     await refuseOtherCluster({ ...cluster, hosts: [master] }, read);
     const { command, notes } = await printedJoin(cluster, master, role, read);
     process.stderr.write(notes);

@@ -2,11 +2,12 @@
 
 import type { Cluster, LeavingHost } from '../../model/cluster.ts';
 import type { Host } from '../../model/host.ts';
-import { planFileChange, writeFileChange } from '../../operations/local-files/edit-cluster-file.ts';
-import { decideRemove } from '../../operations/members/decide-remove.ts';
+import type { Site } from '../../operations/decision.ts';
+import { type FileChange, planFileChange, writeFileChange } from '../../operations/local-files/edit-cluster-file.ts';
+import { decideRemove, type RemoveOutcome } from '../../operations/members/decide-remove.ts';
 import { refuseOnlyCopies } from '../../operations/members/only-copies.ts';
 import { withoutHosts } from '../../spec/edit-hosts.ts';
-import { changeCluster, type RunOptions } from '../change-cluster.ts';
+import { type Change, changeCluster, type RunOptions } from '../change-cluster.ts';
 import { clusterFileOf } from '../cluster-options.ts';
 import { quorumText } from '../quorum-text.ts';
 import { keepRemainingHosts, kubectlNote } from '../remaining-hosts.ts';
@@ -17,25 +18,31 @@ export interface RemoveOptions extends RunOptions {
   readonly discardVolumes?: boolean;
 }
 
-export async function remove(hosts: readonly string[], options: RemoveOptions): Promise<void> {
+export function remove(hosts: readonly string[], options: RemoveOptions): Promise<void> {
   const names = [...new Set(hosts)];
+  const decide = (site: Site) => decideRemove(site, { names, drainSeconds: options.drainTimeout });
+  return changeCluster(options, { ...removal(names, options), decide });
+}
+
+export function removal(
+  names: readonly string[],
+  options: RemoveOptions,
+): Required<Pick<Change<RemoveOutcome>, 'command' | 'bundle' | 'check' | 'present' | 'report'>> {
   const file = clusterFileOf(options);
-  await changeCluster(options, {
+  let change: FileChange | undefined;
+  return {
     command: 'remove',
     bundle: true,
-    decide: async (session) => {
-      const decision = await decideRemove(session, { names, drainSeconds: options.drainTimeout });
-      refuseOnlyCopies(decision.outcome.volumes, options, session.emit);
-      const change =
-        file === undefined ? undefined : await planFileChange(file, `without ${names.join(' and ')}`, (text) => withoutHosts(text, names));
-      return { ...decision, outcome: { ...decision.outcome, change } };
+    check: async ({ outcome }, { emit }) => {
+      refuseOnlyCopies(outcome.volumes, options, emit);
+      if (file !== undefined) change = await planFileChange(file, `without ${names.join(' and ')}`, (text) => withoutHosts(text, names));
     },
     present: ({ cluster, outcome: { quorum } }) => ({
       explanation: `${(cluster.leaving ?? []).map(leavingLine).join('')}${workersNote(cluster)}${quorum === undefined ? '' : quorumText(quorum)}`,
       question: `Remove ${names.join(' and ')} from the cluster ${cluster.name}?`,
       shows: 'explanation',
     }),
-    report: async ({ cluster, outcome: { change, moving, remaining } }, { seconds, skipped }) => {
+    report: async ({ cluster, outcome: { moving, remaining } }, { seconds, skipped }) => {
       const edited = change !== undefined && (await writeFileChange(change));
       if (!moving) await keepRemainingHosts(cluster, remaining, options);
       const off = cluster.leaving?.filter(({ state }) => state === 'unreachable').map(({ host }) => host.name) ?? [];
@@ -52,7 +59,7 @@ export async function remove(hosts: readonly string[], options: RemoveOptions): 
         json: { cluster: cluster.name, removed: names, notCleaned: off, seconds, skipped, fileChanged: edited },
       };
     },
-  });
+  };
 }
 
 function workersNote({ hosts, leaving = [] }: Cluster): string {

@@ -3,21 +3,20 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { manifestName, parseManifest } from '../../bundle/parse-manifest.ts';
-import { factReader } from '../../engine/fact-reader.ts';
 import type { Bundle } from '../../model/bundle.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import type { ReadFact } from '../../model/fact.ts';
 import { Failure } from '../../model/failure.ts';
 import { unknownHost } from '../../model/unknown-host.ts';
+import { bindCluster } from '../../operations/local-files/bind-cluster.ts';
 import { readControlPlaneFiles } from '../../operations/local-files/control-plane-files.ts';
 import { readExtras } from '../../operations/local-files/read-extras.ts';
 import { readRegistries } from '../../operations/local-files/read-registries.ts';
+import { renderHost } from '../../operations/render/render-host.ts';
 import { up } from '../../operations/up/stages.ts';
 import { withoutBundleWarning } from '../../versions/versions.ts';
-import { bindCluster } from '../bind-cluster.ts';
 import { type ClusterOptions, readClusterSpec } from '../cluster-options.ts';
 import { isForPrograms, type OutputFormat, printResult } from '../print-result.ts';
-import { renderHost } from '../render-host.ts';
 import { chooseFiles, renderText } from '../render-text.ts';
 import { withCluster } from '../with-cluster.ts';
 
@@ -31,9 +30,7 @@ export interface RenderOptions extends ClusterOptions {
 export async function render(hostName: string, options: RenderOptions): Promise<void> {
   if (options.offline) return renderOffline(hostName, options, '--offline: no host was contacted');
   try {
-    await withCluster(options, { bundle: false }, ({ cluster, connect, signal }) =>
-      show(hostName, options, cluster, factReader({ connect, mode: 'plan', signal }), undefined),
-    );
+    await withCluster(options, { bundle: false }, ({ cluster, reader }) => show(hostName, options, cluster, reader(), undefined));
   } catch (error) {
     if (!(error instanceof Failure) || error.code !== 'LAB_MISSING') throw error;
     await renderOffline(hostName, options, 'the lab is not running: no host was contacted');

@@ -7,7 +7,7 @@ import { withAddress, withoutAdopted } from '../../spec/edit-hosts.ts';
 import { parseIpv4 } from '../../spec/ipv4.ts';
 import { clusterFileOf, readClusterSpec } from '../cluster-options.ts';
 import type { RemoveOptions } from './remove.ts';
-import { renumberOthers, up, upOnce } from './up.ts';
+import { up } from './up.ts';
 
 export async function renumber(name: string, address: string, options: RemoveOptions): Promise<void> {
   const file = clusterFileOf(options);
@@ -31,12 +31,6 @@ export async function renumber(name: string, address: string, options: RemoveOpt
   if (change === undefined) {
     throw new Failure('USAGE', `${file} cannot be edited`, { remedy: `change the address of ${name} in ${file}, then run trivet up` });
   }
-  let left = 0;
-  await withFileChange(change, options.dryRun, async (changed) => {
-    left = await upOnce({ ...options, ...changed });
-  });
-  if (options.dryRun) return;
-  process.stderr.write(`changed the address of ${name} in ${file}\n`);
-  // A refusal of a later run must not restore the address that this one has replaced.
-  await renumberOthers(options, left);
+  await withFileChange(change, options.dryRun, (changed) => up({ ...options, ...changed }));
+  if (!options.dryRun) process.stderr.write(`changed the address of ${name} in ${file}\n`);
 }

@@ -1,48 +1,54 @@
 /** Implements trivet replace: another host, or the same one after a reinstallation, takes the place of one that leaves. */
 
 import type { Cluster } from '../../model/cluster.ts';
-import type { Decision } from '../../operations/decision.ts';
 import { type FileChange, planFileChange, writeFileChange } from '../../operations/local-files/edit-cluster-file.ts';
+import type { RemoveOutcome } from '../../operations/members/decide-remove.ts';
 import { decideReplace, type ReplaceOutcome } from '../../operations/members/decide-replace.ts';
 import { refuseOnlyCopies } from '../../operations/members/only-copies.ts';
 import { refuseWithoutLine } from '../../operations/members/replacing-host.ts';
+import type { RunResult } from '../../operations/runner/run.ts';
 import { withCopiedHost, withHeir, withoutAdopted, withoutFormer, withoutHosts, withReplacedHost } from '../../spec/edit-hosts.ts';
-import { changeCluster, type Presentation } from '../change-cluster.ts';
+import { changeCluster, type Presentation, type Report, type Shown } from '../change-cluster.ts';
 import { clusterFileOf } from '../cluster-options.ts';
 import { quorumText } from '../quorum-text.ts';
 import { keepRemainingHosts, kubectlNote } from '../remaining-hosts.ts';
-import { leavingLine, type RemoveOptions, remove } from './remove.ts';
+import { leavingLine, type RemoveOptions, removal } from './remove.ts';
 
 /** `by`: as for replacingHost(). */
 export async function replace(old: string, by: string | undefined, options: RemoveOptions): Promise<void> {
   const file = clusterFileOf(options);
-  const { order, host } = await changeCluster(options, {
+  const second = removal([old], options);
+  let change: FileChange | undefined;
+  let heir = old;
+  const report = async (cluster: Cluster, { order, host }: ReplaceOutcome, { seconds, skipped }: RunResult): Promise<Report> => {
+    heir = host.name;
+    const joinsFirst = order !== 'leaves-first';
+    const written = change !== undefined && (await writeFileChange(change));
+    if (!joinsFirst) await keepRemainingHosts(cluster, cluster.hosts, options);
+    const line = written ? `${file} is up to date` : `now change the line of ${old} in ${file ?? 'your command line'}`;
+    const note = [line, ...kubectlNote(cluster)].map((one) => `  ${one}\n`).join('');
+    const what = joinsFirst ? `joined a host in place of ${old}` : `replaced ${old}`;
+    return {
+      text: `${cluster.name}: ${what} in ${seconds.toFixed(1)} s\n${note}`,
+      json: { cluster: cluster.name, [joinsFirst ? 'joinedFor' : 'replaced']: old, seconds, skipped, fileChanged: written },
+    };
+  };
+  await changeCluster<ReplaceOutcome | RemoveOutcome>(options, {
     command: 'replace',
     bundle: true,
-    decide: async (session) => {
-      const decision = await decideReplace(session, { old, by, drainSeconds: options.drainTimeout, dryRun: options.dryRun });
-      refuseOnlyCopies(decision.outcome.volumes, options, session.emit);
-      return { ...decision, outcome: { ...decision.outcome, change: await fileChange(file, session.cluster, old, decision.outcome) } };
+    decide: (site) => decideReplace(site, { old, by, drainSeconds: options.drainTimeout, dryRun: options.dryRun }),
+    check: async ({ outcome, ...run }, site) => {
+      if (outcome.kind === 'remove') return second.check({ ...run, outcome }, site);
+      refuseOnlyCopies(outcome.volumes, options, site.emit);
+      change = await fileChange(file, site.cluster, old, outcome);
     },
-    present: (decision) => present(old, decision),
-    report: async ({ cluster, outcome: { change, order } }, { seconds, skipped }) => {
-      const joinsFirst = order !== 'leaves-first';
-      const written = change !== undefined && (await writeFileChange(change));
-      if (!joinsFirst) await keepRemainingHosts(cluster, cluster.hosts, options);
-      const line = written ? `${file} is up to date` : `now change the line of ${old} in ${file ?? 'your command line'}`;
-      const note = [line, ...kubectlNote(cluster)].map((one) => `  ${one}\n`).join('');
-      const what = joinsFirst ? `joined a host in place of ${old}` : `replaced ${old}`;
-      return {
-        text: `${cluster.name}: ${what} in ${seconds.toFixed(1)} s\n${note}`,
-        json: { cluster: cluster.name, [joinsFirst ? 'joinedFor' : 'replaced']: old, seconds, skipped, fileChanged: written },
-      };
-    },
+    present: ({ outcome, ...run }) => (outcome.kind === 'remove' ? second.present({ ...run, outcome }) : present(old, { ...run, outcome })),
+    report: ({ outcome, ...run }, result, session) =>
+      outcome.kind === 'remove' ? second.report({ ...run, outcome }, result, session) : report(run.cluster, outcome, result),
   });
-  if (options.dryRun) return;
-  if (order !== 'leaves-first') await remove([old], { ...options, yes: true });
-  if (file === undefined || host.name === old) return;
+  if (file === undefined || heir === old) return;
   // Only now: the hooks of the former host have run when it left.
-  const rest = await planFileChange(file, `without ${old}`, (text) => withoutFormer(text, old, host.name)).catch(() => undefined);
+  const rest = await planFileChange(file, `without ${old}`, (text) => withoutFormer(text, old, heir)).catch(() => undefined);
   if (rest !== undefined) await writeFileChange(rest);
 }
 
@@ -73,7 +79,7 @@ async function fileChange(
   return change;
 }
 
-function present(old: string, { cluster, outcome: { host, order, quorum } }: Decision<ReplaceOutcome>): Presentation {
+function present(old: string, { cluster, outcome: { host, order, quorum } }: Shown<ReplaceOutcome>): Presentation {
   const { leaving = [] } = cluster;
   const lines = leaving.map(leavingLine).join('');
   const isReused = cluster.hosts.some((one) => leaving.some((gone) => gone.host.address === one.address));

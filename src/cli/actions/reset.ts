@@ -1,14 +1,10 @@
 /** Implements trivet reset: removes everything that the receipts list, and verifies that it is gone. */
 
-import { backupDirectory } from '../../components/backup/backup-paths.ts';
-import { storedBackups } from '../../components/backup/stored-backups.ts';
 import { isAdopted } from '../../model/cluster.ts';
-import { decideReset, onlySomeHosts } from '../../operations/reset/decide.ts';
-import { fromControlPlane } from '../../operations/restore/reachable.ts';
+import { decideReset, keptBackups, onlySomeHosts } from '../../operations/reset/decide.ts';
 import { changeCluster, type RunOptions } from '../change-cluster.ts';
 import { forgetOnThisComputer } from '../kept-clusters.ts';
 import { ownContexts, removeAccess } from '../kubeconfig/remove-access.ts';
-import type { Session } from '../with-cluster.ts';
 
 export interface ResetOptions extends RunOptions {
   readonly deleteBackups?: boolean;
@@ -22,13 +18,14 @@ export async function clean(hosts: readonly string[], options: ResetOptions): Pr
 }
 
 export async function reset(options: ResetOptions): Promise<void> {
+  let contexts: Awaited<ReturnType<typeof ownContexts>> = [];
   await changeCluster(options, {
     command: 'reset',
     bundle: false,
-    decide: async (session) => {
-      const decision = await decideReset(session, { deleteBackups: options.deleteBackups ?? false, onlyWhole: options.onlyWhole });
-      // Afterwards, the hosts no longer have the CA by which the contexts are recognised.
-      return { ...decision, outcome: { ...decision.outcome, contexts: await ownContexts(session, process.env) } };
+    decide: (site) => decideReset(site, { deleteBackups: options.deleteBackups ?? false, onlyWhole: options.onlyWhole }),
+    // Afterwards, the hosts no longer have the CA by which the contexts are recognised.
+    check: async (_, site) => {
+      contexts = await ownContexts(site, process.env);
     },
     present: ({ cluster, outcome: { hosts } }) => {
       const names = hosts.map((host) => host.name).join(', ');
@@ -37,12 +34,12 @@ export async function reset(options: ResetOptions): Promise<void> {
         : `Remove the cluster ${cluster.name} and all its data from ${names}?`;
       return { question, shows: 'explanation' };
     },
-    report: async ({ cluster, outcome: { contexts } }, { changed, seconds }, session) => {
+    report: async ({ cluster }, { changed, seconds }, session) => {
       await forgetOnThisComputer(cluster);
       const access = (await removeAccess(contexts)).map((line) => `  ${line}\n`).join('');
-      const backups = await keptBackups(session);
+      const { hosts: backups, directory } = await keptBackups(session);
       const kept =
-        backups.length === 0 ? '' : `  kept the backups in ${backupDirectory} on ${backups.join(', ')}: trivet reset --delete-backups\n`;
+        backups.length === 0 ? '' : `  kept the backups in ${directory} on ${backups.join(', ')}: trivet reset --delete-backups\n`;
       const left = backups.length === 0 ? 'nothing of it is left' : 'only its backups are left';
       return {
         text: `${cluster.name}: ${changed === 0 ? 'there was nothing to remove' : `removed, and ${left}`} (${seconds.toFixed(1)} s)\n${access}${kept}`,
@@ -50,9 +47,4 @@ export async function reset(options: ResetOptions): Promise<void> {
       };
     },
   });
-}
-
-/** Returns the names of the hosts with backups. */
-async function keptBackups(session: Session): Promise<readonly string[]> {
-  return [...(await fromControlPlane(session, storedBackups))].flatMap(([host, backups]) => (backups.length === 0 ? [] : [host.name]));
 }

@@ -52,7 +52,10 @@ async function watch(session: Session, format: OutputFormat | undefined): Promis
 
 async function resultOf({ cluster, connect, signal }: Session): Promise<Result & { readonly data: ClusterStatus }> {
   // Loaded while ssh connects.
-  const [{ readStatus }, { statusText }] = await Promise.all([import('../read-status.ts'), import('../status-text.ts')]);
+  const [{ readStatus }, { statusText }] = await Promise.all([
+    import('../../operations/inspect/read-status.ts'),
+    import('../status-text.ts'),
+  ]);
   const found = await readStatus(cluster, connect, signal);
   return {
     data: found,

@@ -1,141 +1,99 @@
-/** Implements trivet up and trivet plan: preflight, plan, confirmation, run. */
+/** Implements trivet up and trivet plan. */
 
-import { phaseNames, type RunOperationResult, refuseUnknownPhases } from '../../engine/run-operation.ts';
-import { type Cluster, isNodeLocal, reachableHosts } from '../../model/cluster.ts';
 import { Failure } from '../../model/failure.ts';
-import { replace, withBackup } from '../../operations/members/stages.ts';
-import type { AddonRequest } from '../../operations/up/addons.ts';
-import { confirmMembers, decideUp, type UpOutcome } from '../../operations/up/decide.ts';
-import { up as operation } from '../../operations/up/stages.ts';
-import { changeCluster, type Presentation, type Report, type RunOptions } from '../change-cluster.ts';
-import { clusterFileOf } from '../cluster-options.ts';
-import { continueMove, presentMove, reportMove } from '../endpoint/run-move.ts';
-import { directEndpoints, endpointLines } from '../endpoint-lines.ts';
-import { keepOnThisComputer, keepOrigin } from '../kept-clusters.ts';
-import { addAccess, type KubectlAccess } from '../kubeconfig/kubectl-access.ts';
-import { quorumText } from '../quorum-text.ts';
-import { count } from '../run-view.ts';
+import type { Site } from '../../operations/decision.ts';
+import type { MoveOutcome } from '../../operations/endpoint-move/decide.ts';
+import { refuseOnlyCopies } from '../../operations/members/only-copies.ts';
+import type { SavedPlan } from '../../operations/runner/saved-plan.ts';
+import { decideUp, refuseUnknownPhase, type UpRequest } from '../../operations/up/decide.ts';
+import { decideNewerVersion } from '../../operations/up/newer-version.ts';
+import type { UpOutcome } from '../../operations/up/outcome.ts';
+import type { UpgradeOutcome } from '../../operations/upgrade/decide.ts';
+import { type Change, changeCluster, type RunOptions } from '../change-cluster.ts';
+import { presentMove, reportMove } from '../endpoint/run-move.ts';
+import { statesVersion } from '../upgrade/update-file.ts';
+import { upgradeByPlan } from '../upgrade/upgrade-by-plan.ts';
+import { presentUp, reportUp } from './up-report.ts';
 
-export interface UpOptions extends RunOptions {
-  /** How long evicting the pods of a host with a new address may take, in seconds. Default: 300. */
-  readonly drainTimeout?: number;
-  /** Moves the endpoint if the cluster file has another one. Default: refuses such a file. */
-  readonly mayMoveEndpoint?: boolean;
-  /** Names of new hosts: they are not skipped if they cannot be reached. Default: none. */
-  readonly joining?: readonly string[];
+export interface UpOptions extends RunOptions, Partial<SavedPlan['flags']> {
   /** Adds the cluster to the kubeconfig on this computer. Default false. */
   readonly kubeconfig?: boolean;
-  readonly addons?: AddonRequest;
 }
 
-export async function up(options: UpOptions): Promise<void> {
-  const left = await upOnce(options).catch(async (error: unknown) => {
-    if (options.dryRun && error instanceof Failure && error.code === 'BUNDLE_MISSING') {
-      const { withOffer } = await import('../offer-bundle.ts');
-      throw withOffer(error, 'trivet up');
-    }
-    throw error;
-  });
-  if (left > 0 && !options.dryRun) await renumberOthers(options, left);
+type Outcome = UpOutcome | MoveOutcome | UpgradeOutcome;
+
+/** For the commands that edit the cluster file, and apply that. */
+export function up(options: UpOptions, request: Omit<UpRequest, 'drainSeconds'> = {}): Promise<void> {
+  const decide = (site: Site) => decideUp(site, { ...request, drainSeconds: options.drainTimeout ?? 300 });
+  return changeCluster(options, { ...upChange(options), decide });
 }
 
-/** `trivet up`. For a new cluster without a bundle, whose hosts lack programs, it offers to create one; and it offers to accept cgroup v1. */
-export async function upWithBundle(options: UpOptions): Promise<void> {
-  // Before any host is contacted. A run in which hosts rejoin has more phases than usual.
-  const possible = phaseNames(withBackup(replace, []));
-  const unknown = [options.from, options.only].filter((phase) => phase !== undefined && !possible.includes(phase));
-  refuseUnknownPhases(operation, unknown);
-  const accepting = up(options).catch(async (error: unknown) => {
-    if (!(error instanceof Failure) || error.code !== 'PREFLIGHT' || options.dryRun) throw error;
-    const { offerCgroupV1 } = await import('../offer-cgroup-v1.ts');
-    await offerCgroupV1(error, options);
-    await up(options);
-  });
-  await accepting.catch(async (error: unknown) => {
-    if (!(error instanceof Failure) || error.code !== 'BUNDLE_MISSING' || options.dryRun) throw error;
-    const { offerBundle, wantedBundle } = await import('../offer-bundle.ts');
-    await up({ ...options, pkg: await offerBundle(error, await wantedBundle(options), options) });
-  });
-}
-
-/** One run for each host that is left: while one leaves and joins again, the others serve. The operator has agreed to all of them. */
-export async function renumberOthers(options: UpOptions, hosts: number): Promise<void> {
-  for (let left = hosts; left > 0; ) {
-    const now = await upOnce({ ...options, yes: true });
-    if (now >= left) {
-      throw new Failure(
-        'STEP_FAILED',
-        `${count(left, 'host')} still ${left === 1 ? 'has its' : 'have their'} former address in the cluster`,
-        {
-          remedy: 'trivet status shows its nodes; then run trivet up again',
-        },
-      );
-    }
-    left = now;
-  }
-}
-
-/** Returns the number of hosts whose new addresses the next runs must apply. */
-export async function upOnce(options: UpOptions): Promise<number> {
-  const { drainTimeout: drainSeconds = 300, mayMoveEndpoint, joining, addons } = options;
-  const done = await changeCluster(options, {
+export function upChange(options: UpOptions): Omit<Change<UpOutcome | MoveOutcome>, 'decide'> {
+  return {
     command: options.dryRun ? 'plan' : 'up',
     bundle: true,
     everyHost: true,
-    decide: (session) => decideUp(session, { drainSeconds, mayMoveEndpoint, joining, addons }),
-    present: ({ outcome, ...decision }) =>
-      outcome.kind === 'move' ? presentMove({ ...decision, outcome }) : present(decision.cluster, outcome),
-    report: async ({ outcome, ...decision }, result, session) => {
-      if (outcome.kind === 'move') return reportMove({ ...decision, outcome }, result, session);
-      const { cluster, ahead } = decision;
-      await confirmMembers({ ...session, cluster }, outcome);
-      const kept = await keepOnThisComputer(cluster);
-      if (kept !== cluster.name && ahead === false)
-        process.stderr.write(`this computer knows another cluster named ${cluster.name}; select this one with --cluster ${kept}\n`);
-      await keepOrigin(cluster, options.file === '-' ? undefined : clusterFileOf(options));
-      const kubectl = options.kubeconfig ? await addAccess({ ...session, cluster }, { isNew: ahead === false }, process.env) : undefined;
-      return report(cluster, result, session.logFile, outcome.twofold, kubectl);
+    present: ({ cluster, outcome }) => (outcome.kind === 'move' ? presentMove({ cluster, outcome }) : presentUp(cluster, outcome)),
+    report: ({ outcome, ...decision }, result, session) =>
+      outcome.kind === 'move'
+        ? reportMove({ ...decision, outcome }, result, session)
+        : reportUp({ ...decision, outcome }, result, session, options),
+  };
+}
+
+interface FileOptions extends UpOptions {
+  /** Saves the plan there. */
+  readonly out?: string;
+  /** The path of a saved plan. */
+  readonly plan?: string;
+  readonly clients?: boolean;
+}
+
+const plans = () => import('../../operations/runner/saved-plan.ts');
+
+/** `trivet up` and `trivet plan`: all that the cluster file says. */
+export async function applyFile(given: FileOptions): Promise<void> {
+  const { out, plan: path, from, only } = given;
+  refuseUnknownPhase(from, only);
+  if (out !== undefined) await (await plans()).refuseOtherFile(out);
+  const saved = path === undefined ? undefined : await savedPlan(path, given);
+  const { revertEdits = false, discardVolumes = false, drainTimeout = 300 } = saved?.flags ?? given;
+  const flags = { revertEdits, discardVolumes, drainTimeout };
+  const options = { ...given, ...flags };
+  const wholeFile = from === undefined && only === undefined;
+  const request = { drainSeconds: drainTimeout, mayMoveEndpoint: wholeFile, wholeFile, addons: { revertEdits, removesAbsent: wholeFile } };
+  const mayUpgrade = saved !== undefined || (options.dryRun && wholeFile);
+  const upgrade = upgradeByPlan(options);
+  const plain = upChange(options);
+  await changeCluster<Outcome>(options, {
+    ...plain,
+    // The clients of an upgrade, and the servers in a kubeconfig.
+    direct: ({ access }) => !options.dryRun && (saved !== undefined || access !== undefined),
+    decide: async (site) => {
+      if (path && saved) await (await plans()).refusePlanOfOthers(path, saved, site);
+      const newer = mayUpgrade && (await statesVersion(options)) ? await decideNewerVersion(site, drainTimeout) : undefined;
+      return newer ?? decideUp(site, request);
     },
+    check: ({ outcome }, { emit }) => refuseOnlyCopies((outcome.kind === 'up' && outcome.absent?.volumes) || [], options, emit),
+    provide: async (...need) => (await import('../offer.ts')).offer(options, ...need),
+    save: out === undefined ? undefined : async (planned) => (await plans()).savePlan(out, planned, flags),
+    approve: path && saved ? async (planned, follows) => (await plans()).refuseStalePlan(path, saved, planned, follows) : undefined,
+    present: ({ outcome, ...run }) =>
+      outcome.kind === 'upgrade' ? upgrade.present({ ...run, outcome }) : plain.present({ ...run, outcome }),
+    report: ({ outcome, ...run }, ...rest) =>
+      outcome.kind === 'upgrade' ? upgrade.report({ ...run, outcome }, ...rest) : plain.report({ ...run, outcome }, ...rest),
   });
-  if (done.kind === 'up') return done.later.length;
-  await continueMove(options, done);
-  return 0;
 }
 
-function present(cluster: Cluster, { rejoining, later, quorum }: UpOutcome): Presentation {
-  const reasons = rejoining.map(({ host, reason }) => `${host.name} ${reason}: it leaves the cluster, and joins again as a new member\n`);
-  const next = later.length === 0 ? '' : `then ${later.join(', ')}, one after another, for the same reason\n`;
-  return {
-    explanation: `${reasons.join('')}${next}${quorum === undefined ? '' : quorumText(quorum)}`,
-    question:
-      rejoining.length === 0
-        ? `Apply these changes to ${count(reachableHosts(cluster, cluster.hosts).length, 'host')}?`
-        : `Join ${rejoining.map(({ host }) => host.name).join(' and ')} again, and apply these changes?`,
-  };
-}
-
-function report(
-  cluster: Cluster,
-  { changed, seconds, skipped }: RunOperationResult,
-  log: string,
-  twofold: readonly string[],
-  kubectl: KubectlAccess | undefined,
-): Report {
-  const endpoint = `https://${cluster.endpoint.address}:${cluster.endpoint.port}`;
-  const direct = isNodeLocal(cluster) ? { direct: directEndpoints(cluster) } : {};
-  const [where = '', ...how] = endpointLines(cluster, kubectl?.lines);
-  const left = skipped.length === 0 ? [] : [`skipped: ${skipped.join(', ')} cannot be reached; run trivet up again when it is back`];
-  const former =
-    twofold.length === 0
-      ? []
-      : [`now remove the former address of ${twofold.join(', ')} from the host, its network configuration and your lines in /etc/hosts`];
-  const idle = cluster.hosts.some(({ roles, adopted }) => adopted || roles.includes('worker'))
-    ? []
-    : ['no host has the role worker, so your pods cannot run yet: trivet join --worker IP, or write roles: [master, worker]'];
-  const addons = cluster.addonSteps?.install?.length ? ['the changed add-ons are ready; trivet addon list shows all'] : [];
-  const summary = `${cluster.name}: ${changed === 0 ? 'nothing to change' : count(changed, 'change')} in ${seconds.toFixed(1)} s; ${where}`;
-  return {
-    text: `${summary}\n${[...addons, ...how, ...idle, ...left, ...former].map((line) => `  ${line}\n`).join('')}`,
-    json: { cluster: cluster.name, changed, seconds, skipped, endpoint, ...direct, kubeconfig: kubectl?.kubeconfig, log },
-  };
+/** Before any host is contacted. */
+async function savedPlan(path: string, options: FileOptions): Promise<SavedPlan> {
+  const { from, only, dryRun, revertEdits, discardVolumes, drainTimeout } = options;
+  const [other] = Object.entries({ from, only, dryRun, revertEdits, discardVolumes, drainTimeout }).filter(
+    ([, value]) => value !== undefined,
+  );
+  if (other === undefined) return (await plans()).readSavedPlan(path);
+  const flag = `--${other[0].replace(/[A-Z]/, (letter) => `-${letter.toLowerCase()}`)}`;
+  throw new Failure('USAGE', `${flag} cannot be combined with --plan, which applies exactly what was planned`, {
+    remedy: /^--(from|only|dry-run)$/.test(flag) ? 'leave out one of them' : `give ${flag} to trivet plan --out: the saved plan keeps it`,
+  });
 }

@@ -4,13 +4,12 @@ import { utc } from '../../archive/moment.ts';
 import { filesOfCluster } from '../../archive/open-archive.ts';
 import type { SealedFile } from '../../archive/storage/sealed-files.ts';
 import { openGap, periodsOf, periodText, wholeBackups } from '../../archive/timeline.ts';
-import { storedBackups } from '../../components/backup/stored-backups.ts';
 import { isHostFailure } from '../../model/failure.ts';
+import { backupTable } from '../../operations/restore/backup-table.ts';
 import { knownBackups, localBackupDirectory } from '../../operations/restore/known-backups.ts';
-import { fromControlPlane } from '../../operations/restore/reachable.ts';
+import { backupsOnHosts } from '../../operations/restore/reachable.ts';
 import { type OutputFormat, printResult, printWarning } from '../print-result.ts';
 import { withCluster } from '../with-cluster.ts';
-import { backupTable } from './backup-lines.ts';
 import { type StorageFlags, specWithStorage, withStorageOr } from './with-storage.ts';
 
 export async function backupList(options: StorageFlags & { readonly output?: OutputFormat }): Promise<void> {
@@ -30,7 +29,7 @@ export async function backupList(options: StorageFlags & { readonly output?: Out
   if (gap !== undefined) printWarning(gap);
   await withCluster(options, { bundle: false }, async (session) => {
     const { name } = session.cluster;
-    const onHosts = await fromControlPlane(session, storedBackups).catch((error: unknown) => {
+    const onHosts = await backupsOnHosts(session).catch((error: unknown) => {
       if (copies.length === 0 || !isHostFailure(error)) throw error;
       printWarning(error.message);
       return new Map();

@@ -1,20 +1,18 @@
 /** Implements trivet backup now: a backup on a control-plane node, and its copy on this computer. */
 
-import { join, resolve } from 'node:path';
+import { resolve } from 'node:path';
 import { packedClusterFile } from '../../archive/packed-cluster-file.ts';
 import { pruneStorage, putBackup } from '../../archive/storage/copies.ts';
 import { readSeal } from '../../archive/storage/keys.ts';
 import { encrypterFor } from '../../archive/storage/sealed-files.ts';
-import type { BackupManifest } from '../../components/backup/backup-manifest.ts';
-import { backupSuffix, snapshotDirectory } from '../../components/backup/backup-paths.ts';
 import { messageOf } from '../../model/failure.ts';
-import { backUpNow } from '../../operations/backup.ts';
+import { size } from '../../model/text.ts';
+import { backUpNow, downloadBackup, type NewBackup } from '../../operations/backup.ts';
 import { localBackupDirectory } from '../../operations/restore/known-backups.ts';
-import { operator } from '../change-cluster.ts';
+import { operator } from '../../operations/runner/run.ts';
 import { isForPrograms, type OutputFormat, printResult, printWarning } from '../print-result.ts';
 import { showEvents } from '../show-events.ts';
 import { withCluster } from '../with-cluster.ts';
-import { size } from './backup-lines.ts';
 import { type StorageFlags, specWithStorage, withStorage } from './with-storage.ts';
 
 export interface BackupNowOptions extends StorageFlags {
@@ -45,7 +43,10 @@ export async function backupNow(options: BackupNowOptions): Promise<void> {
 }
 
 /** `send`: gets the downloaded file, and returns where the copy is. */
-async function backUpTo(options: BackupNowOptions, send: (path: string, manifest: BackupManifest) => Promise<string>): Promise<void> {
+async function backUpTo(
+  options: BackupNowOptions,
+  send: (path: string, manifest: NewBackup['manifest']) => Promise<string>,
+): Promise<void> {
   const screen = showEvents({ stream: process.stderr, tty: process.stderr.isTTY === true, verbose: false });
   const needs = {
     bundle: false,
@@ -55,10 +56,10 @@ async function backUpTo(options: BackupNowOptions, send: (path: string, manifest
   };
   try {
     await withCluster(options, needs, async (session) => {
-      const { connect, cluster, signal } = session;
-      const { name, host, fileBytes, manifest } = await backUpNow(session, operator);
-      const local = join(resolve(options.to ?? localBackupDirectory(cluster.name)), `${name}${backupSuffix}`);
-      await (await connect(host, signal)).download(`${snapshotDirectory}/${name}${backupSuffix}`, local, { signal });
+      const { cluster } = session;
+      const made = await backUpNow(session, operator);
+      const { name, host, fileBytes, manifest } = made;
+      const local = await downloadBackup(session, made, resolve(options.to ?? localBackupDirectory(cluster.name)));
       const path = await send(local, manifest);
       screen.close();
       const { revision, keys, disk } = manifest;

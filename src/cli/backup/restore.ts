@@ -3,22 +3,20 @@
 import { existsSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { resolve } from 'node:path';
-import { batchingFactReader } from '../../engine/fact-reader.ts';
+import type { Cluster } from '../../model/cluster.ts';
 import { Failure } from '../../model/failure.ts';
-import type { Decision } from '../../operations/decision.ts';
 import { decideAbandon } from '../../operations/restore/abandon.ts';
+import type { AfterRestore } from '../../operations/restore/after-restore.ts';
 import { decideDeleteOldData, decideRestore, type RestoreOutcome, type RestoreWish } from '../../operations/restore/decide.ts';
 import { fetchedDirectory } from '../../operations/restore/known-backups.ts';
+import { keptData, lossText, restoreText } from '../../operations/restore/restore-text.ts';
 import { refuseWithoutStorage, type StorageWish, storageWish } from '../../operations/restore/stored-source.ts';
-import { awaitsEncryption } from '../../operations/security/secrets.ts';
-import { up } from '../actions/up.ts';
-import { changeCluster, type Report, type RunOptions } from '../change-cluster.ts';
-import { printWarning } from '../print-result.ts';
+import { upChange } from '../actions/up.ts';
+import { changeCluster, type Presentation, type Report, type RunOptions, type Shown } from '../change-cluster.ts';
+import { isForPrograms, printWarning } from '../print-result.ts';
 import { withRestoredAccess } from '../security/access.ts';
 import { withDecrypted } from './decrypted-copy.ts';
 import { recoverClusterFile } from './recover-cluster-file.ts';
-import { type RestoredObjects, restoredObjects, updateObjects } from './restore-settings.ts';
-import { keptData, lossText, restoreText } from './restore-text.ts';
 import { momentFlag, noStorage, type StorageFlags, specWithStorage, withStorageOr } from './with-storage.ts';
 
 export interface RestoreOptions extends RunOptions, StorageFlags {
@@ -75,12 +73,12 @@ async function restoreFrom(
   // A fetched backup has the keys of the cluster. It stays only while a restore is unfinished.
   let fetched: string | undefined;
   let isNeeded = false;
-  let isPlain = false;
-  let objects: RestoredObjects = 'current';
+  let isRestored = false;
   const starts = () => {
-    isNeeded = true;
+    isNeeded ||= !isRestored;
   };
-  const { decision } = await changeCluster(
+  const up = upChange(options);
+  await changeCluster<RestoreOutcome | AfterRestore>(
     { ...options, starts },
     {
       command: 'restore',
@@ -90,29 +88,35 @@ async function restoreFrom(
         fetched = fetchedDirectory(session.cluster.name);
         return decideRestore(session, { name, source, lost, discardChanges, storage });
       },
-      present: ({ cluster, outcome: { restoring, warning, ...outcome } }) => {
-        const { manifest } = restoring.backup;
-        const { fromDisk } = outcome.decision;
-        return {
-          explanation: `${restoreText({ ...outcome, cluster, manifest, now: Date.now() })}${warning}`,
-          question: `Restore ${cluster.name} ${fromDisk === undefined ? `to its state of ${manifest.at}` : `from the disk of ${fromDisk}`}?`,
-          shows: 'explanation',
-        };
+      present: ({ outcome, ...run }) => {
+        if (outcome.kind === 'restore') return present(run.cluster, outcome);
+        if (outcome.kind !== 'refresh') return up.present({ ...run, outcome });
+        return { explanation: 'The cluster file has changed since the backup: applying it again.\n', question: '' };
       },
-      report: async (decided, { seconds }, session) => {
-        isNeeded = false;
-        objects = await restoredObjects({ ...session, cluster: decided.cluster });
-        isPlain = await awaitsEncryption(decided.cluster, batchingFactReader(session));
-        return withRestoredAccess(report(decided, seconds, session.logFile), { ...session, cluster: decided.cluster });
+      report: async ({ outcome, ...run }, result, session) => {
+        const { cluster } = run;
+        const refreshed = { text: `${cluster.name}: the objects of trivet follow the cluster file again\n`, json: {} };
+        if (outcome.kind === 'refresh') return isForPrograms(options.output) ? undefined : refreshed;
+        if (outcome.kind !== 'restore') return up.report({ ...run, outcome }, result, session);
+        [isRestored, isNeeded] = [true, false];
+        return withRestoredAccess(report({ ...run, outcome }, result.seconds, session.logFile), { ...session, cluster });
       },
     },
   ).finally(() => (fetched === undefined || isNeeded ? undefined : rm(fetched, { recursive: true, force: true })));
-  if (isPlain || (!options.dryRun && decision.onto === 'existing' && decision.joining.length > 0)) await up(options);
-  else await updateObjects(objects, options);
+}
+
+function present(cluster: Cluster, { restoring, warning, ...outcome }: RestoreOutcome): Presentation {
+  const { manifest } = restoring.backup;
+  const { fromDisk } = outcome.decision;
+  return {
+    explanation: `${restoreText({ ...outcome, cluster, manifest, now: Date.now() })}${warning}`,
+    question: `Restore ${cluster.name} ${fromDisk === undefined ? `to its state of ${manifest.at}` : `from the disk of ${fromDisk}`}?`,
+    shows: 'explanation',
+  };
 }
 
 function report(
-  { cluster, outcome: { decision, restoring, objects, offers } }: Decision<RestoreOutcome>,
+  { cluster, outcome: { decision, restoring, objects, offers } }: Shown<RestoreOutcome>,
   seconds: number,
   log: string,
 ): Report {

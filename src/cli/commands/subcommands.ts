@@ -37,11 +37,12 @@ import type { Subcommand } from './subcommand.ts';
 import { support } from './support.ts';
 import { up } from './up.ts';
 import { upgrade } from './upgrade.ts';
+import { validate } from './validate.ts';
 import { versions } from './versions.ts';
 
 export const subcommandGroups: Readonly<Record<string, readonly Subcommand[]>> = {
   Start: [init, adopt, up, status, kubeconfig],
-  Change: [plan, addon, join, remove, replace, renumber, upgrade, endpoint, reset],
+  Change: [validate, plan, addon, join, remove, replace, renumber, upgrade, endpoint, reset],
   'Routine work': [reboot, maintenance, stop, start, ssh, exec, logs, clusters],
   'Keep safe': [doctor, access, secrets, certs, etcd, backup, restore, past],
   'Prove it': [drill, dashboard, lab],

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { type FakeOptions, fakeDrill, interrupted, powerOff } from '../../../test/fake-drill/fake-drill.ts';
 import { masters } from '../../model/cluster.ts';
 import { Failure } from '../../model/failure.ts';
-import { lockForDrill } from './drill-lock.ts';
+import { lockForDrill } from '../../operations/runner/drill-lock.ts';
 import { drillLoop, type LoopInput } from './drill-loop.ts';
 import { exitStatus, summaryMarkdown, summaryRow, summaryText } from './drill-summary.ts';
 

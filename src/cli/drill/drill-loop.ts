@@ -7,8 +7,8 @@ import type { DrillTools } from '../../drill/run/drill-tools.ts';
 import { type PlanOptions, planDrill, refused } from '../../drill/run/plan-drill.ts';
 import { type DrillResult, runDrill } from '../../drill/run/run-drill.ts';
 import { Failure } from '../../model/failure.ts';
+import type { DrillLock } from '../../operations/runner/drill-lock.ts';
 import { settledStatus } from '../settled-status.ts';
-import type { DrillLock } from './drill-lock.ts';
 import type { DrillOutcome } from './drill-summary.ts';
 
 export interface LoopInput {

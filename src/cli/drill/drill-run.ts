@@ -1,24 +1,24 @@
 /** `trivet drill run` and `suite`: checks the cluster, shows the plan, asks, runs one drill after another, and reports. */
 
 import { randomBytes } from 'node:crypto';
-import { clientGoTimeouts } from '../../components/kubelet/client-go-timeouts.ts';
 import type { Drill } from '../../drill/drills/drill.ts';
 import { type Wanted, wantedDrills } from '../../drill/drills/wanted-drills.ts';
 import { readBudget } from '../../drill/judge/budgets.ts';
 import { clientGoDefaults } from '../../drill/probes/api-session.ts';
+import { configuredTimeouts } from '../../drill/run/context.ts';
 import { type DrillPlan, type PlanOptions, planDrill, refusalReason, unhealthyRemedy } from '../../drill/run/plan-drill.ts';
 import { podsAtRisk } from '../../drill/run/pods-at-risk.ts';
 import { drillTools } from '../../drill/run/real-tools.ts';
 import type { ClusterStatus } from '../../health/cluster-status.ts';
 import { Failure } from '../../model/failure.ts';
-import { operator } from '../change-cluster.ts';
+import { lockForDrill } from '../../operations/runner/drill-lock.ts';
+import { operator } from '../../operations/runner/run.ts';
 import type { ClusterOptions } from '../cluster-options.ts';
 import { describeFailure } from '../print-error.ts';
 import { confirm } from '../prompt.ts';
 import { settledStatus, settledWithinSeconds } from '../settled-status.ts';
 import { type EventScreen, showEvents } from '../show-events.ts';
 import { type Session, withCluster } from '../with-cluster.ts';
-import { lockForDrill } from './drill-lock.ts';
 import { drillLoop, type LoopResult } from './drill-loop.ts';
 import { type OutcomeForms, writeOutcomes } from './drill-outcomes.ts';
 import { drillPlanText } from './drill-plan-text.ts';
@@ -173,9 +173,6 @@ async function confirmPlans(plans: readonly DrillPlan[], session: Session, { yes
   if (!(await confirm(what))) throw new Failure('CONFIRMATION', 'not confirmed; nothing was changed');
 }
 
-/** The timeouts that trivet configures for kubelets and the control plane. */
-const connectionTimeouts = { idleMs: Number(clientGoTimeouts[0].value) * 1000, pingMs: Number(clientGoTimeouts[1].value) * 1000 };
-
 async function run(
   plans: readonly DrillPlan[],
   session: Session,
@@ -204,7 +201,7 @@ async function run(
       clientsOn: options.clientsOn,
       halfRate: options.halfRate,
       url: options.url,
-      connectionTimeouts: options.clientGoDefaults === true ? clientGoDefaults : connectionTimeouts,
+      connectionTimeouts: options.clientGoDefaults === true ? clientGoDefaults : configuredTimeouts,
       lock: () => lockForDrill({ cluster, connect, operator, signal }),
       abort: session.abort,
       newId: () => `d${Date.now().toString(36)}${randomBytes(2).toString('hex')}`,

@@ -3,7 +3,6 @@
 import { join } from 'node:path';
 import { hostExecutables } from '../../bundle/care-executable.ts';
 import type { DrillContext } from '../../drill/run/context.ts';
-import { batchingFactReader } from '../../engine/fact-reader.ts';
 import type { ClusterStatus } from '../../health/cluster-status.ts';
 import { kubernetesClient } from '../../kubernetes/client.ts';
 import { type KubernetesAccess, readKubeconfig } from '../../kubernetes/kubeconfig.ts';
@@ -12,9 +11,9 @@ import { stateDirectory } from '../../local/directories.ts';
 import { type Cluster, masters, tlsServerName } from '../../model/cluster.ts';
 import { Failure } from '../../model/failure.ts';
 import { refuseOtherCluster } from '../../operations/guard/file-fits.ts';
+import { readStatus } from '../../operations/inspect/read-status.ts';
 import { findControlPlaneNode } from '../../operations/kubeconfig/find-control-plane-node.ts';
 import { findApiserver } from '../find-apiserver.ts';
-import { readStatus } from '../read-status.ts';
 import { version } from '../version.ts';
 import type { Session } from '../with-cluster.ts';
 
@@ -40,7 +39,7 @@ export function withoutKnown(status: ClusterStatus, known: readonly string[]): C
 /** Throws DRILL_REFUSED without admin access to the API. */
 export async function drillContext(session: Session, knownProblems: readonly string[]): Promise<DrillContext> {
   const { emit, signal, tunnel } = session;
-  await refuseOtherCluster(session.cluster, batchingFactReader(session));
+  await refuseOtherCluster(session.cluster, session.reader());
   const [access, program] = [await adminAccess(session), hostExecutables({ emit, signal })];
   return {
     ...drillEnvironment(session, knownProblems),

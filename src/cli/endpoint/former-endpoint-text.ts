@@ -1,12 +1,14 @@
 /** What people must know about the endpoint that a move leaves. */
 
-import type { EndpointLayout } from '../../components/endpoint-move/endpoint-move.ts';
 import type { Cluster } from '../../model/cluster.ts';
+import { age } from '../../model/text.ts';
 import type { FormerClient } from '../../operations/endpoint-move/former-clients.ts';
-import { age } from '../backup/backup-lines.ts';
 
 /** trivet retires only what it has installed. */
-export function ownBalancerNotes({ hosts }: Pick<Cluster, 'hosts'>, { scheme, endpoint: { address } }: EndpointLayout): readonly string[] {
+export function ownBalancerNotes(
+  { hosts }: Pick<Cluster, 'hosts'>,
+  { scheme, endpoint: { address } }: Pick<Cluster, 'scheme' | 'endpoint'>,
+): readonly string[] {
   if (scheme.balancer !== 'user' || hosts.some(({ internalAddress }) => internalAddress === address)) return [];
   return [`your own load balancer still serves ${address}: stop it when no client outside the cluster uses it any more`];
 }

@@ -1,19 +1,17 @@
 /** Implements trivet endpoint move, rollback and retire. */
 
-import { recordedMove } from '../../components/endpoint-move/move-record.ts';
-import { batchingFactReader } from '../../engine/fact-reader.ts';
 import { type ClusterSpec, isAdopted } from '../../model/cluster.ts';
 import { Failure } from '../../model/failure.ts';
 import type { MoveRequest } from '../../operations/endpoint-move/decide.ts';
 import { planEndpointChange } from '../../operations/endpoint-move/endpoint-settings.ts';
+import { freeEndpointName } from '../../operations/endpoint-move/free-endpoint-name.ts';
 import { sameLayout } from '../../operations/endpoint-move/plan-move.ts';
-import { formerFile, noMove, wayBack } from '../../operations/endpoint-move/way-back.ts';
+import { formerFile, wayBack } from '../../operations/endpoint-move/way-back.ts';
 import { withFileChange } from '../../operations/local-files/edit-cluster-file.ts';
 import { schemeOf } from '../../schemes/schemes.ts';
 import type { RunOptions } from '../change-cluster.ts';
 import { clusterFileOf, readClusterSpec } from '../cluster-options.ts';
 import { withCluster } from '../with-cluster.ts';
-import { freeEndpointName } from './free-endpoint-name.ts';
 import { type MoveFlags, runMove } from './run-move.ts';
 
 export interface EndpointMoveOptions extends MoveFlags {
@@ -38,9 +36,7 @@ export async function endpointMove({ to, vip, lb, keepOld = false, ...options }:
 }
 
 export async function endpointRetire({ now = false, ...options }: MoveFlags & { readonly now?: boolean }): Promise<void> {
-  const record = await withCluster(options, { bundle: false }, (session) => recordedMove(session.cluster, batchingFactReader(session)));
-  if (record === undefined) throw noMove();
-  await runMove(options, { retire: now ? 'now' : 'when-unused' });
+  await runMove(options, { retire: now ? 'now' : 'when-unused', onlyContinues: true });
 }
 
 export async function endpointRollback(options: MoveFlags): Promise<void> {

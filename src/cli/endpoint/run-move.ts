@@ -1,10 +1,9 @@
 /** Moves the endpoint to that of the cluster file: one run, or one for each leg where endpoints in between are needed. */
 
-import type { Decision } from '../../operations/decision.ts';
 import { decideMove, type Leg, type MoveOutcome, type MoveRequest } from '../../operations/endpoint-move/decide.ts';
 import { describe } from '../../operations/endpoint-move/plan-move.ts';
 import { moveParts } from '../../operations/endpoint-move/stages.ts';
-import { changeCluster, type Presentation, type Report, type RunOptions } from '../change-cluster.ts';
+import { changeCluster, type Presentation, type Report, type RunOptions, type Shown } from '../change-cluster.ts';
 import { endpointLines } from '../endpoint-lines.ts';
 import { keepOnThisComputer } from '../kept-clusters.ts';
 import type { Session } from '../with-cluster.ts';
@@ -19,7 +18,7 @@ export interface MoveFlags extends RunOptions {
 }
 
 export async function runMove(options: MoveFlags, request: MoveRequest): Promise<void> {
-  const outcome = await changeCluster(options, {
+  await changeCluster(options, {
     command: 'endpoint',
     bundle: true,
     everyHost: true,
@@ -33,16 +32,9 @@ export async function runMove(options: MoveFlags, request: MoveRequest): Promise
     present: presentMove,
     report: reportMove,
   });
-  await continueMove(options, outcome);
 }
 
-/** Runs the legs that follow. The operator has agreed to the whole route. */
-export async function continueMove(options: MoveFlags, { leg }: MoveOutcome): Promise<void> {
-  if (options.dryRun || leg === undefined || leg.how.retire === 'later' || leg.ahead.length === 0) return;
-  await runMove({ ...options, yes: true }, {});
-}
-
-export function presentMove({ cluster, outcome: { leg } }: Decision<MoveOutcome>): Presentation {
+export function presentMove({ cluster, outcome: { leg } }: Pick<Shown<MoveOutcome>, 'cluster' | 'outcome'>): Presentation {
   if (leg === undefined) return { question: '' };
   return {
     explanation: `${explanationOf(leg)}${formerClientsText(leg.clients)}`,
@@ -51,7 +43,7 @@ export function presentMove({ cluster, outcome: { leg } }: Decision<MoveOutcome>
 }
 
 export async function reportMove(
-  { cluster, outcome: { leg } }: Decision<MoveOutcome>,
+  { cluster, outcome: { leg } }: Shown<MoveOutcome>,
   { changed, seconds }: { readonly changed: number; readonly seconds: number },
   session: Session,
 ): Promise<Report> {

@@ -7,7 +7,6 @@ import { readFile } from 'node:fs/promises';
 import { connect } from 'node:net';
 import { join, resolve } from 'node:path';
 import * as z from 'zod';
-import { shellProgram } from '../../components/shell-program.ts';
 import { readKubeconfig } from '../../kubernetes/kubeconfig.ts';
 import { labDirectories } from '../../lab/lab-directories.ts';
 import { makeDirectory, stateDirectory } from '../../local/directories.ts';
@@ -20,6 +19,7 @@ import { parseJson } from '../../model/json.ts';
 import { quote } from '../../model/quote.ts';
 import { recordText } from '../../model/stored-format.ts';
 import type { Kubeconfig } from '../../operations/kubeconfig/admin-kubeconfig.ts';
+import { credentialProgram } from '../../operations/kubeconfig/admin-kubeconfig.ts';
 
 const schema = z.object({
   cluster: z.string(),
@@ -63,7 +63,7 @@ export async function withForwarder(direct: Kubeconfig, { cluster, adminConf, pa
   const files = {
     'ca.crt': ca,
     credential: `${JSON.stringify({ clientCertificateData: cert, clientKeyData: key.reveal() })}\n`,
-    'credential.sh': shellProgram('cli/kubeconfig/credential.sh', { directory, port, start, direct: direct['current-context'] }),
+    'credential.sh': credentialProgram({ directory, port, start, direct: direct['current-context'] }),
     'settings.json': recordText({
       cluster: cluster.name,
       port,

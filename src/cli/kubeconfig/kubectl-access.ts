@@ -2,7 +2,7 @@
 
 import { accessSync, constants } from 'node:fs';
 import { delimiter, join } from 'node:path';
-import { formatSshCommand } from '../../connection/ssh-argv.ts';
+import { formatSshCommand } from '../../local/ssh-login.ts';
 import { isAdopted, masters, reachableHosts } from '../../model/cluster.ts';
 import { Failure, messageOf } from '../../model/failure.ts';
 import { adminKubeconfig, authorityOf, type Kubeconfig } from '../../operations/kubeconfig/admin-kubeconfig.ts';

@@ -7,6 +7,7 @@ import { Failure } from '../../model/failure.ts';
 import { listed, plural } from '../../model/text.ts';
 import { withLivingApi } from '../../operations/kubeconfig/living-api.ts';
 import { decidePastRestore, restorePast } from '../../operations/past/decide.ts';
+import { run } from '../../operations/runner/run.ts';
 import { momentFlag } from '../backup/with-storage.ts';
 import type { RunOptions } from '../change-cluster.ts';
 import { isForPrograms, printResult, printWarning } from '../print-result.ts';
@@ -33,21 +34,34 @@ export async function pastRestore(wanted: string | undefined, options: Options):
       const past = await withPast(options, spec, [authority], (archive) =>
         objectsAt(archive, at, query, ({ name }, why) => unread.push(`${name} cannot be read in the past: ${why}`)),
       );
-      const decision = await decidePastRestore({ ...session, emit }, { client, namespace, wanted, past, unread, emptyVolumes });
-      const { plan } = decision.outcome;
-      const create = plan.create.map(({ past: one, note }) => ({ object: objectName(one), note }));
-      const data = { namespace, create, leftOut: plan.leftOut, strayed: plan.strayed };
-      const text = () => returnText(namespace, plan);
-      if (options.dryRun) return printResult(options.output, { data, text });
-      if (create.length > 0 && (!options.yes || !isForPrograms(options.output))) process.stderr.write(text());
-      if (create.length > 0 && !options.yes && !(await confirm(`Create ${plural(create.length, 'object')} in ${spec.name}?`))) {
-        throw new Failure('CONFIRMATION', 'not confirmed; nothing was changed');
-      }
-      const { created, running } = await restorePast({ ...session, emit }, decision, options.workloadTimeout);
-      const result = create.length === 0 ? text() : `${namespace}: brought back ${plural(created.length, 'object')}\n`;
-      await printResult(options.output, {
-        data: { ...data, created, running },
-        text: () => `${result}${running.length === 0 ? '' : `  ready: ${listed(running, 10)}\n`}`,
+      const site = { ...session, emit };
+      const dataOf = (plan: ReturnPlan) => {
+        const create = plan.create.map(({ past: one, note }) => ({ object: objectName(one), note }));
+        return { namespace, create, leftOut: plan.leftOut, strayed: plan.strayed };
+      };
+      await run(site, (given) => decidePastRestore(given, { client, namespace, wanted, past, unread, emptyVolumes }), {
+        confirm: async ({
+          decision: {
+            outcome: { plan },
+          },
+        }) => {
+          const text = () => returnText(namespace, plan);
+          if (options.dryRun) return printResult(options.output, { data: dataOf(plan), text }).then(() => false);
+          if (plan.create.length === 0) return true;
+          if (!options.yes || !isForPrograms(options.output)) process.stderr.write(text());
+          if (options.yes || (await confirm(`Create ${plural(plan.create.length, 'object')} in ${spec.name}?`))) return true;
+          throw new Failure('CONFIRMATION', 'not confirmed; nothing was changed');
+        },
+        finished: async (decision) => {
+          const { plan } = decision.outcome;
+          const { created, running } = await restorePast(site, decision, options.workloadTimeout);
+          const result =
+            plan.create.length === 0 ? returnText(namespace, plan) : `${namespace}: brought back ${plural(created.length, 'object')}\n`;
+          await printResult(options.output, {
+            data: { ...dataOf(plan), created, running },
+            text: () => `${result}${running.length === 0 ? '' : `  ready: ${listed(running, 10)}\n`}`,
+          });
+        },
       });
     }),
   );

@@ -1,15 +1,8 @@
 /** Implements trivet etcd. */
 
-import { alarmed, alarmProblems, mebibytes } from '../../components/etcd/etcd-alarms.ts';
-import { etcdLatency } from '../../components/etcd/etcd-latency.ts';
-import { batchingFactReader } from '../../engine/fact-reader.ts';
-import { clusterFacts } from '../../health/cluster-facts.ts';
-import { healthOf } from '../../health/cluster-judges.ts';
-import { clusterStatus } from '../../health/cluster-status.ts';
-import { etcdHosts, masters } from '../../model/cluster.ts';
-import { Failure, unlessUnreadable } from '../../model/failure.ts';
-import { alignColumns } from '../../model/text.ts';
-import { decideDefrag, membersOf } from '../../operations/defrag/decide.ts';
+import { alignColumns, mebibytes } from '../../model/text.ts';
+import { decideDefrag, defragmentedMembers, isFull } from '../../operations/defrag/decide.ts';
+import { readEtcd } from '../../operations/inspect/read-etcd.ts';
 import type { RunOptions } from '../change-cluster.ts';
 import { changeCluster } from '../change-cluster.ts';
 import { fitTerminal } from '../fit-terminal.ts';
@@ -20,23 +13,7 @@ import { withCluster } from '../with-cluster.ts';
 export async function etcdStatus(options: RunOptions): Promise<void> {
   await withCluster(options, { bundle: false, finds: true }, async (session) => {
     const { cluster } = session;
-    const read = batchingFactReader(session);
-    const hosts = [...new Set([...masters(cluster), ...etcdHosts(cluster)])];
-    const facts = await clusterFacts({ cluster, hosts, read });
-    const from = healthOf(hosts, facts.hosts)[0]?.host;
-    const members = await Promise.all(
-      facts.members
-        .toSorted((one, other) => one.name.localeCompare(other.name))
-        .map(async ({ errors: _, ...member }) => ({
-          ...member,
-          ...(from &&
-            member.healthy &&
-            (await unlessUnreadable(read(from, etcdLatency(cluster.etcd.access(cluster, from), member.clientUrl))))),
-        })),
-    );
-    const status = clusterStatus(cluster, facts);
-    const findings = (status.findings ?? []).filter(({ check }) => /^(etcd|maintenance|reachable)/.test(check));
-    const alarms = (['NOSPACE', 'CORRUPT'] as const).filter((alarm) => alarmed(facts.members, alarm).length > 0);
+    const { etcd, members, alarms, findings } = await readEtcd(cluster, session.reader());
     const rows = members.map((one) => [
       one.name,
       !one.healthy ? 'down' : one.leader ? 'leader' : one.learner ? 'learner' : 'member',
@@ -44,8 +21,8 @@ export async function etcdStatus(options: RunOptions): Promise<void> {
       ...[one.readMs, one.fsyncMs, one.peerMs].map((ms) => (ms === undefined ? '-' : `${Number(ms.toPrecision(2))} ms`)),
     ]);
     const table = alignColumns([['MEMBER', 'ROLE', 'SIZE', 'IN USE', 'QUOTA', 'READ', 'FSYNC P99', 'PEERS P99'], ...rows]).join('\n');
-    const summary = `${etcdLine(status.etcd)}\nalarms: ${alarms.join(', ') || (members.length === 0 ? 'unknown' : 'none')}\n${problemLines(findings)}`;
-    const data = { cluster: cluster.name, ...status.etcd, members, alarms, findings };
+    const summary = `${etcdLine(etcd)}\nalarms: ${alarms.join(', ') || (members.length === 0 ? 'unknown' : 'none')}\n${problemLines(findings)}`;
+    const data = { cluster: cluster.name, ...etcd, members, alarms, findings };
     await printResult(options.output, { data, text: () => `${table}\n\n${fitTerminal(summary, process.stdout)}` });
     if (findings.some(({ severity }) => severity === 'error')) process.exitCode = 1;
   });
@@ -61,19 +38,14 @@ export async function etcdDefrag(options: RunOptions): Promise<void> {
         ...outcome.map(
           ({ name, dbBytes, dbBytesInUse }) => `${name}: ${mebibytes(dbBytes)}, ${mebibytes(dbBytes - dbBytesInUse)} of it unused\n`,
         ),
-        alarmed(outcome, 'NOSPACE').length > 0
-          ? 'etcd is full: former versions of objects are dropped first, as Kubernetes does every five minutes.\n'
-          : '',
+        isFull(outcome) ? 'etcd is full: former versions of objects are dropped first, as Kubernetes does every five minutes.\n' : '',
         outcome.length < 3 ? 'etcd has no spare member: requests wait meanwhile.\n' : '',
       ].join(''),
       question: `Back up and defragment the etcd of ${cluster.name}?`,
       shows: 'explanation',
     }),
     report: async ({ cluster, outcome }, { seconds }, session) => {
-      const after = await membersOf(cluster, batchingFactReader(session));
-      const [alarm] = alarmProblems(cluster, after);
-      if (alarm !== undefined)
-        throw new Failure('STEP_FAILED', `too little was unused: ${alarm.message}`, { remedy: alarm.remedy.replace(/\. Or free .*/, '') });
+      const after = await defragmentedMembers(cluster, session.reader());
       const members = outcome.map(({ id, name, dbBytes }) => ({
         name,
         bytesBefore: dbBytes,

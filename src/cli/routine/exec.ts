@@ -1,11 +1,11 @@
 /** Implements trivet exec: one command on many hosts at once. */
 
 import { Writable } from 'node:stream';
-import { shellFunctions } from '../../components/shell-program.ts';
 import { chosenHosts } from '../../model/chosen-hosts.ts';
 import { messageOf } from '../../model/failure.ts';
 import type { Host } from '../../model/host.ts';
 import { quote } from '../../model/quote.ts';
+import { usersCommand } from '../../operations/inspect/host-commands.ts';
 import type { ClusterOptions } from '../cluster-options.ts';
 import { type OutputFormat, printResult } from '../print-result.ts';
 import { type Session, withCluster } from '../with-cluster.ts';
@@ -54,9 +54,8 @@ async function execOn({ connect, signal }: Session, host: Host, argv: readonly s
       done();
     },
   });
-  const script = `${shellFunctions('users-environment.sh')}users_environment\nexec env -- "$@" 2>&1`;
   const end = await connect(host, signal)
-    .then((connection) => connection.run(['sh', '-c', script, argv[0] ?? '', ...argv], { sink, signal, timeoutSeconds }))
+    .then((connection) => connection.run(usersCommand(argv), { sink, signal, timeoutSeconds }))
     .then(
       ({ code }) => ({ code }),
       (error: unknown) => ({ code: null, error: messageOf(error).replace(/^the script /, '') }),

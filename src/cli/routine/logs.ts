@@ -1,9 +1,9 @@
 /** Implements trivet logs, over SSH alone. */
 
-import { shellProgram } from '../../components/shell-program.ts';
 import { chosenHost } from '../../model/chosen-hosts.ts';
 import { Failure } from '../../model/failure.ts';
 import { lastLine } from '../../model/text.ts';
+import { logsCommand } from '../../operations/inspect/host-commands.ts';
 import type { ClusterOptions } from '../cluster-options.ts';
 import { withCluster } from '../with-cluster.ts';
 
@@ -14,17 +14,7 @@ export async function logs(
 ): Promise<void> {
   await withCluster(options, { bundle: false }, async ({ cluster, connect, signal }) => {
     const host = chosenHost(cluster, word);
-    // systemctl would expand a pattern.
-    const name = /^\w[\w.@-]*$/.test(component ?? '') ? `${component}` : '-none';
-    const argv = [
-      'sh',
-      '-c',
-      shellProgram('cli/routine/logs.sh', {}),
-      'logs',
-      name,
-      String(options.tail),
-      options.follow ? '--follow' : '',
-    ];
+    const argv = logsCommand(component, options.tail, options.follow === true);
     const result = await (await connect(host, signal))
       .run(argv, { sink: process.stdout, signal, timeoutSeconds: 86_400 })
       .catch((error: unknown) => {

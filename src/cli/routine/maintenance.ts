@@ -1,14 +1,13 @@
 /** Implements trivet maintenance, stop and start. */
 
-import { timeOf } from '../../components/certificates/judge-certificates.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import { Failure } from '../../model/failure.ts';
 import type { Host } from '../../model/host.ts';
-import type { Decision } from '../../operations/decision.ts';
+import { timeOf } from '../../model/text.ts';
 import { decideMaintenance, decideReturn } from '../../operations/maintenance/decide.ts';
 import { decideStart, decideStop, type Expiry, type StopRequest } from '../../operations/maintenance/decide-power.ts';
 import type { RunOptions } from '../change-cluster.ts';
-import { type Change, changeCluster } from '../change-cluster.ts';
+import { type Change, changeCluster, type Shown } from '../change-cluster.ts';
 
 export interface LeaveOptions extends RunOptions {
   readonly drainTimeout: number;
@@ -18,7 +17,7 @@ export interface LeaveOptions extends RunOptions {
 type ReturnOptions = RunOptions & { readonly timeout: number };
 
 /** `lines`: the result for people. */
-function reporting<Outcome>(lines: (decision: Decision<Outcome>, changed: number) => readonly string[]): Change<Outcome>['report'] {
+function reporting<Outcome>(lines: (decision: Shown<Outcome>, changed: number) => readonly string[]): Change<Outcome>['report'] {
   return (decision, { changed, seconds, skipped }, { logFile: log }) => ({
     text: `${lines(decision, changed).join('\n')}\n`,
     json: { cluster: decision.cluster.name, changed, seconds, skipped, log },

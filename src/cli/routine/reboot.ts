@@ -2,7 +2,6 @@
 
 import { type ClientOptions, readBudgets, watchClients } from '../../drill/monitor/client-watch.ts';
 import type { Monitored } from '../../drill/monitor/monitor.ts';
-import { batchingFactReader } from '../../engine/fact-reader.ts';
 import { Failure } from '../../model/failure.ts';
 import type { Host } from '../../model/host.ts';
 import type { RunWatch } from '../../model/operation.ts';
@@ -75,7 +74,7 @@ export async function reboot(hosts: readonly string[], options: RebootOptions): 
     report: async ({ cluster, outcome: { order, before } }, { seconds }, session) => {
       const lost = monitored && lostWritesFailure(monitored, 'REBOOT_LOST_WRITES', 'the hosts are rebooted');
       if (lost !== undefined) throw lost;
-      const after = await surveyHosts(cluster, [], batchingFactReader(session));
+      const after = await surveyHosts(cluster, [], session.reader());
       const rebooted = names(order.filter((host) => (before.get(host)?.record?.boot || before.get(host)?.boot) !== after.get(host)?.boot));
       const result = rebooted.length === 0 ? 'no host required a reboot' : `rebooted ${rebooted.join(', ')} in ${Math.round(seconds)} s`;
       const output =

@@ -1,7 +1,7 @@
 /** Implements trivet ssh: OpenSSH itself, with the login of the cluster file. It asks for a password, if there is one. */
 
 import { spawnSync } from 'node:child_process';
-import { loginArguments } from '../../connection/ssh-argv.ts';
+import { loginArguments } from '../../local/ssh-login.ts';
 import { chosenHost } from '../../model/chosen-hosts.ts';
 import { Failure } from '../../model/failure.ts';
 import { quote } from '../../model/quote.ts';

@@ -1,19 +1,19 @@
 /** Implements trivet access. */
 
 import { stringify } from 'yaml';
-import { type Grant, isValid, revokedIds } from '../../components/access/grants.ts';
-import { batchingFactReader } from '../../engine/fact-reader.ts';
-import { runOperation } from '../../engine/run-operation.ts';
-import { Failure, unlessUnreadable } from '../../model/failure.ts';
+import type { Grant } from '../../model/access.ts';
+import { Failure } from '../../model/failure.ts';
+import type { Operation } from '../../model/operation.ts';
 import { alignColumns, listed, plural } from '../../model/text.ts';
 import { yamlStyle } from '../../model/yaml-style.ts';
 import { refuseOtherCluster } from '../../operations/guard/file-fits.ts';
 import { adminKubeconfig } from '../../operations/kubeconfig/admin-kubeconfig.ts';
 import { withLivingApi } from '../../operations/kubeconfig/living-api.ts';
-import { accessWish, findGrants, grantAccess } from '../../operations/security/access.ts';
+import { runUnlocked } from '../../operations/runner/run.ts';
+import { type AccessWish, accessList, accessWish, grantAccess, validGrants } from '../../operations/security/access.ts';
 import { decideConfining } from '../../operations/security/confine.ts';
 import { decideRevoke } from '../../operations/security/revoke.ts';
-import { changeCluster, operator, type Report, type RunOptions } from '../change-cluster.ts';
+import { changeCluster, type Report, type RunOptions } from '../change-cluster.ts';
 import { fitTerminal } from '../fit-terminal.ts';
 import { clusterAccess } from '../kubeconfig/cluster-access.ts';
 import { printResult, printWarning } from '../print-result.ts';
@@ -30,48 +30,72 @@ interface AddOptions extends RunOptions {
 
 export async function addAccess(name: string, options: AddOptions): Promise<void> {
   const wish = accessWish(name, options.role, options.namespace, options.for);
-  const { to: file = `${name.replaceAll(/^[.-]|[^\p{L}\p{N}.@-]/gu, '_')}.kubeconfig` } = options;
+  const { to: file = `${fileName(name)}.kubeconfig` } = options;
   if (file !== '-') refuseExisting(file, '--to');
   await withCluster(options, { bundle: false, finds: true, direct: true }, async (session) => {
-    const { cluster, signal } = session;
-    await refuseOtherCluster(cluster, batchingFactReader(session));
-    const { operation, concerns } = await decideConfining(cluster, wish, batchingFactReader(session));
+    const { cluster } = session;
+    await refuseOtherCluster(cluster, session.reader());
+    const { operation, concerns } = await decideConfining(cluster, wish, session.reader());
     process.stderr.write(fitTerminal(concerns.map((line) => `${line}\n`).join(''), process.stderr));
     if (concerns.length > 0 && !options.yes && !(await confirm(`Give ${wish.name} the role ${wish.role} in ${wish.namespace}?`)))
       throw new Failure('CONFIRMATION', 'not confirmed; nothing was changed');
-    await withLivingApi(session, async (client, _, adminConf) => {
-      const admin = adminKubeconfig({ adminConf, context: cluster.name, ...(await clusterAccess(cluster, adminConf, signal)) });
-      const {
-        key: _key,
-        certificate: _certificate,
-        ...grant
-      } = await grantAccess(client, wish, async ({ id, certificate, key }) => {
-        if (operation) await runOperation({ ...session, operation, mode: 'apply', operator });
-        const user = `${cluster.name}-${id}`;
-        const users = [
-          { name: user, user: { 'client-certificate-data': certificate, 'client-key-data': Buffer.from(key.reveal()).toString('base64') } },
-        ];
-        const contexts = admin.contexts.map((one) => ({ ...one, context: { ...one.context, user, namespace: wish.namespace } }));
-        const text = stringify({ ...admin, contexts, users }, yamlStyle);
-        if (file === '-') process.stdout.write(text);
-        else await writeNewFile(text, file, '--to', 0o600);
+    const { grant, contexts } = await issue(session, wish, operation, async (text) =>
+      file === '-' ? void process.stdout.write(text) : writeNewFile(text, file, '--to', 0o600),
+    );
+    if (grant.role !== 'view' && grant.namespace === undefined)
+      printWarning('with this role, its owner can take over the cluster, and make credentials that no revoke ends');
+    if (contexts > 1) printWarning('each context of this kubeconfig uses one node: if that is down, choose another context');
+    for (const other of await validGrants(cluster, session.reader()))
+      if (other.name === grant.name && other.id !== grant.id) printWarning(`${other.id} stays valid too, for ${grantLine(other)}`);
+    const confined = operation ? `  done: ${operation.summary}\n` : '';
+    const text = `${grantLine(grant)}\n${confined}  to take it back: trivet access revoke ${grant.id}\n`;
+    if (file === '-') process.stderr.write(text);
+    else
+      await printResult(options.output, {
+        data: { cluster: cluster.name, ...grant, file },
+        text: () => fitTerminal(`wrote ${file} for ${text}`, process.stdout),
       });
-      if (grant.role !== 'view' && grant.namespace === undefined)
-        printWarning('with this role, its owner can take over the cluster, and make credentials that no revoke ends');
-      if (admin.contexts.length > 1) printWarning('each context of this kubeconfig uses one node: if that is down, choose another context');
-      const others = (await unlessUnreadable(findGrants(cluster, batchingFactReader(session))))?.grants ?? [];
-      for (const other of others)
-        if (other.name === grant.name && other.id !== grant.id && isValid(other))
-          printWarning(`${other.id} stays valid too, for ${grantLine(other)}`);
-      const confined = operation ? `  done: ${operation.summary}\n` : '';
-      const text = `${grantLine(grant)}\n${confined}  to take it back: trivet access revoke ${grant.id}\n`;
-      if (file === '-') process.stderr.write(text);
-      else
-        await printResult(options.output, {
-          data: { cluster: cluster.name, ...grant, file },
-          text: () => fitTerminal(`wrote ${file} for ${text}`, process.stdout),
-        });
+  });
+}
+
+/** For the entries of spec.access. Each file is new, in the current directory. */
+export async function writeListedAccess(
+  session: Session,
+  wishes: readonly AccessWish[],
+): Promise<readonly (Grant & { readonly file: string })[]> {
+  const written = [];
+  for (const wish of wishes) {
+    const fileOf = (id: string) => `${fileName(wish.name)}-${id}.kubeconfig`;
+    const { operation } = await decideConfining(session.cluster, wish, session.reader());
+    const { grant } = await issue(session, wish, operation, (text, id) => writeNewFile(text, fileOf(id), '--to', 0o600));
+    written.push({ ...grant, file: fileOf(grant.id) });
+  }
+  return written;
+}
+
+function fileName(person: string): string {
+  return person.replaceAll(/^[.-]|[^\p{L}\p{N}.@-]/gu, '_');
+}
+
+/** `confine`: from decideConfining(). `keep`: stores the kubeconfig. */
+function issue(session: Session, wish: AccessWish, confine: Operation | undefined, keep: (text: string, id: string) => Promise<void>) {
+  const { cluster, signal } = session;
+  return withLivingApi(session, async (client, _, adminConf) => {
+    const admin = adminKubeconfig({ adminConf, context: cluster.name, ...(await clusterAccess(cluster, adminConf, signal)) });
+    const {
+      key: _key,
+      certificate: _certificate,
+      ...grant
+    } = await grantAccess(client, wish, async ({ id, certificate, key }) => {
+      if (confine) await runUnlocked(session, confine);
+      const user = `${cluster.name}-${id}`;
+      const users = [
+        { name: user, user: { 'client-certificate-data': certificate, 'client-key-data': Buffer.from(key.reveal()).toString('base64') } },
+      ];
+      const contexts = admin.contexts.map((one) => ({ ...one, context: { ...one.context, user, namespace: wish.namespace } }));
+      await keep(stringify({ ...admin, contexts, users }, yamlStyle), id);
     });
+    return { grant, contexts: admin.contexts.length };
   });
 }
 
@@ -83,9 +107,7 @@ function grantLine({ id, name, role, namespace, until }: Grant): string {
 export async function listAccess(options: RunOptions): Promise<void> {
   await withCluster(options, { bundle: false, finds: true }, async (session) => {
     const { cluster } = session;
-    const read = batchingFactReader(session);
-    const [{ grants }, revoked] = await Promise.all([findGrants(cluster, read), revokedIds(cluster, read)]);
-    const access = grants.map((grant) => ({ ...grant, expired: !isValid(grant) }));
+    const { access, revoked } = await accessList(cluster, session.reader());
     const rows = access.map(({ id, name, role, namespace = '(all)', until, expired }) => [
       id,
       role,
@@ -96,7 +118,7 @@ export async function listAccess(options: RunOptions): Promise<void> {
     const table = alignColumns([['ID', 'ROLE', 'NAMESPACE', 'UNTIL', 'NAME'], ...rows]).join('\n');
     const none = 'nobody has a personal kubeconfig; to make one: trivet access add NAME --role view';
     await printResult(options.output, { data: { cluster: cluster.name, access }, text: () => `${rows.length === 0 ? none : table}\n` });
-    for (const { id } of grants) if (revoked.includes(id)) printWarning(`${id} was revoked, but has a binding: trivet access revoke ${id}`);
+    for (const { id } of access) if (revoked.includes(id)) printWarning(`${id} was revoked, but has a binding: trivet access revoke ${id}`);
   });
 }
 
@@ -120,7 +142,7 @@ export async function revokeAccess(name: string, options: RunOptions): Promise<v
 
 /** After a restore: the hosts that knew of a revocation may be gone. */
 export async function withRestoredAccess({ text, json }: Report, session: Session): Promise<Report> {
-  const access = (await unlessUnreadable(findGrants(session.cluster, batchingFactReader(session))))?.grants.filter(isValid) ?? [];
+  const access = await validGrants(session.cluster, session.reader());
   const names = access.map(({ name }) => name);
   if (names.length === 0) return { text, json };
   return {

@@ -1,6 +1,5 @@
 /** Implements trivet secrets. */
 
-import { batchingFactReader } from '../../engine/fact-reader.ts';
 import { plural } from '../../model/text.ts';
 import { decideRotation, type SecretsStatus, secretsStatus } from '../../operations/security/secrets.ts';
 import { changeCluster, type RunOptions } from '../change-cluster.ts';
@@ -11,7 +10,7 @@ import { withCluster } from '../with-cluster.ts';
 export async function showSecrets(options: RunOptions): Promise<void> {
   await withCluster(options, { bundle: false, finds: true }, async (session) => {
     const { name } = session.cluster;
-    const status = await secretsStatus(session.cluster, batchingFactReader(session));
+    const status = await secretsStatus(session.cluster, session.reader());
     await printResult(options.output, {
       data: { cluster: name, ...status },
       text: () => fitTerminal(statusText(name, status), process.stdout),
@@ -37,7 +36,7 @@ export async function rotateSecrets(options: RunOptions): Promise<void> {
       shows: 'explanation',
     }),
     report: async ({ cluster }, { seconds }, session) => {
-      const status = await secretsStatus(cluster, batchingFactReader(session));
+      const status = await secretsStatus(cluster, session.reader());
       if (status.state !== 'encrypted') process.exitCode = 1;
       return {
         text: `${statusText(cluster.name, status)}Earlier backups keep the former values, and so do etcd's files for a while: docs/security.md\n`,

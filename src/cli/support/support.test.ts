@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { bind, clusterFile, specOf } from '../../../test/fake-host/rehearsal.ts';
+import { siteOf } from '../../../test/fake-host/site.ts';
 import type { Connect } from '../../model/connection.ts';
 import { Failure } from '../../model/failure.ts';
 import { clusterParts, writeRedacted } from './support.ts';
@@ -26,7 +27,7 @@ test('the archive has every part, only its owner can read it, and no secret is i
   const scratch = mkdtempSync(join(tmpdir(), 'trivet-support-'));
   onTestFinished(() => rmSync(scratch, { recursive: true }));
   const cluster = bind(specOf(clusterFile({ masters: 1, workers: 1, name: 'office' })), undefined);
-  const parts = await clusterParts({ cluster, connect: leaking, signal: new AbortController().signal });
+  const parts = await clusterParts(siteOf(cluster, leaking));
   const path = join(scratch, 'report.tar.gz');
   const removed = await writeRedacted(path, 'report', parts);
   const unpacked = execFileSync('tar', ['-xzOf', path], { encoding: 'utf8', maxBuffer: 1e8 });

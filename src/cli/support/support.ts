@@ -9,17 +9,17 @@ import { runLocal } from '../../local/run-local.ts';
 import { masters } from '../../model/cluster.ts';
 import { Failure } from '../../model/failure.ts';
 import { quote } from '../../model/quote.ts';
+import { size } from '../../model/text.ts';
+import { hostReport, kubernetesReport, type Part } from '../../operations/inspect/host-report.ts';
+import { readStatus } from '../../operations/inspect/read-status.ts';
 import { portableClusterFile } from '../../spec/portable-cluster-file.ts';
 import { diagnose } from '../actions/doctor.ts';
-import { size } from '../backup/backup-lines.ts';
 import type { ClusterOptions } from '../cluster-options.ts';
 import { doctorJson } from '../doctor-text.ts';
 import { describeFailure } from '../print-error.ts';
-import { readStatus } from '../read-status.ts';
 import { version } from '../version.ts';
 import { type Session, withCluster } from '../with-cluster.ts';
 import { refuseExisting } from '../write-new-file.ts';
-import { hostReport, kubernetesReport, type Part } from './host-report.ts';
 import { type Redacted, redact, redactData } from './redact.ts';
 import { writeArchive } from './write-archive.ts';
 
@@ -68,11 +68,8 @@ async function readCluster(options: ClusterOptions): Promise<{ readonly name?: s
   }
 }
 
-export async function clusterParts({
-  cluster,
-  connect,
-  signal,
-}: Pick<Session, 'cluster' | 'connect' | 'signal'>): Promise<readonly Part[]> {
+export async function clusterParts(session: Pick<Session, 'cluster' | 'connect' | 'reader' | 'signal'>): Promise<readonly Part[]> {
+  const { cluster, connect, signal } = session;
   const data = async (path: string, about: string, read: () => Promise<unknown>): Promise<Part> => {
     try {
       return { path, about, text: JSON.stringify(await read()) };
@@ -85,7 +82,7 @@ export async function clusterParts({
   };
   const reports = await Promise.all([
     data('status.json', 'trivet status', () => readStatus(cluster, connect, signal)),
-    data('doctor.json', 'trivet doctor', async () => doctorJson(await diagnose({ cluster, connect, signal }))),
+    data('doctor.json', 'trivet doctor', async () => doctorJson(await diagnose(session))),
     kubernetesReport(masters(cluster), connect, signal),
     ...cluster.hosts.map((host) => hostReport(host, connect, signal)),
   ]);

@@ -50,6 +50,7 @@ async function upgraded(story: Story) {
         const watch = await withClients(after, { clients: true, ...story }, report, () => monitorContext).watch?.({
           ...siteOf(cluster, session.connect),
           ...session,
+          fileWarnings: [],
         });
         const lost: Failure[] = [];
         void watch?.lost.then((failure) => lost.push(failure));

@@ -19,7 +19,7 @@ import type { UpgradeReport } from './upgrade-report.ts';
 export function withClients(
   cluster: Cluster,
   options: ClientOptions,
-  report: UpgradeReport,
+  report: Pick<UpgradeReport, 'measured'>,
   contextOf = monitorContext,
 ): Pick<Presentation, 'watch'> {
   if (!options.clients) return {};

@@ -14,7 +14,7 @@ export interface UpgradeReport {
   readonly completed: (run: CompletedRun) => undefined;
 }
 
-interface Measurement extends Monitored {
+export interface Measurement extends Monitored {
   readonly version: string;
   readonly exceeded: Failure | undefined;
 }
@@ -76,7 +76,10 @@ export async function withReport(
   return 0;
 }
 
-function failureAfter({ cluster, version, next }: CompletedRun, measurement: Measurement): Failure | undefined {
+export function failureAfter(
+  { cluster, version, next }: Pick<CompletedRun, 'cluster' | 'version' | 'next'>,
+  measurement: Measurement,
+): Failure | undefined {
   return (
     lostWritesFailure(measurement, 'UPGRADE_LOST_WRITES', `${cluster} runs ${version}`) ??
     (next.length > 0 ? measurement.exceeded : undefined)

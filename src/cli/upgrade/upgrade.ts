@@ -1,18 +1,17 @@
-/** Implements trivet upgrade: one run for each version on the way. The operator has agreed to all of them. */
+/** Implements trivet upgrade: one run for each version on the way. */
 
-import { managesEtcdVersion } from '../../components/upgrade/upgraded-files.ts';
 import { type ClientOptions, readBudgets } from '../../drill/monitor/client-watch.ts';
-import { type Cluster, masters, workers } from '../../model/cluster.ts';
+import type { Cluster } from '../../model/cluster.ts';
 import { Failure } from '../../model/failure.ts';
-import { decideRollback, decideUpgrade, type UpgradeOutcome } from '../../operations/upgrade/decide.ts';
+import { decideRollback, decideUpgrade } from '../../operations/upgrade/decide.ts';
 import { isOlder } from '../../versions/upgrade-path.ts';
-import { isOlderMinor, minorOf, versionsOfMinor } from '../../versions/versions.ts';
 import { changeCluster, type RunOptions } from '../change-cluster.ts';
 import { readClusterSpec } from '../cluster-options.ts';
 import { keepOnThisComputer } from '../kept-clusters.ts';
 import { statesVersion, updateFile } from './update-file.ts';
 import { removeLeftClients, withClients } from './upgrade-clients.ts';
 import { type CompletedRun, type UpgradeReport, withReport } from './upgrade-report.ts';
+import { upgradeText } from './upgrade-text.ts';
 
 export interface UpgradeOptions extends RunOptions, ClientOptions {
   /** Seconds for all evictions on a node; 0: pods stay. */
@@ -51,36 +50,35 @@ export async function upgrade(wanted: string | undefined, options: UpgradeOption
   }
   // Refuses invalid ones before a host is contacted.
   readBudgets(options);
-  process.exitCode = await withReport(options.output, async (report) => {
-    if (options.rollback) return rollback(options, report);
-    let path = await upgradeOnce(wanted, options, report);
-    if (options.dryRun || options.prepare) return;
-    while (path.length > 1) path = await upgradeOnce(path.at(-1), { ...options, yes: true }, report, 'later');
-  });
+  process.exitCode = await withReport(options.output, (report) =>
+    options.rollback ? rollback(options, report) : forward(wanted, options, report),
+  );
 }
 
-/** Returns the versions that were still to pass, this one first. `run`: the later ones find the cluster as the first one has left it. */
-async function upgradeOnce(
-  wanted: string | undefined,
-  options: UpgradeOptions,
-  report: UpgradeReport,
-  run: 'first' | 'later' = 'first',
-): Promise<readonly string[]> {
+async function forward(wanted: string | undefined, options: UpgradeOptions, report: UpgradeReport): Promise<void> {
   const { drainTimeout: drainSeconds, workersAtOnce: atOnce, allowRemovedApis = false, prepare = false } = options;
-  const outcome = await changeCluster(options, {
+  await changeCluster(options, {
     command: 'upgrade',
     // The decision opens those of the new versions.
     bundle: false,
     direct: options.clients && !options.dryRun,
     decide: async (session) =>
-      decideUpgrade(session, { wanted, statesVersion: await statesVersion(options), drainSeconds, atOnce, allowRemovedApis, prepare, run }),
+      decideUpgrade(session, {
+        wanted,
+        statesVersion: await statesVersion(options),
+        drainSeconds,
+        atOnce,
+        allowRemovedApis,
+        prepare,
+        run: 'first',
+      }),
     present: ({ cluster, outcome }) => {
       const goal = outcome.path.at(-1);
       if (goal === undefined) return { question: '', ...(options.clients && { watch: removeLeftClients }) };
       if (prepare) return { question: `Prepare ${cluster.name} for ${goal}?` };
       return {
         ...withClients(cluster, options, report),
-        explanation: explain(cluster, outcome),
+        explanation: upgradeText(cluster, outcome),
         question: `Upgrade ${cluster.name} to ${goal}?`,
         shows: 'explanation',
       };
@@ -93,7 +91,6 @@ async function upgradeOnce(
       return report.completed({ ...run, cluster: cluster.name, version: from, done: 'still runs', next: path, notes });
     },
   });
-  return outcome.path;
 }
 
 async function rollback(options: UpgradeOptions, report: UpgradeReport): Promise<void> {
@@ -104,40 +101,13 @@ async function rollback(options: UpgradeOptions, report: UpgradeReport): Promise
     decide: (session) => decideRollback(session, { drainSeconds: options.drainTimeout, atOnce: options.workersAtOnce }),
     present: ({ cluster, outcome }) => ({
       ...withClients(cluster, options, report),
-      explanation: explain(cluster, outcome),
+      explanation: upgradeText(cluster, outcome),
       question: `Take ${cluster.name} back to ${cluster.kubernetes.version}?`,
       shows: 'explanation',
     }),
     report: async ({ cluster }, { changed, seconds }, { logFile }) =>
       report.completed(await complete(options, cluster, { changed, seconds, log: logFile, done: 'went back to', next: [] })),
   });
-}
-
-function explain(cluster: Cluster, { from, path, continues, parts }: UpgradeOutcome): string {
-  const duration = `about ${minutes(cluster) * path.length} minutes`;
-  const lines = [
-    `Kubernetes ${[from, ...path].join(' → ')}${continues ? ' was interrupted, and continues' : ''}: ${duration}${path.length > 1 ? ' in all. For each version:' : ''}`,
-    ...parts.map(({ title }, index) => `  ${index + 1} ${title}`),
-    ...(masters(cluster).length === 1
-      ? ['The only apiserver restarts twice: each time, the API is unavailable for about 10 s. Pods keep running.']
-      : []),
-    'Interrupted? Run the same command to continue; trivet upgrade --rollback goes back to the former version.',
-    ...(managesEtcdVersion(cluster) ? pointsOfNoReturn(from, path) : []),
-  ];
-  return lines.map((line) => `${line}\n`).join('');
-}
-
-function pointsOfNoReturn(from: string, path: readonly string[]): readonly string[] {
-  return path.flatMap((version, index) => {
-    const [former, next] = [path[index - 1] ?? from, version].map((one) => versionsOfMinor(one)?.etcd);
-    if (former === undefined || next === undefined || !isOlderMinor(former, next)) return [];
-    return [`${version} brings etcd ${minorOf(next)}: once all its members have that, in step 2, there is no way back.`];
-  });
-}
-
-/** An estimate: a control-plane node restarts twice, and workers go by tenths. */
-function minutes(cluster: Cluster): number {
-  return Math.ceil((60 + masters(cluster).length * 90 + Math.min(10, workers(cluster).length) * 40) / 60);
 }
 
 async function complete(

@@ -1,5 +1,6 @@
 /** Personal access: a binding for each certificate, and on the hosts a list of the revoked ones, which no restore changes. */
 
+import type { Grant } from '../../model/access.ts';
 import { type Cluster, masters, reachableHosts, workers } from '../../model/cluster.ts';
 import type { Fact, ReadFact } from '../../model/fact.ts';
 import { unlessUnreadable } from '../../model/failure.ts';
@@ -13,16 +14,6 @@ import { type Binding, bindingLists, unbindStep } from './bindings.ts';
 
 /** Its value is the id. The annotations are this with -name and -until. */
 export const grantLabel = 'trivet.dev/access';
-
-export interface Grant {
-  readonly id: string;
-  readonly name: string;
-  readonly role: string;
-  /** Absent: the whole cluster. */
-  readonly namespace?: string | undefined;
-  /** ISO 8601. */
-  readonly until: string;
-}
 
 export function grantOf(binding: unknown): Grant {
   const { labels, annotations, namespace } = fieldsOf(fieldsOf(binding).metadata);

@@ -1,5 +1,6 @@
 /** Phase and check: revoked certificates have no binding, and the others that may create pods are confined. */
 
+import type { Grant } from '../../model/access.ts';
 import type { Check, Problem } from '../../model/check.ts';
 import { masters } from '../../model/cluster.ts';
 import type { ReadFact } from '../../model/fact.ts';
@@ -11,7 +12,7 @@ import { completedMaster } from '../kubeadm/joining.ts';
 import { enforceLabel } from '../kubeadm/security/refused-pods.ts';
 import { rbacApi } from './bindings.ts';
 import { type Confinement, confinementOf } from './confinement.ts';
-import { type Grant, grantLabel, grantOf, isValid, revokedIds, unbindSteps } from './grants.ts';
+import { grantLabel, grantOf, isValid, revokedIds, unbindSteps } from './grants.ts';
 
 /** Leaves a namespace as it is if its label or its pods ask for privileges. */
 export const personalAccess: Phase = {

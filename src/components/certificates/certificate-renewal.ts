@@ -1,5 +1,6 @@
 /** Phases: install the timers that renew certificates, and renew them now. */
 
+import { restarting } from '../../model/change.ts';
 import { type Cluster, hasHostedMember, masters } from '../../model/cluster.ts';
 import type { Host } from '../../model/host.ts';
 import type { Phase } from '../../model/phase.ts';
@@ -81,6 +82,7 @@ export const restartApiservers: Phase = {
       id: 'restart-apiservers/restart',
       host: host.name,
       title: 'restart the apiserver, for a new loopback certificate',
+      effects: restarting('kube-apiserver'),
       action: {
         kind: 'command',
         argv: [programOf('control-plane'), 'restart'],

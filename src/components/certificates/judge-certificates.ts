@@ -1,6 +1,7 @@
 /** Judges the certificates of a host by the time that they have left. Pure. */
 
 import type { Problem } from '../../model/check.ts';
+import { timeOf } from '../../model/text.ts';
 import type { Certificate, HostCertificates } from './host-certificates.ts';
 
 export type Verdict = 'expired' | 'urgent' | 'soon' | 'valid';
@@ -91,13 +92,6 @@ function remedyFor(group: readonly Judged[], withoutKey: readonly string[]): str
     case 'nobody':
       return 'replace the CA: docs/certificates.md';
   }
-}
-
-/** 2027-12-18 16:40 UTC */
-export function timeOf(milliseconds: number): string {
-  return milliseconds === 0
-    ? 'an unknown day (missing or damaged)'
-    : `${new Date(milliseconds).toISOString().slice(0, 16).replace('T', ' ')} UTC`;
 }
 
 function problem(host: string, severity: Problem['severity'], message: string, remedy: string): Problem {

@@ -1,8 +1,8 @@
 /** Why certificates cannot be renewed: a CA has expired, its key is not there, or a clock is wrong. Pure. */
 
 import { Failure } from '../../model/failure.ts';
+import { timeOf } from '../../model/text.ts';
 import type { HostCertificates } from './host-certificates.ts';
-import { timeOf } from './judge-certificates.ts';
 
 /** More than all hosts need to answer, even if one of them asks for a password. */
 const sameTimeMs = 600_000;

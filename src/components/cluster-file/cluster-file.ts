@@ -66,6 +66,7 @@ function secretStep(text: string, host: string, address: string): Step {
     id: 'cluster-file/secret',
     host,
     title: `keep the cluster file in the Secret ${clusterSecret}`,
+    bookkeeping: true,
     action: {
       kind: 'command',
       // Several tries: etcd may be changing its members.

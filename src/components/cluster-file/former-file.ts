@@ -2,10 +2,16 @@
 
 import { parse } from 'yaml';
 import type { Addon } from '../../model/addon.ts';
+import type { FieldChange } from '../../model/change.ts';
 import type { Cluster, DnsOptions } from '../../model/cluster.ts';
+import { masters, reachableHosts } from '../../model/cluster.ts';
 import { type Fact, parseOnce, type ReadFact } from '../../model/fact.ts';
+import { unlessUnreadable } from '../../model/failure.ts';
 import type { Host } from '../../model/host.ts';
+import { isObject } from '../../model/json.ts';
 import { refuseNewerClusterFile } from '../../model/stored-format.ts';
+import { differences } from '../differences.ts';
+import { fieldChange } from '../field-change.ts';
 import { clusterFilePath } from './cluster-file.ts';
 
 export interface FormerFile extends Cluster {
@@ -23,6 +29,7 @@ export async function formerFile(cluster: Cluster, master: Host, read: ReadFact)
 interface KeptSpec {
   readonly hosts?: readonly (Pick<Host, 'name' | 'roles'> & Partial<Host>)[];
   readonly addons?: readonly Addon[];
+  readonly access?: readonly unknown[];
   readonly backup?: {
     readonly keep?: number;
     readonly keepDays?: number;
@@ -31,6 +38,12 @@ interface KeptSpec {
   };
   readonly dns?: DnsOptions;
   readonly network?: { readonly cni?: unknown };
+}
+
+/** Of the control-plane nodes that can be read and have one. A host that was off may have an older one. */
+export async function keptSpecs(cluster: Cluster, read: ReadFact): Promise<readonly KeptSpec[]> {
+  const found = await Promise.all(reachableHosts(cluster, masters(cluster)).map((host) => unlessUnreadable(read(host, keptSpec))));
+  return found.filter((spec) => spec !== undefined);
 }
 
 export const keptSpec: Fact<KeptSpec | undefined> = {
@@ -43,3 +56,10 @@ export const keptSpec: Fact<KeptSpec | undefined> = {
     return code === 0 ? parse(stdout)?.spec : undefined;
   }),
 };
+
+/** What differs between the file of the last run and the one that this run keeps. None for a new cluster. */
+export async function fileChanges(cluster: Cluster, read: ReadFact): Promise<readonly FieldChange[]> {
+  if (cluster.keptFile === undefined) return [];
+  const [former] = await keptSpecs(cluster, read);
+  return isObject(former) ? differences(former, parse(cluster.keptFile).spec, ['spec']).map((one) => fieldChange(one)) : [];
+}

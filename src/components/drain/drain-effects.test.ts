@@ -97,6 +97,7 @@ describe('what is destroyed', () => {
     expect(await removal(objects)).toEqual({
       destroys: lines,
       volumes: lines.slice(2),
+      evicts: ['db', 'web'].map((name) => `the ReplicaSet shop/${name}: pods are evicted, and start again where they can`),
       problems: [expect.objectContaining({ check: 'drain-workloads' })],
     });
     for (const nodes of [
@@ -107,6 +108,7 @@ describe('what is destroyed', () => {
       expect(await removal(blocking, { state: 'unreachable', drainSeconds: 0 })).toEqual({
         destroys: lines,
         volumes: lines.slice(2),
+        evicts: [],
         problems: [],
       });
     }

@@ -19,6 +19,8 @@ export interface DrainEffects {
   /** One line for each thing that is lost. */
   readonly destroys: readonly string[];
   readonly problems: readonly Problem[];
+  /** One line for each workload whose pods move. */
+  readonly evicts?: readonly string[];
 }
 
 /** For hosts that leave together, alive or dead. `joinedBefore`: hosts that become nodes before the drain. `volumes`: among `destroys`. */
@@ -59,7 +61,7 @@ export async function removalEffects(
     ...homeless.map(([pod, why]) => warning(pod, 'drain-workloads', `stays down: ${why}`, 'to avoid that, add a node that can run it')),
     ...(await interruptions(seen.api, evicted, seen.everywhere)),
   ];
-  return { destroys: destroys.flatMap(bounded), problems, volumes: bounded(volumes) };
+  return { destroys: destroys.flatMap(bounded), problems, volumes: bounded(volumes), evicts: workloadsOf([...evicted, ...unasked]) };
 }
 
 /** For the nodes that are drained in turn and return, as in nodeTurns(). */
@@ -89,7 +91,11 @@ export async function turnEffects(
     ),
   );
   const { destroys, problems } = await evictionEffects(seen, present, seconds);
-  return { destroys, problems: [...problems, ...staying.slice(0, most)] };
+  return {
+    destroys,
+    problems: [...problems, ...staying.slice(0, most)],
+    evicts: workloadsOf(present.filter((pod) => isEvicted(pod, false))),
+  };
 }
 
 /** For nodes that are drained in turn, stop, and return. `daemons`: the uids of their ready pods of DaemonSets. */
@@ -156,6 +162,11 @@ async function evictionEffects(seen: Survey, present: readonly Pod[], seconds: n
     localVolumes({ ...seen, pods: evicted, volumes: seen.volumes.filter(({ spec }) => !spec.nodeAffinity) }, []),
   ];
   return { destroys: destroys.flatMap(bounded), problems: [...distinct, ...(await interruptions(seen.api, evicted, seen.everywhere))] };
+}
+
+function workloadsOf(pods: readonly Pod[]): readonly string[] {
+  const names = new Set(pods.flatMap(({ controller, lasts, workload }) => (controller !== undefined && lasts ? workload : [])));
+  return [...names].sort().map((name) => `the ${name}: pods are evicted, and start again where they can`);
 }
 
 function emptyDirs(pods: readonly Pod[]): readonly string[] {

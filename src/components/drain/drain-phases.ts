@@ -100,7 +100,7 @@ export async function noteWorkloads(turn: Turn, leaves: boolean): Promise<readon
 
 function noteStep({ host, request }: Turn, title: string, text: string): Step {
   const hint = `kubectl annotate --dry-run=server node ${host.name} trial= shows why`;
-  return request({ id: '/workloads', title, attempt: 'note', goal: 'noted', words: [text], seconds: 60, hint });
+  return { ...request({ id: '/workloads', title, attempt: 'note', goal: 'noted', words: [text], seconds: 60, hint }), bookkeeping: true };
 }
 
 /** Ends a node's turn. `halted`: as for workloadsReturn(). */

@@ -3,6 +3,7 @@
 import type { Check, Problem } from '../../model/check.ts';
 import { type Cluster, masters, reachableHosts } from '../../model/cluster.ts';
 import type { ReadFact } from '../../model/fact.ts';
+import { mebibytes } from '../../model/text.ts';
 import { completedMaster } from '../kubeadm/joining.ts';
 import { quotaBytes } from './etcd-config.ts';
 import { etcdctl, type MemberDetail } from './etcd-members.ts';
@@ -94,5 +95,4 @@ function presentQuota(members: readonly MemberDetail[]): number {
 }
 
 const hasRoom = (bytes: number, quota: number) => bytes < 0.95 * quota;
-export const mebibytes = (bytes: number) => `${Math.round(bytes / 1024 ** 2)} MiB`;
 const enough = (bytes: number) => `${Math.max(2, Math.ceil((1.5 * bytes) / 1024 ** 3))}Gi`;

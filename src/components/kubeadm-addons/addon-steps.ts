@@ -3,6 +3,7 @@
 import type { JsonObject } from '../../model/cluster.ts';
 import type { Host } from '../../model/host.ts';
 import type { CommandAction, Step } from '../../model/step.ts';
+import { asObject } from '../apply-difference.ts';
 import { kubectl } from '../kubeadm/kubectl.ts';
 
 export type Kind = 'deployment' | 'daemonset';
@@ -20,7 +21,7 @@ const hint = 'kubectl -n kube-system get pods -o wide; kubectl -n kube-system de
  * kubectl's "(no change)" is unreliable while a controller writes the object's status.
  */
 export function patchStep(host: Host, id: string, title: string, target: string, patch: JsonObject): Step {
-  return command(host, id, title, {
+  const step = command(host, id, title, {
     argv: [...script('try k patch "$1" -p "$2"'), target, JSON.stringify(patch)],
     check: [
       ...script(
@@ -31,6 +32,8 @@ have=$(try k get "$1" -o "$generation") && would=$(try k patch "$1" -p "$2" --dr
       JSON.stringify(patch),
     ],
   });
+  const restarts = 'template' in asObject(patch.spec) ? [{ what: `the pods of ${target.replace(/.*\//, '')}`, hosts: [] }] : [];
+  return { ...step, effects: { restarts } };
 }
 
 /** Deletes pods that wait for a first node: they would start beside the ones that replace them. */

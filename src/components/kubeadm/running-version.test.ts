@@ -46,7 +46,8 @@ test('kubernetesVersion: refuses a changed version for a running cluster, and na
     {
       severity: 'error',
       message: 'the cluster runs Kubernetes v1.34.4 (m1, m2, m3), and the cluster file asks for v1.35.0',
-      remedy: 'to upgrade the cluster: trivet upgrade v1.35.0; to keep its version: set spec.kubernetes.version to v1.34.4',
+      remedy:
+        'to upgrade the cluster: trivet upgrade v1.35.0, or trivet plan --out FILE and trivet up --plan FILE; to keep its version: set spec.kubernetes.version to v1.34.4',
     },
   ]);
   // Nor can a minor be skipped by editing the file.

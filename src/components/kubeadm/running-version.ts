@@ -51,7 +51,9 @@ export const kubernetesVersion: Check = {
     const [first] = others;
     if (first === undefined) return [...(await otherKubelets(input)), ...(await otherEtcd(input))];
     const newer = isOlder(first[0] ?? '', cluster.kubernetes.version);
-    const upgrade = newer ? `to upgrade the cluster: trivet upgrade ${cluster.kubernetes.version}; to keep its version: ` : '';
+    const upgrade = newer
+      ? `to upgrade the cluster: trivet upgrade ${cluster.kubernetes.version}, or trivet plan --out FILE and trivet up --plan FILE; to keep its version: `
+      : '';
     const found = others.map(([version, same]) => `${version} (${same.map(([name]) => name).join(', ')})`).join(' and ');
     const bundle = cluster.bundle === undefined ? '' : ', and spec.bundle to a bundle of that version';
     return [

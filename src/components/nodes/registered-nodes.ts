@@ -1,5 +1,6 @@
 /** Phase: registers control-plane nodes again that were deleted from Kubernetes. */
 
+import { restarting } from '../../model/change.ts';
 import { type Cluster, masters } from '../../model/cluster.ts';
 import type { Fact, ReadFact } from '../../model/fact.ts';
 import type { Host } from '../../model/host.ts';
@@ -29,6 +30,7 @@ export const registeredNodes: Phase = {
         id: 'registered-nodes/register',
         host: host.name,
         title: 'restart the kubelet, which registers its node again',
+        effects: restarting('kubelet'),
         action: {
           kind: 'command',
           argv: run('register'),

@@ -122,6 +122,7 @@ function recordSteps(on: Host, host: Host, node: ClusterNode | undefined): reado
       id: `finish/record-${host.name}`,
       host: on.name,
       title: `record which labels and taints of ${host.name} are from the cluster file`,
+      bookkeeping: true,
       action: {
         kind: 'command',
         argv: [

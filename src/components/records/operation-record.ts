@@ -52,6 +52,7 @@ export function recordStep(host: Host, record: OperationRecord): Step {
     id: `record-operation/${path.slice(path.lastIndexOf('/') + 1)}`,
     host: host.name,
     title: `write ${path}`,
+    bookkeeping: true,
     action: {
       kind: 'command',
       argv: ['sh', '-c', write, 'write-record', path, text],

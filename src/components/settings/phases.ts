@@ -1,7 +1,7 @@
 /** Phases: a changed cluster file reaches the components of a living cluster. */
 
 import type { Cluster } from '../../model/cluster.ts';
-import { masters, nodes } from '../../model/cluster.ts';
+import { masters, workers } from '../../model/cluster.ts';
 import type { Host } from '../../model/host.ts';
 import type { Phase } from '../../model/phase.ts';
 import { asObject } from '../apply-difference.ts';
@@ -73,26 +73,25 @@ export const etcdSettings: Phase = {
 
 /** For a rolling stage: it stops at the first node whose kubelet refuses the configuration, or ends pods with it. */
 export const kubeletSettings = kubeletPhase('kubelet-settings', 'control-plane nodes', masters);
+export const workerSettings = kubeletPhase('worker-settings', 'workers', workers);
 
-export const workerSettings = kubeletPhase('worker-settings', 'workers', (cluster) => {
-  const control = masters(cluster);
-  return nodes(cluster).filter((host) => !control.includes(host));
-});
-
-function kubeletPhase(name: string, where: string, hosts: (cluster: Cluster) => readonly Host[]): Phase {
-  const part: SettingsPart = {
-    name,
+export function kubeletPart({ roles }: Host): SettingsPart {
+  return {
+    name: (roles.includes('master') ? kubeletSettings : workerSettings).name,
     kubeadmPhase: 'kubelet-start',
     of: ({ kubelet }) => kubelet,
     files: [{ component: 'kubelet', path: '/var/lib/kubelet/config.yaml' }],
   };
+}
+
+function kubeletPhase(name: string, where: string, hosts: (cluster: Cluster) => readonly Host[]): Phase {
   return {
     name,
     summary: `apply a changed kubelet configuration to the ${where}`,
     usualSeconds: 1,
     hosts,
     adopted: true,
-    plan: (input) => settingsSteps(input, part),
+    plan: (input) => settingsSteps(input, kubeletPart(input.host)),
     watch: keptPods,
   };
 }

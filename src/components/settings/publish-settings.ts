@@ -18,7 +18,7 @@ import { addonWorkloads } from '../kubeadm-addons/addon-workloads.ts';
 import { restartSteps } from '../kubeadm-addons/restart-kube-proxy.ts';
 import { shellProgram } from '../shell-program.ts';
 import { currentSettings, type StoredKubeProxy, settingsAnnotation, storedSettings } from './cluster-settings.ts';
-import { describeDifference } from './describe-difference.ts';
+import { describeDifference, settingChanges } from './describe-difference.ts';
 import { renderedSettings } from './rendered-settings.ts';
 import { sameSettings, wantedSettings } from './settings.ts';
 
@@ -73,7 +73,7 @@ function withEdits(live: JsonObject, before: JsonObject, after: JsonObject): Jso
 /** Without it, only the first control-plane node could tell trivet's settings from changes made by hand. */
 function recordStep(host: Host, settings: ClusterSettings): Step {
   const action = { ...patchAction('kubeadm-config', JSON.stringify(settings)), optional: true } as const;
-  return { id: 'publish-settings/record', host: host.name, title: 'record the settings in the cluster', action };
+  return { id: 'publish-settings/record', host: host.name, title: 'record the settings in the cluster', bookkeeping: true, action };
 }
 
 /** `uploaded`: `settings` with the changes that were made by hand in the ConfigMaps. */
@@ -83,6 +83,7 @@ function publishStep(host: Host, settings: ClusterSettings, uploaded: ClusterSet
     id: 'publish-settings/store',
     host: host.name,
     title: 'store the settings in the cluster, for nodes that join',
+    bookkeeping: true,
     action: {
       kind: 'command',
       argv: ['sh', '-c', shellProgram('components/settings/publish-settings.sh', {})],
@@ -119,10 +120,12 @@ async function kubeProxySteps(
 }
 
 function changeStep(host: Host, record: string, config: string, text: string): Step {
+  const [from, to] = [config, text].map((one): Json => parse(one, asGoReads));
   return {
     id: 'publish-settings/kube-proxy',
     host: host.name,
-    title: `change kube-proxy: ${describeDifference(parse(config, asGoReads), parse(text)).join(', ')}`,
+    title: `change kube-proxy: ${describeDifference(from, to).join(', ')}`,
+    effects: { changes: [{ verb: 'change', object: 'kube-proxy', fields: settingChanges(from, to), hosts: [] }] },
     action: patchAction('kube-proxy', record, text),
   };
 }

@@ -1,6 +1,7 @@
 /** A step that replaces a configuration file of a running component, and restores the former one if the component does not run with it. */
 
 import { createHash } from 'node:crypto';
+import { type FieldChange, restarting } from '../../model/change.ts';
 import { type Cluster, masters, reachableHosts } from '../../model/cluster.ts';
 import type { Fact, ReadFact } from '../../model/fact.ts';
 import { Failure } from '../../model/failure.ts';
@@ -21,6 +22,8 @@ export interface ReplaceFileInput extends NewFile {
   readonly id: string;
   /** For people: what differs. */
   readonly changes: readonly string[];
+  /** The same with both values. */
+  readonly fields?: readonly FieldChange[];
   /** Default: what differs. */
   readonly title?: string;
   /** Default: what to correct in the cluster file. */
@@ -30,13 +33,14 @@ export interface ReplaceFileInput extends NewFile {
 /** Both files, the new one and the restored one, get three minutes; with a large etcd up to 13 (start_seconds in restarts.sh). */
 export const replaceSeconds = 1800;
 
-export function replaceFileStep(host: Host, { id, changes, title, hint, ...file }: ReplaceFileInput): Step {
+export function replaceFileStep(host: Host, { id, changes, fields, title, hint, ...file }: ReplaceFileInput): Step {
   const { component, content } = file;
   const changed = changes.length === 0 ? `complete the change of ${component}` : `change ${component}: ${changes.join(', ')}`;
   return {
     id,
     host: host.name,
     title: title ?? changed,
+    effects: { ...restarting(component), changes: fields?.length ? [{ verb: 'change', object: component, fields }] : [] },
     action: {
       kind: 'command',
       argv: ['sh', '-c', replaceProgram(host, file)],

@@ -36,6 +36,7 @@ function phase(name: string, where: string, hosts: (cluster: Cluster) => readonl
           path: kubeletConfigPath,
           content: has === wants ? text : writeDocument(withReservation(readDocument(text), wants)),
           changes: has === wants ? [] : [`reserved memory ${has ?? 'none'} → ${wants ?? 'none'}`],
+          fields: has === wants ? [] : [{ path: 'systemReserved.memory', from: has, to: wants }],
           hint: 'correct spec.reservedMemory in the cluster file and run trivet up again',
         }),
       ]);

@@ -15,7 +15,7 @@ import type { ClusterSettings } from '../kubeadm/kubeadm-config.ts';
 import { kubernetesState } from '../kubeadm/kubernetes-state.ts';
 import { readDocument, writeDocument } from '../kubeadm/yaml-documents.ts';
 import { currentSettings, settingsSchema } from './cluster-settings.ts';
-import { describeDifference } from './describe-difference.ts';
+import { describeDifference, settingChanges } from './describe-difference.ts';
 import { renderedSettings } from './rendered-settings.ts';
 import { refuseCopies, replaceFileStep } from './replace-file.ts';
 import { sameSettings, wantedSettings } from './settings.ts';
@@ -61,7 +61,17 @@ export async function settingsSteps({ cluster, host, read }: PlanInput, part: Se
     if (!isNew && !interrupted) return [];
     const content = isNew ? writeDocument(wanted ?? null) : `${text}\n`;
     const movesVip = component === 'kube-apiserver' && cluster.scheme.balancer === undefined && masters(cluster).length > 1;
-    return [{ ...(movesVip && { vip: cluster.endpoint.address }), id: `${part.name}/${component}`, component, path, content, changes }];
+    return [
+      {
+        ...(movesVip && { vip: cluster.endpoint.address }),
+        id: `${part.name}/${component}`,
+        component,
+        path,
+        content,
+        changes,
+        fields: settingChanges(live, wanted),
+      },
+    ];
   });
   await refuseCopies(cluster, changed, read);
   const replacements = changed.map((file) => replaceFileStep(host, file));

@@ -1,5 +1,6 @@
 /** The private root on a host: /opt/trivet/tools. */
 
+import { restarting } from '../../model/change.ts';
 import type { Phase, PlanInput } from '../../model/phase.ts';
 import type { Step } from '../../model/step.ts';
 import { iptablesPrograms, toolsFolderIn } from '../../versions/host-tools.ts';
@@ -94,6 +95,14 @@ export const replacedTools: Phase = {
       timeoutSeconds: 120,
       hint: 'journalctl -u trivet-balancer -u keepalived -n 50; to go back, run trivet up with the former bundle',
     };
-    return [{ id: 'replaced-tools/retire', host: host.name, title: 'restart what runs the former programs, and remove them', action }];
+    return [
+      {
+        id: 'replaced-tools/retire',
+        host: host.name,
+        title: 'restart what runs the former programs, and remove them',
+        effects: restarting('the services of trivet that run the former programs'),
+        action,
+      },
+    ];
   },
 };

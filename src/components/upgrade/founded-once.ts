@@ -1,5 +1,6 @@
 /** Phase: keeps the first member of a running etcd from founding another cluster. */
 
+import { restarting } from '../../model/change.ts';
 import { type JsonObject, masters } from '../../model/cluster.ts';
 import type { Fact } from '../../model/fact.ts';
 import type { Phase } from '../../model/phase.ts';
@@ -32,6 +33,7 @@ export const foundedOnce: Phase = {
         id: 'etcd-founded/manifest',
         host: host.name,
         title: `restart etcd with ${flag}, and the apiserver beside it`,
+        effects: restarting('etcd', 'kube-apiserver'),
         action: {
           kind: 'command',
           argv: [

@@ -1,5 +1,6 @@
 /** Dependencies of a drill, provided by the command that runs it. */
 
+import { clientGoTimeouts } from '../../components/kubelet/client-go-timeouts.ts';
 import type { ClusterStatus } from '../../health/cluster-status.ts';
 import type { KubernetesAccess } from '../../kubernetes/kubeconfig.ts';
 import type { Cluster } from '../../model/cluster.ts';
@@ -24,3 +25,6 @@ export interface DrillContext {
   readonly recordings: string;
   readonly trivet: string;
 }
+
+/** The timeouts that trivet configures for kubelets and the control plane. */
+export const configuredTimeouts = { idleMs: Number(clientGoTimeouts[0].value) * 1000, pingMs: Number(clientGoTimeouts[1].value) * 1000 };

@@ -3,6 +3,7 @@
 import type { HostCertificates } from '../../components/certificates/host-certificates.ts';
 import { clientHasExpired } from '../../components/certificates/kubelet-renewal.ts';
 import { refuseRenewal } from '../../components/certificates/refuse-renewal.ts';
+import { validitySeconds } from '../../components/certificates/renewal-schedule.ts';
 import { clusterChecks } from '../../health/checks.ts';
 import { type Guarded, guarded } from '../guard/guard.ts';
 import { readCertificates } from './read-certificates.ts';
@@ -13,6 +14,8 @@ export interface RenewalOutcome {
   readonly before: ReadonlyMap<string, HostCertificates>;
   /** Names of the hosts whose kubelets have expired certificates. */
   readonly kubelets: readonly string[];
+  /** Of the new certificates. */
+  readonly validSeconds: number;
 }
 
 export const decideRenewal = guarded(async (site, _: undefined): Promise<Guarded<RenewalOutcome>> => {
@@ -26,7 +29,7 @@ export const decideRenewal = guarded(async (site, _: undefined): Promise<Guarded
   return {
     operation: renewCertificates({ expired, gate: servingChecks }),
     cluster: skipped.length === 0 ? site.cluster : { ...site.cluster, skipped },
-    outcome: { before: hosts, kubelets },
+    outcome: { before: hosts, kubelets, validSeconds: validitySeconds(site.cluster) },
     exempt: {
       move: anyTime,
       upgrade: anyTime,

@@ -1,8 +1,11 @@
 /** Reads the certificates of all hosts that can be reached. */
 
 import { type HostCertificates, hostCertificates } from '../../components/certificates/host-certificates.ts';
-import { formatSshCommand } from '../../connection/ssh-argv.ts';
+import { certificateProblems } from '../../components/certificates/judge-certificates.ts';
+import { missingFileProblems } from '../../components/certificates/needed-files.ts';
 import { factReader } from '../../engine/fact-reader.ts';
+import { formatSshCommand } from '../../local/ssh-login.ts';
+import type { Problem } from '../../model/check.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import { Failure, isUnreachable } from '../../model/failure.ts';
 import type { Host } from '../../model/host.ts';
@@ -11,6 +14,7 @@ import type { Site } from '../decision.ts';
 export interface ClusterCertificates {
   /** By host name. */
   readonly hosts: ReadonlyMap<string, HostCertificates>;
+  readonly problems: readonly Problem[];
   readonly unreachable: readonly { readonly host: Host; readonly message: string }[];
 }
 
@@ -46,5 +50,6 @@ export async function readCertificates(cluster: Cluster, site: Pick<Site, 'conne
       remedy: 'trivet up creates the cluster',
     });
   }
-  return { hosts, unreachable };
+  const problems = [...[...hosts].flatMap(([host, seen]) => certificateProblems(host, seen)), ...missingFileProblems(cluster, hosts)];
+  return { hosts, problems, unreachable };
 }

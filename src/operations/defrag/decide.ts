@@ -38,7 +38,6 @@ export const decideDefrag = guarded(
     const turns = memberHosts(cluster)
       .flatMap((host) => [memberAt(members, host.internalAddress) ?? []].flat().map((member) => ({ host, member })))
       .toSorted((one, other) => Number(one.member.leader) - Number(other.member.leader));
-    const isFull = alarmed(members, 'NOSPACE').length > 0;
     const at = new Date();
     const marker = `/run/trivet/defragmented-${at.getTime()}`;
     const long = { timeoutSeconds: 2000, hint: 'no further member was started; trivet etcd status shows them' };
@@ -46,7 +45,7 @@ export const decideDefrag = guarded(
       'compact',
       'drop the history of a full etcd',
       5,
-      isFull ? turns.map(({ host }) => host).slice(-1) : [],
+      isFull(members) ? turns.map(({ host }) => host).slice(-1) : [],
       async ({ host }) => [
         maintenanceProgram(cluster, host).step(
           'drop the history of etcd',
@@ -60,7 +59,7 @@ export const decideDefrag = guarded(
       const own = turns.filter(({ member }) => member.leader === leader);
       // An apiserver cannot start while etcd is full.
       const aside = own.flatMap(({ host, member }) =>
-        !isFull && !isEndpoint(cluster, host) && member.dbBytesInUse > servedUpToBytes ? [host] : [],
+        !isFull(members) && !isEndpoint(cluster, host) && member.dbBytesInUse > servedUpToBytes ? [host] : [],
       );
       const defragment = hostPhase(
         leader ? 'defragment-leader' : 'defragment',
@@ -101,7 +100,19 @@ export const decideDefrag = guarded(
   { duringMaintenance: true },
 );
 
-export function membersOf(cluster: Cluster, read: ReadFact): Promise<readonly MemberDetail[]> {
+export function isFull(members: readonly MemberDetail[]): boolean {
+  return alarmed(members, 'NOSPACE').length > 0;
+}
+
+/** After the run. Throws STEP_FAILED if an alarm is left. */
+export async function defragmentedMembers(cluster: Cluster, read: ReadFact): Promise<readonly MemberDetail[]> {
+  const members = await membersOf(cluster, read);
+  const [alarm] = alarmProblems(cluster, members);
+  if (alarm === undefined) return members;
+  throw new Failure('STEP_FAILED', `too little was unused: ${alarm.message}`, { remedy: alarm.remedy.replace(/\. Or free .*/, '') });
+}
+
+function membersOf(cluster: Cluster, read: ReadFact): Promise<readonly MemberDetail[]> {
   return membersSeenBy(cluster, reachableHosts(cluster, memberHosts(cluster)), read);
 }
 

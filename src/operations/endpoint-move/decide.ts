@@ -7,7 +7,7 @@ import { completedMaster } from '../../components/kubeadm/joining.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import type { ReadFact } from '../../model/fact.ts';
 import type { Host } from '../../model/host.ts';
-import type { Site } from '../decision.ts';
+import type { Decision, Site } from '../decision.ts';
 import { type Guarded, guarded } from '../guard/guard.ts';
 import { refuse, runPreflight, warn } from '../preflight/run-preflight.ts';
 import { clientProblems } from './client-problems.ts';
@@ -18,6 +18,7 @@ import { moveProblems } from './move-problems.ts';
 import { type FormerCluster, layoutOf, planMove, sameLayout } from './plan-move.ts';
 import { endpointMove, type MoveOptions } from './stages.ts';
 import { watchClients } from './watch-clients.ts';
+import { noMove } from './way-back.ts';
 
 export interface MoveRequest {
   /** Default: when-unused, unless the move under way keeps the old endpoint. */
@@ -31,6 +32,8 @@ export interface MoveRequest {
   /** How long a node may be without the API before the move stops. */
   readonly budgetSeconds?: number | undefined;
   readonly skipPodCheck?: boolean | undefined;
+  /** Refuses if no move is under way. */
+  readonly onlyContinues?: boolean;
 }
 
 export interface MoveOutcome {
@@ -49,16 +52,24 @@ export interface Leg {
   readonly clients: readonly FormerClient[];
 }
 
-export const decideMove = guarded(proposeMove, { preflight: true });
+export const decideMove: (site: Site, request: MoveRequest) => Promise<Decision<MoveOutcome>> = guarded(proposeMove, { preflight: true });
 
 export async function proposeMove(site: Site, request: MoveRequest, read: ReadFact): Promise<Guarded<MoveOutcome>> {
   const goal: Cluster = { ...site.cluster, movesEndpoint: true };
+  if (request.onlyContinues && (await recordedMove(goal, read)) === undefined) throw noMove();
   // Each reads the hosts itself: the clocks that an earlier preflight has read would seem slow.
   const preflight = (cluster: Cluster) => runPreflight({ ...site, cluster }, { name: 'endpoint move', needs: 'every-host' });
   const atGoal = await preflight(goal);
   const record = await recordedMove(goal, read);
   const wasKept = record?.keepsFormer === true;
-  const { former, back = record?.back === true, retire = wasKept ? 'later' : 'when-unused', unusedSeconds, skipPodCheck } = request;
+  const {
+    former,
+    back = record?.back === true,
+    retire = wasKept ? 'later' : 'when-unused',
+    unusedSeconds,
+    budgetSeconds,
+    skipPodCheck,
+  } = request;
   const running = await formerCluster(goal, read);
   // Only the operator's file has the credentials of load balancers that it no longer lists.
   const withLogin = (host: Host) => former?.hosts.find(({ name }) => name === host.name) ?? host;
@@ -85,12 +96,13 @@ export async function proposeMove(site: Site, request: MoveRequest, read: ReadFa
   const exempt = continues || back ? { writes: 'a webhook may be down until this run has given it an endpoint' } : {};
   const hosts = cluster.hosts.filter(({ name }) => move.members.includes(name));
   // A rollback may begin with clients that are not served, and must not stop for them.
-  const watched = !back && { watch: (run: Site) => watchClients({ ...run, hosts, budgetSeconds: request.budgetSeconds }) };
+  const watched = !back && { watch: (run: Site) => watchClients({ ...run, hosts, budgetSeconds }) };
   return {
     ...checked,
     ...watched,
     exempt,
     operation: endpointMove(move, how),
+    next: retire === 'later' || ahead.length === 0 ? undefined : (then) => decideMove(then, { budgetSeconds, unusedSeconds, skipPodCheck }),
     outcome: { kind: 'move', leg: { move, how, back, ahead, clients } },
   };
 }

@@ -1,5 +1,6 @@
 /** The guard: the questions that every operation must answer before it changes a cluster, unless it names an exemption. */
 
+import { fileChanges } from '../../components/cluster-file/former-file.ts';
 import { removalEffects } from '../../components/drain/drain-effects.ts';
 import { etcdAlarms } from '../../components/etcd/etcd-alarms.ts';
 import { lostLabels } from '../../components/kept-labels/kept-labels.ts';
@@ -7,6 +8,7 @@ import { keysByHost } from '../../components/kubeadm/security/key-steps.ts';
 import { joiningNodes } from '../../components/nodes/accepts-writes.ts';
 import { withEvictions } from '../../components/settings/evicting-taints.ts';
 import { batchingFactReader } from '../../engine/fact-reader.ts';
+import { joinEffects } from '../../model/change.ts';
 import type { Problem } from '../../model/check.ts';
 import type { LeavingHost } from '../../model/cluster.ts';
 import type { Emit } from '../../model/event.ts';
@@ -26,7 +28,7 @@ import { withUnlistedAddons } from './unlisted-addons.ts';
 /** For each check that is left out, the reason. `writes` includes `alarms`. `upgrade`, `move`: it may run while one is unfinished. */
 export type Exemptions = Readonly<Partial<Record<FileCheck | 'writes' | 'alarms' | 'upgrade' | 'move', string>>>;
 
-export interface Guarded<Outcome> extends Proposal<Outcome> {
+export interface Guarded<Outcome, Next = Outcome> extends Proposal<Outcome, Next> {
   readonly exempt?: Exemptions;
   /** Besides what the guard finds on the hosts that leave. */
   readonly destroys?: readonly string[];
@@ -50,13 +52,13 @@ export interface GuardOptions {
 }
 
 /** Reads the hosts and decides what to do. Throws a Failure to refuse. `read` shares its facts with the guard. */
-export type Propose<Request, Outcome> = (site: Site, request: Request, read: ReadFact) => Promise<Guarded<Outcome>>;
+export type Propose<Request, Outcome, Next = Outcome> = (site: Site, request: Request, read: ReadFact) => Promise<Guarded<Outcome, Next>>;
 
 /** Returns the one call of an operation: its own decision, and the guard around it. Changes nothing. */
-export function guarded<Request, Outcome>(
-  propose: Propose<Request, Outcome>,
+export function guarded<Request, Outcome, Next = Outcome>(
+  propose: Propose<Request, Outcome, Next>,
   { preflight, anyTopology, duringMaintenance, duringRestore }: GuardOptions = {},
-): (site: Site, request: Request) => Promise<Decision<Outcome>> {
+): (site: Site, request: Request) => Promise<Decision<Outcome, Next>> {
   return async (given, request) => {
     const site = { ...given, emit: warningOnce(given.emit) };
     const read = batchingFactReader(site);
@@ -113,6 +115,8 @@ export function guarded<Request, Outcome>(
     return {
       ...proposal,
       ...secured,
+      ...(proposal.effects && { effects: joinEffects(proposal.effects, { interrupts: drain.evicts }) }),
+      file: await fileChanges(secured.cluster, read),
       operation: operation && (await withRecords({ cluster: secured.cluster, operation, leavingNext, command }, underWay, read)),
       destroys: [...destroys, ...drain.destroys, ...labels, ...owned, ...pruned, ...taints.destroys, ...secured.destroys],
     };

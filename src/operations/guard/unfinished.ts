@@ -33,9 +33,9 @@ export interface Intent {
 }
 
 /** Throws as readRecord(), or PREFLIGHT for what the operation must wait for, and warns of the rest, unless it finishes that itself. */
-export function refuseUnfinished({ emit, agreed }: Site, { operations, operator }: UnderWay, intent: Intent): void {
+export function refuseUnfinished({ emit, locked }: Site, { operations, operator }: UnderWay, intent: Intent): void {
   // Under the lock, the operator is this run.
-  const problems = (one: Unfinished) => unfinishedProblems(one, agreed ? undefined : operator, Date.now());
+  const problems = (one: Unfinished) => unfinishedProblems(one, locked ? undefined : operator, Date.now());
   const blocking = operations.filter((one) => blocks(one, intent));
   const [first] = blocking;
   if (first?.kind === 'unreadable') throw first.failure;
@@ -44,7 +44,7 @@ export function refuseUnfinished({ emit, agreed }: Site, { operations, operator 
     blocking.flatMap(problems).map((problem) => ({ ...problem, severity: 'error' })),
     summary,
   );
-  if (agreed || intent.name === 'reset') return;
+  if (locked || intent.name === 'reset') return;
   const others = operations.filter((one) =>
     one.kind === 'operation'
       ? !`${one.record.command} `.startsWith(`trivet ${intent.name} `)

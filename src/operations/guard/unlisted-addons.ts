@@ -3,18 +3,16 @@
 import { parse, stringify } from 'yaml';
 import { definitionOf } from '../../addons/named-addons.ts';
 import { networkPolicy } from '../../addons/network-policy/network-policy.ts';
-import { keptSpec } from '../../components/cluster-file/former-file.ts';
+import { keptSpecs } from '../../components/cluster-file/former-file.ts';
 import type { Addon } from '../../model/addon.ts';
-import { type Cluster, masters, reachableHosts } from '../../model/cluster.ts';
+import type { Cluster } from '../../model/cluster.ts';
 import type { Emit } from '../../model/event.ts';
 import type { ReadFact } from '../../model/fact.ts';
-import { unlessUnreadable } from '../../model/failure.ts';
 import { yamlStyle } from '../../model/yaml-style.ts';
 
 /** Those that the last run had, and the cluster file has not. A host that was off then may still name a removed one. */
 export async function unlistedAddons(cluster: Cluster, read: ReadFact): Promise<readonly Addon[]> {
-  const found = await Promise.all(reachableHosts(cluster, masters(cluster)).map((host) => unlessUnreadable(read(host, keptSpec))));
-  const [first = [], ...others] = found.filter((spec) => spec !== undefined).map(({ addons = [] }) => addons);
+  const [first = [], ...others] = (await keptSpecs(cluster, read)).map(({ addons = [] }) => addons);
   const has = (addons: readonly Addon[], { name }: Addon) => addons.some((one) => one.name === name);
   // Without its line, network-policy is back at its default.
   const kept = first.filter((addon) => definitionOf(addon)?.name !== networkPolicy.name);
@@ -29,7 +27,7 @@ export async function withUnlistedAddons(cluster: Cluster, read: ReadFact, emit:
   for (const { name } of unlisted)
     emit({
       kind: 'warning',
-      message: `the add-on ${name} is no longer in the cluster file, and stays; to remove it: trivet addon remove ${name}`,
+      message: `the add-on ${name} is no longer in the cluster file, and stays; to remove it: trivet addon remove ${name}, or list it with state: absent`,
     });
   const kept = parse(cluster.keptFile);
   const spec = { ...kept.spec, addons: [...(kept.spec.addons ?? []), ...unlisted] };

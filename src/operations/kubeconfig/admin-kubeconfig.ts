@@ -2,6 +2,7 @@
 
 import { parse } from 'yaml';
 import * as z from 'zod';
+import { shellProgram } from '../../components/shell-program.ts';
 import { Failure } from '../../model/failure.ts';
 
 /** A kubeconfig with the keys in client-go's order. */
@@ -82,4 +83,9 @@ function readAdminConf(text: string): z.infer<typeof adminConfSchema> {
       remedy: 'on that host: move /etc/kubernetes/admin.conf away and run kubeadm init phase kubeconfig admin',
     });
   }
+}
+
+/** The program that kubectl runs for a forwarded context: it starts the forwarder, and prints the credentials. */
+export function credentialProgram(parameters: Record<'directory' | 'start' | 'direct', string> & { readonly port: number }): string {
+  return shellProgram('operations/kubeconfig/credential.sh', parameters);
 }

@@ -11,10 +11,10 @@ import type { Site } from '../decision.ts';
 import { findControlPlaneNode } from './find-control-plane-node.ts';
 
 /** Through SSH, or else directly: this computer may reach only one of the two ports. */
-export async function withLivingApi(
+export async function withLivingApi<T>(
   { cluster, connect, tunnel }: Site,
-  work: (client: KubernetesClient, authority: string, adminConf: string) => Promise<void>,
-): Promise<void> {
+  work: (client: KubernetesClient, authority: string, adminConf: string) => Promise<T>,
+): Promise<T> {
   const host = await findControlPlaneNode(cluster, connect);
   const connection = await connect(host);
   const adminConf = (await connection.read('/etc/kubernetes/admin.conf')) ?? '';
@@ -33,7 +33,7 @@ export async function withLivingApi(
   ];
   const client = kubernetesClient({ ...access, servers, serverName: 'kubernetes' });
   try {
-    await work(client, caSha256, adminConf);
+    return await work(client, caSha256, adminConf);
   } finally {
     client.close();
     forwarder.close();

@@ -1,6 +1,5 @@
 /** Decides what `trivet stop` and `trivet start` do. */
 
-import { timeOf } from '../../components/certificates/judge-certificates.ts';
 import { apiFor } from '../../components/drain/cluster-objects.ts';
 import { interruptedTasks } from '../../components/drain/drain-effects.ts';
 import { apiserverView } from '../../health/apiserver-view.ts';
@@ -9,7 +8,7 @@ import { chosenHost } from '../../model/chosen-hosts.ts';
 import { masters, nodes, reachableHosts } from '../../model/cluster.ts';
 import { Failure, unlessUnreadable } from '../../model/failure.ts';
 import type { Host } from '../../model/host.ts';
-import { plural } from '../../model/text.ts';
+import { plural, timeOf } from '../../model/text.ts';
 import { readCertificates } from '../certificates/read-certificates.ts';
 import type { Site } from '../decision.ts';
 import { type Guarded, guarded } from '../guard/guard.ts';

@@ -1,6 +1,7 @@
 /** Decides what `trivet remove` does. */
 
 import type { Cluster } from '../../model/cluster.ts';
+import { withAbsentHosts } from '../../model/cluster.ts';
 import type { ReadFact } from '../../model/fact.ts';
 import type { Host } from '../../model/host.ts';
 import type { MembershipChange } from '../../model/membership.ts';
@@ -20,6 +21,7 @@ export interface RemoveRequest {
 }
 
 export interface RemoveOutcome {
+  readonly kind: 'remove';
   /** undefined: no member of etcd leaves. */
   readonly quorum: MembershipChange | undefined;
   /** The endpoint is being moved. */
@@ -34,7 +36,7 @@ export const decideRemove = guarded(proposeRemove);
 
 /** Throws as planRemoval() does. */
 export async function proposeRemove(site: Site, request: RemoveRequest, read: ReadFact): Promise<Guarded<RemoveOutcome>> {
-  const { cluster, leaving, quorum, moving } = await planRemoval(site.cluster, request, read);
+  const { cluster, leaving, quorum, moving } = await planRemoval(withAbsentHosts(site.cluster, request.names), request, read);
   const remaining = site.cluster.hosts.filter(({ name }) => !request.names.includes(name));
   const hosts = leaving.map(({ host }) => host);
   await reportKept(
@@ -47,7 +49,7 @@ export async function proposeRemove(site: Site, request: RemoveRequest, read: Re
     operation: withBackup(moving ? removeWhileMoving : remove, hosts),
     cluster: keepingHosts(cluster, remaining),
     traces: await tracesOf(cluster, site, read),
-    outcome: { quorum, moving, remaining, volumes: await onlyCopies(cluster, leaving, read) },
+    outcome: { kind: 'remove', quorum, moving, remaining, volumes: await onlyCopies(cluster, leaving, read) },
     exempt: {
       upgrade: needed,
       move: needed,

@@ -12,12 +12,13 @@ import { withInheritance } from '../../model/host-extras.ts';
 import type { MembershipChange } from '../../model/membership.ts';
 import { quote } from '../../model/quote.ts';
 import type { Site } from '../decision.ts';
+import { reloaded } from '../decision.ts';
 import { type Guarded, guarded } from '../guard/guard.ts';
 import { runPreflight } from '../preflight/run-preflight.ts';
 import { reportKept } from '../reset/phases.ts';
 import { stateOf } from '../skipped-hosts.ts';
 import { up } from '../up/stages.ts';
-import { keepingHosts, proposeRemove } from './decide-remove.ts';
+import { decideRemove, keepingHosts, proposeRemove, type RemoveOutcome } from './decide-remove.ts';
 import { onlyCopies } from './only-copies.ts';
 import { planRemoval } from './plan-removal.ts';
 import { type ReplacingHost, replacingHost } from './replacing-host.ts';
@@ -33,6 +34,7 @@ export interface ReplaceRequest {
 }
 
 export interface ReplaceOutcome extends ReplacingHost {
+  readonly kind: 'replace';
   /**
    * leaves-first: this run does both. joins-first: the old host works, so this run only joins the new one, and the cluster never tolerates
    * fewer failures than before; a removal follows. has-joined: the same, but the new one is a member already.
@@ -43,9 +45,11 @@ export interface ReplaceOutcome extends ReplacingHost {
   readonly volumes: readonly string[];
 }
 
+type Replacing = Guarded<ReplaceOutcome, RemoveOutcome>;
+
 export const decideReplace = guarded(proposeReplace);
 
-export async function proposeReplace(given: Site, request: ReplaceRequest, read: ReadFact): Promise<Guarded<ReplaceOutcome>> {
+export async function proposeReplace(given: Site, request: ReplaceRequest, read: ReadFact): Promise<Replacing> {
   const { cluster } = given;
   const { old, by } = request;
   const joining = replacingHost(cluster.hosts, old, by);
@@ -60,14 +64,17 @@ export async function proposeReplace(given: Site, request: ReplaceRequest, read:
 }
 
 /** What would keep the old host from leaving is found before anything is changed. */
-async function joinFirst(site: Site, request: ReplaceRequest, joining: ReplacingHost, read: ReadFact): Promise<Guarded<ReplaceOutcome>> {
+async function joinFirst(site: Site, request: ReplaceRequest, joining: ReplacingHost, read: ReadFact): Promise<Replacing> {
   const { old, drainSeconds, dryRun } = request;
   const { host, address } = joining;
   // An interrupted run has joined it, or the operator has named the wrong host.
   const order = (await works(site.cluster, host.name, read)) ? 'has-joined' : 'joins-first';
   if (order === 'has-joined' && dryRun) {
     const removal = await proposeRemove(site, { names: [old], drainSeconds }, read);
-    return { ...removal, outcome: { ...joining, order, quorum: removal.outcome.quorum, volumes: removal.outcome.volumes } };
+    return {
+      ...removal,
+      outcome: { ...joining, kind: 'replace', order, quorum: removal.outcome.quorum, volumes: removal.outcome.volumes },
+    };
   }
   const cluster = address === undefined ? site.cluster : { ...site.cluster, hosts: [...site.cluster.hosts, host] };
   const { quorum, leaving } = await planRemoval(cluster, { names: [old], drainSeconds, joining: [host], joinsFirst: true }, read);
@@ -78,12 +85,13 @@ async function joinFirst(site: Site, request: ReplaceRequest, joining: Replacing
     cluster: keepingHosts(checked.cluster, cluster.hosts),
     operation: up,
     leavingNext: leaving,
+    next: async (then) => decideRemove(await reloaded(then), { names: [old], drainSeconds }),
     command: commandOf(request),
-    outcome: { ...joining, order, quorum, volumes: await onlyCopies(site.cluster, leaving, read) },
+    outcome: { ...joining, kind: 'replace', order, quorum, volumes: await onlyCopies(site.cluster, leaving, read) },
   };
 }
 
-async function leaveFirst(site: Site, request: ReplaceRequest, joining: ReplacingHost, read: ReadFact): Promise<Guarded<ReplaceOutcome>> {
+async function leaveFirst(site: Site, request: ReplaceRequest, joining: ReplacingHost, read: ReadFact): Promise<Replacing> {
   const { old, drainSeconds } = request;
   const { host, address } = joining;
   const { leaving, quorum } = await planRemoval(site.cluster, { names: [old], drainSeconds, joining: [host] }, read);
@@ -112,7 +120,7 @@ async function leaveFirst(site: Site, request: ReplaceRequest, joining: Replacin
     cluster: keepingHosts(checked.cluster, target),
     operation: withBackup(replace, gone, [host]),
     command: commandOf(request),
-    outcome: { ...joining, order: 'leaves-first', quorum, volumes },
+    outcome: { ...joining, kind: 'replace', order: 'leaves-first', quorum, volumes },
   };
 }
 
@@ -131,7 +139,8 @@ async function refuseSameMachine(old: string, host: Host, read: ReadFact): Promi
   });
 }
 
-async function works(cluster: Cluster, name: string, read: ReadFact): Promise<boolean> {
+/** Whether the host has joined, and its member of etcd answers. */
+export async function works(cluster: Cluster, name: string, read: ReadFact): Promise<boolean> {
   const host = cluster.hosts.find((one) => one.name === name);
   const state = host === undefined ? undefined : await stateOf(host, read);
   if (host === undefined || typeof state !== 'object' || (nodes(cluster).includes(host) && !state.completed)) return false;

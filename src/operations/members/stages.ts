@@ -111,7 +111,7 @@ export const replace: Operation = {
  * host has left.
  */
 export function withBackup(operation: Operation, leaving: readonly Host[], joining: readonly Host[] = []): Operation {
-  const reason = `before ${operation.name === 'remove' ? 'removing' : 'replacing'} ${leaving.map(({ name }) => name).join(' and ')}`;
+  const reason = `before ${operation.name === 'replace' ? 'replacing' : 'removing'} ${leaving.map(({ name }) => name).join(' and ')}`;
   const stages = [backupFirst({ at: new Date(), reason, except: leaving }), ...operation.stages];
   // A host that joins again must be cleaned first.
   const fresh = joining.filter(({ address }) => !leaving.some((host) => host.address === address));

@@ -56,7 +56,7 @@ export const decidePastRestore = guarded(
     }
     const outcome = { ...request, plan, present, unread: whole ? unread : [] };
     for (const message of outcome.unread) emit({ kind: 'warning', message });
-    return { cluster, operation: undefined, outcome, exempt: everyCheck('it changes no host') };
+    return { cluster, operation: undefined, lockOn: [], outcome, exempt: everyCheck('it changes no host') };
   },
   { anyTopology: true, duringMaintenance: true },
 );

@@ -3,7 +3,7 @@ import { connectTo, fakeMachine } from '../../../test/fake-host/fake-machine.ts'
 import { bind, clusterFile, specOf } from '../../../test/fake-host/rehearsal.ts';
 import { sampleManifest } from '../../bundle/sample-bundle.ts';
 import { clusterTraces } from '../../components/host/cluster-traces.ts';
-import { changedSince, missingBundle, tracesOf, withoutConsequences } from './run-preflight.ts';
+import { changedSince, lacksOnlyBundle, tracesOf, withoutConsequences } from './run-preflight.ts';
 
 test('changedSince: detects that another operator has created a cluster on the same hosts, or upgrades it', async () => {
   const cluster = bind(specOf(clusterFile({ masters: 3, workers: 0 })), undefined);
@@ -32,13 +32,13 @@ test('changedSince: detects that another operator has created a cluster on the s
   expect(await changedSince(checked, session)).toBe(true);
 });
 
-test('missingBundle: only if every error is a missing program, and there is no bundle', () => {
+test('lacksOnlyBundle: only if every error is a missing program, and there is no bundle', () => {
   const lacks = { severity: 'error', check: 'programs', host: 'm1', message: 'containerd: not installed', remedy: 'install it' } as const;
-  expect(missingBundle({ openBundle: undefined }, [lacks])).toMatchObject({ code: 'BUNDLE_MISSING' });
-  expect(missingBundle({ openBundle: undefined }, [lacks, { ...lacks, check: 'swap' }])).toBeUndefined();
-  expect(missingBundle({ openBundle: undefined }, [])).toBeUndefined();
+  expect(lacksOnlyBundle({ openBundle: undefined }, [lacks])).toBe(true);
+  expect(lacksOnlyBundle({ openBundle: undefined }, [lacks, { ...lacks, check: 'swap' }])).toBe(false);
+  expect(lacksOnlyBundle({ openBundle: undefined }, [])).toBe(false);
   const openBundle = { directory: '/bundle', manifest: sampleManifest(), packageArchives: [] };
-  expect(missingBundle({ openBundle }, [lacks])).toBeUndefined();
+  expect(lacksOnlyBundle({ openBundle }, [lacks])).toBe(false);
 });
 
 test('withoutConsequences: a host of another cluster has no other problems, whose remedies would damage that cluster', () => {

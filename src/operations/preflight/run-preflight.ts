@@ -10,7 +10,7 @@ import { type Check, type CheckInput, type Problem, runChecks } from '../../mode
 import { type Cluster, masters, nodes, reachableHosts } from '../../model/cluster.ts';
 import type { Emit } from '../../model/event.ts';
 import type { ReadFact } from '../../model/fact.ts';
-import { Failure, isHostFailure } from '../../model/failure.ts';
+import { Failure, isHostFailure, type Need } from '../../model/failure.ts';
 import type { Operation } from '../../model/operation.ts';
 import type { Site } from '../decision.ts';
 import { skippedHosts, stateOf } from '../skipped-hosts.ts';
@@ -42,8 +42,13 @@ export async function runPreflight(
   signal.throwIfAborted();
   warn(emit, found);
   const errors = found.filter((problem) => problem.severity === 'error');
-  const missing = missingBundle(cluster, errors);
-  if (missing !== undefined && !(await exists(cluster, read))) throw missing;
+  if (lacksOnlyBundle(cluster, errors) && !(await exists(cluster, read))) {
+    throw new Failure('BUNDLE_MISSING', 'the hosts lack programs, and the cluster file names no bundle; nothing was changed', {
+      findings: formatFindings(errors),
+      remedy: 'create a bundle (trivet bundle create), and name it in the cluster file (spec.bundle) or with --pkg',
+      need: { kind: 'bundle', hosts: await Promise.all(cluster.hosts.map((host) => read(host, hostIdentity))) },
+    });
+  }
   refuse(errors);
   // Now that the hosts are known, and before the first change.
   for (const host of cluster.careExecutable ? reachableHosts(cluster, nodes(cluster)) : [])
@@ -115,13 +120,9 @@ async function problemsOrReason(check: Check, input: CheckInput): Promise<readon
   }
 }
 
-/** The failure if nothing but a bundle is missing. In a running cluster without one, the user installs the programs. */
-export function missingBundle({ openBundle }: Pick<Cluster, 'openBundle'>, errors: readonly Problem[]): Failure | undefined {
-  if (openBundle !== undefined || errors.length === 0 || errors.some(({ check }) => check !== 'programs')) return undefined;
-  return new Failure('BUNDLE_MISSING', 'the hosts lack programs, and the cluster file names no bundle; nothing was changed', {
-    findings: formatFindings(errors),
-    remedy: 'create a bundle (trivet bundle create), and name it in the cluster file (spec.bundle) or with --pkg',
-  });
+/** In a running cluster without a bundle, the user installs the programs. */
+export function lacksOnlyBundle({ openBundle }: Pick<Cluster, 'openBundle'>, errors: readonly Problem[]): boolean {
+  return openBundle === undefined && errors.length > 0 && errors.every(({ check }) => check === 'programs');
 }
 
 /** Emits the warnings among the problems; hosts with the same one share it. */
@@ -144,5 +145,13 @@ export function refuse(problems: readonly Problem[], summary?: string): void {
   throw new Failure(foreign ? 'FOREIGN_CLUSTER' : 'PREFLIGHT', `${what}; nothing was changed`, {
     findings: formatFindings(errors),
     remedy: 'fix the errors above and run the command again',
+    need: consentNeeded(errors),
   });
+}
+
+/** Missing programs come with the bundle, which is needed next. */
+function consentNeeded(errors: readonly Problem[]): Need | undefined {
+  const others = errors.filter(({ check }) => check !== 'programs');
+  const [finding] = others.every(({ check }) => check === 'cgroup-v1') ? formatFindings(others) : [];
+  return finding === undefined ? undefined : { kind: 'cgroup-v1', finding: finding.replace(/ Remedy: .*/s, '') };
 }

@@ -1,12 +1,15 @@
 /** Decides what `trivet reset` does. */
 
+import { backupDirectory } from '../../components/backup/backup-paths.ts';
 import { deletedBackups } from '../../components/backup/backups.ts';
 import { apiserverManifests } from '../../components/kubeadm/security/level.ts';
 import { isAdopted } from '../../model/cluster.ts';
 import { Failure } from '../../model/failure.ts';
 import type { Host } from '../../model/host.ts';
 import { parallel } from '../../model/operation.ts';
+import type { Site } from '../decision.ts';
 import { everyCheck, type Guarded, guarded } from '../guard/guard.ts';
+import { backupsOnHosts } from '../restore/reachable.ts';
 import { refuseAdopted } from './adopted-cluster.ts';
 import { lastBackup } from './last-backup.ts';
 import { reportKept } from './phases.ts';
@@ -50,4 +53,10 @@ export function onlySomeHosts(names: readonly string[]): Failure {
   return new Failure('USAGE', 'clean deletes a whole cluster, and this names only some of its hosts; nothing was changed', {
     remedy: `trivet remove ${names.join(' ') || 'HOST'} takes hosts out of the cluster; trivet reset deletes the whole cluster and its data`,
   });
+}
+
+/** After a reset: the names of the hosts that still have backups, and where. */
+export async function keptBackups(site: Site): Promise<{ readonly hosts: readonly string[]; readonly directory: string }> {
+  const hosts = [...(await backupsOnHosts(site))].flatMap(([host, backups]) => (backups.length === 0 ? [] : [host.name]));
+  return { hosts, directory: backupDirectory };
 }

@@ -16,6 +16,7 @@ import { twoEtcds } from '../guard/other-authorities.ts';
 import { refuse, runPreflight } from '../preflight/run-preflight.ts';
 import { refuseUnreachableCluster } from '../refuse-unreachable-cluster.ts';
 import { stateOf } from '../skipped-hosts.ts';
+import { type AfterRestore, decideAfterRestore } from './after-restore.ts';
 import { chooseSource } from './choose-source.ts';
 import { judgeRestore, type RestoreDecision, restoreId, stateOfSurvey, unfinishedRestore } from './judge-restore.ts';
 import { compareDisks } from './late-writes.ts';
@@ -39,6 +40,7 @@ export interface RestoreWish {
 }
 
 export interface RestoreOutcome {
+  readonly kind: 'restore';
   readonly restoring: Restore;
   readonly decision: RestoreDecision;
   /** The earlier run that continues. */
@@ -50,7 +52,7 @@ export interface RestoreOutcome {
 }
 
 export const decideRestore = guarded(
-  async (site, wish: RestoreWish, read): Promise<Guarded<RestoreOutcome>> => {
+  async (site, wish: RestoreWish, read): Promise<Guarded<RestoreOutcome, AfterRestore>> => {
     const { agreedState, ...choice } = await choose(site, wish);
     const { decision, unfinished } = choice;
     const restoring = { ...choice.restoring, source: wish.source };
@@ -59,14 +61,19 @@ export const decideRestore = guarded(
     // A disk is restored with the present encryption configuration.
     const secrets =
       restoring.backup.path === '' ? '' : unreadableSecrets({ ...site.cluster, controlPlaneFiles }, restoring.backup, decision);
-    const outcome = { ...choice, warning: secrets + (decision.diskWarnings ?? []).map((line) => `warning: ${line}\n`).join('') };
+    const outcome: RestoreOutcome = {
+      ...choice,
+      kind: 'restore',
+      warning: secrets + (decision.diskWarnings ?? []).map((line) => `warning: ${line}\n`).join(''),
+    };
     if (decision.onto === 'existing') {
       await refuseKeylessApiservers(restoring.hosts, restoring.backup, read);
       const { unreachable } = decision;
       const cluster: Cluster = unreachable.length === 0 ? site.cluster : { ...site.cluster, skipped: unreachable };
       const lockOn = masters(cluster).filter((host) => !wish.lost.includes(host.name));
       const lastCheck = site.agreed && restoring.lossless && unfinished === undefined ? compareDisks(restoring, site.emit) : undefined;
-      return { operation: restoreMembers(restoring, lastCheck), cluster, lockOn, agreedState, outcome, exempt: ontoExisting };
+      const next = (then: Site) => decideAfterRestore(then, cluster, decision.joining.length > 0);
+      return { operation: restoreMembers(restoring, lastCheck), cluster, lockOn, agreedState, outcome, next, exempt: ontoExisting };
     }
     // New hosts need the bundle, which a restore onto existing ones does not wait for.
     const bound = { ...(await site.files.bind(await site.files.spec())), hosts: site.cluster.hosts };
@@ -74,7 +81,8 @@ export const decideRestore = guarded(
     if (decision.keepsData) await refuseFormerKeys(cluster, restoring.backup, read);
     const operation = restoreOntoNewHosts(restoring);
     if (unfinished === undefined) await runPreflight({ ...site, cluster }, operation);
-    return { operation, cluster, agreedState, outcome, exempt: { ...everyCheck('the hosts are new'), authority } };
+    const next = (then: Site) => decideAfterRestore(then, cluster, false);
+    return { operation, cluster, agreedState, outcome, next, exempt: { ...everyCheck('the hosts are new'), authority } };
   },
   { duringRestore: true },
 );
@@ -110,7 +118,7 @@ const ontoExisting: Exemptions = {
 async function choose(
   site: Site,
   { name, lost, discardChanges, storage }: RestoreWish,
-): Promise<Omit<RestoreOutcome, 'warning'> & { readonly agreedState: string }> {
+): Promise<Omit<RestoreOutcome, 'kind' | 'warning'> & { readonly agreedState: string }> {
   const { connect, emit, signal } = site;
   refuseUserEtcd(site.cluster.etcd.name);
   const file = name !== undefined && existsSync(name) ? await readBackup(name) : undefined;

@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { fakeHost } from '../../../test/fake-host/fake-machine.ts';
-import { backupTable } from '../../cli/backup/backup-lines.ts';
 import type { StoredBackup } from '../../components/backup/stored-backups.ts';
+import { backupTable } from './backup-table.ts';
 import { chooseBackup, knownBackups } from './known-backups.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'trivet-known-'));

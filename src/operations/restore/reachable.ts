@@ -1,5 +1,6 @@
 /** Finds the hosts that a command on backups can use. */
 
+import { type StoredBackup, storedBackups } from '../../components/backup/stored-backups.ts';
 import { factReader } from '../../engine/fact-reader.ts';
 import { combineFailures } from '../../engine/failures.ts';
 import { type Cluster, masters } from '../../model/cluster.ts';
@@ -33,4 +34,9 @@ export async function fromControlPlane<T>({ cluster, connect, signal }: Site, fa
 /** The cluster without hosts that did not answer. */
 export function withoutOthers(cluster: Cluster, answered: ReadonlyMap<Host, unknown>): Cluster {
   return { ...cluster, skipped: masters(cluster).filter((host) => !answered.has(host)) };
+}
+
+/** By control-plane node. Throws if none answers. */
+export function backupsOnHosts(site: Site): Promise<ReadonlyMap<Host, readonly StoredBackup[]>> {
+  return fromControlPlane(site, storedBackups);
 }

@@ -3,12 +3,13 @@
 import { randomBytes, X509Certificate } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
 import { accessName, rbacApi } from '../../components/access/bindings.ts';
-import { type Grant, grantLabel, readGrants } from '../../components/access/grants.ts';
+import { grantLabel, isValid, readGrants, revokedIds } from '../../components/access/grants.ts';
 import { asObject } from '../../components/apply-difference.ts';
 import type { KubernetesClient } from '../../kubernetes/client.ts';
+import { accessRoles, type Grant, personPattern, validSeconds, whyEditNeedsNamespace } from '../../model/access.ts';
 import { type Cluster, masters, reachableHosts } from '../../model/cluster.ts';
 import type { ReadFact } from '../../model/fact.ts';
-import { Failure, isHostFailure } from '../../model/failure.ts';
+import { Failure, isHostFailure, unlessUnreadable } from '../../model/failure.ts';
 import type { Host } from '../../model/host.ts';
 import type { Secret } from '../../model/secret.ts';
 import { signingRequest } from './signing-request.ts';
@@ -21,16 +22,13 @@ export interface AccessWish extends Pick<Grant, 'name' | 'role' | 'namespace'> {
 export function accessWish(name: string, role: string, namespace: string | undefined, duration: string): AccessWish {
   const usage = (message: string): Failure =>
     new Failure('USAGE', message, { remedy: 'for example: trivet access add ana@example.org --role edit -n shop --for 8h' });
-  if (!/^[^\p{C}]{1,64}$/u.test(name) || name.trim() !== name)
-    throw usage('a name has 1 to 64 characters, without control characters or spaces at its ends');
-  if (!['view', 'edit', 'admin'].includes(role)) throw usage(`--role is view, edit or admin, not ${JSON.stringify(role)}`);
+  if (!personPattern.test(name)) throw usage('a name has 1 to 64 characters, without control characters or spaces at its ends');
+  if (!accessRoles.includes(role)) throw usage(`--role is view, edit or admin, not ${JSON.stringify(role)}`);
   if (namespace !== undefined && !/^[a-z0-9][a-z0-9-]{0,62}$/.test(namespace))
     throw usage(`${JSON.stringify(namespace)} is not the name of one namespace`);
-  if (role === 'edit' && namespace === undefined)
-    throw usage('--role edit needs -n: with pods in every namespace, its owner could take over the cluster, as --role admin allows');
-  const [, count, unit = ''] = /^(\d+)([mhd])$/.exec(duration) ?? [];
-  const seconds = Number(count) * ({ m: 60, h: 3600 }[unit] ?? 86_400);
-  if (!(seconds >= 600 && seconds <= 365 * 86_400)) throw usage(`--for is 10m to 365d, in m, h or d, not ${JSON.stringify(duration)}`);
+  if (role === 'edit' && namespace === undefined) throw usage(`--role edit needs -n: ${whyEditNeedsNamespace}, as --role admin allows`);
+  const seconds = validSeconds(duration);
+  if (seconds === undefined) throw usage(`--for is 10m to 365d, in m, h or d, not ${JSON.stringify(duration)}`);
   return { name: name.normalize(), role, namespace, seconds };
 }
 
@@ -114,4 +112,15 @@ export async function findGrants(cluster: Cluster, read: ReadFact): Promise<{ re
     }
   }
   throw new Failure('KUBERNETES_UNREACHABLE', 'no apiserver lists who has access', { findings, remedy: 'trivet status' });
+}
+
+/** None if no apiserver answers. */
+export async function validGrants(cluster: Cluster, read: ReadFact): Promise<readonly Grant[]> {
+  return (await unlessUnreadable(findGrants(cluster, read)))?.grants.filter(isValid) ?? [];
+}
+
+/** `revoked`: ids. */
+export async function accessList(cluster: Cluster, read: ReadFact) {
+  const [{ grants }, revoked] = await Promise.all([findGrants(cluster, read), revokedIds(cluster, read)]);
+  return { access: grants.map((grant) => ({ ...grant, expired: !isValid(grant) })), revoked };
 }

@@ -2,9 +2,9 @@
 
 import { bundledImages } from '../../addons/install/image-problems.ts';
 import { deleteDirectories, removeAddons } from '../../addons/install/phases.ts';
-import { planInstall } from '../../addons/install/plan-install.ts';
+import { type InstallRequest, planInstall } from '../../addons/install/plan-install.ts';
 import { planRemoval } from '../../addons/install/plan-removal.ts';
-import { helmSteps, installStep, removalStep } from '../../addons/install/steps.ts';
+import { helmSteps, installSteps, removalStep } from '../../addons/install/steps.ts';
 import type { AddonInput } from '../../addons/named-addon.ts';
 import { definitionOf, olderImages } from '../../addons/named-addons.ts';
 import { networkPolicy } from '../../addons/network-policy/network-policy.ts';
@@ -25,9 +25,9 @@ import { unlistedAddons } from '../guard/unlisted-addons.ts';
 import { refuse, warn } from '../preflight/run-preflight.ts';
 import { hasDefaultPolicies, listedAddons, planDefaultPolicies } from './policies.ts';
 
-export interface AddonRequest {
-  /** Applied although they have not changed. */
-  readonly again?: readonly string[];
+export interface AddonRequest extends InstallRequest {
+  /** Removes those with `state: absent`. */
+  readonly removesAbsent?: boolean;
   /** The cluster file no longer has them; `listed`: those that it had. Other add-ons stay as they are. */
   readonly remove?: { readonly names: readonly string[]; readonly listed: readonly string[]; readonly deleteData: boolean };
 }
@@ -39,8 +39,9 @@ export async function withAddons<Outcome>(
   read: ReadFact,
 ): Promise<Guarded<Outcome>> {
   const { cluster, destroys = [] } = proposal;
-  const { again = [], remove } = request ?? {};
-  if (cluster.addons === undefined && remove === undefined && !hasDefaultPolicies(cluster)) return proposal;
+  const { remove, revertEdits, removesAbsent } = request ?? {};
+  const absent = removesAbsent ? (cluster.absent?.addons ?? []) : [];
+  if (cluster.addons === undefined && remove === undefined && absent.length === 0 && !hasDefaultPolicies(cluster)) return proposal;
   const master = await completedMaster(cluster, read);
   const input = { cluster, master, read };
   if (remove !== undefined) return withRemoval(proposal, input, remove, emit);
@@ -53,8 +54,9 @@ export async function withAddons<Outcome>(
     if (!(error instanceof Failure)) throw error;
     // This run may be the one that repairs the endpoint. A busy apiserver holds up only what the file asks for.
     if (error.code !== 'KUBERNETES_UNREACHABLE' && (error.code !== 'KUBERNETES_BUSY' || (cluster.addons && !staysAsIs))) throw error;
-    if (!staysAsIs) emit({ kind: 'warning', message: `${messageOf(error)}; run trivet up once more to apply them` });
-    return proposal;
+    if (staysAsIs) return proposal;
+    emit({ kind: 'warning', message: `${messageOf(error)}; run trivet up once more to apply them` });
+    return { ...proposal, edits: [{ verb: 'change', object: 'the add-ons, which cannot be compared' }] };
   }
   const addons = listedAddons(cluster).map((addon) => (staysAsIs ? addon : withBundledImages(addon, cluster, emit)));
   if (staysAsIs) {
@@ -64,8 +66,8 @@ export async function withAddons<Outcome>(
     return proposal;
   }
   const [policies, plan] = await Promise.all([
-    planDefaultPolicies({ ...input, emit }, records),
-    planInstall({ ...input, cluster: { ...cluster, addons }, emit }, records, again),
+    planDefaultPolicies({ ...input, emit }, records, revertEdits),
+    planInstall({ ...input, cluster: { ...cluster, addons }, emit }, records, request ?? {}),
   ]);
   const applied = plan.installations.map(({ record }) => record.name);
   const problems = [...policies.problems, ...plan.problems, ...(await nodeProblems(input, addons, applied))];
@@ -78,10 +80,19 @@ export async function withAddons<Outcome>(
   const first = podNetwork.kind === 'addon' ? names.slice(0, names.indexOf(podNetwork.name) + 1) : early;
   const steps = async (isFirst: boolean) => {
     const some = [...policies.installations, ...plan.installations].filter(({ record }) => first.includes(record.name) === isFirst);
-    return [...(some.some(({ chart }) => chart) ? await helmOn(input) : []), ...some.map(installStep)];
+    return [...(some.some(({ chart }) => chart) ? await helmOn(input) : []), ...some.flatMap(installSteps)];
   };
   const addonSteps = { network: await steps(true), install: await steps(false) };
-  return { ...proposal, cluster: { ...cluster, addonSteps }, destroys: [...destroys, ...plan.destroys] };
+  const installing = {
+    ...proposal,
+    cluster: { ...cluster, addonSteps },
+    destroys: [...destroys, ...policies.destroys, ...plan.destroys],
+    edits: [...policies.edits, ...plan.edits],
+  };
+  const present = absent.length === 0 ? [] : [...records, ...(await unlistedAddons(cluster, read))];
+  // Later ones may need earlier ones.
+  const gone = absent.filter((name) => present.some((one) => one.name === name)).toReversed();
+  return gone.length === 0 ? installing : withRemoval(installing, input, { names: gone, listed: gone, deleteData: false }, emit);
 }
 
 /** Nodes that get an add-on from the bundle may reach no registry. */
@@ -131,7 +142,7 @@ async function withRemoval<Outcome>(
   return {
     ...proposal,
     operation: { ...operation, stages },
-    cluster: { ...cluster, addonSteps: { remove } },
+    cluster: { ...proposal.cluster, addonSteps: { ...proposal.cluster.addonSteps, remove } },
     removedAddons: names,
     destroys: [...destroys, ...plans.flatMap((plan) => plan.destroys), ...(deleteData ? named : [])],
   };

@@ -1,24 +1,33 @@
-/** Decides what `trivet up` does: apply the cluster file, let hosts join again, or move the endpoint. */
+/** Decides what `trivet up` does: apply the cluster file, remove hosts or let them join again, or move the endpoint. */
 
+import { kubeletEdits, revertKubelets } from '../../components/settings/kubelet-edits.ts';
 import { batchingFactReader } from '../../engine/fact-reader.ts';
 import { combineFailures } from '../../engine/failures.ts';
+import { phaseNames, refuseUnknownPhases } from '../../engine/run-operation.ts';
+import { joinedServe } from '../../health/checks.ts';
 import { requestSurvey } from '../../health/preflight/gather-survey.ts';
 import { dormantPolicies } from '../../health/security/network-policies.ts';
 import { hasAddon } from '../../model/addon.ts';
+import type { Change } from '../../model/change.ts';
+import type { Cluster } from '../../model/cluster.ts';
 import type { ReadFact } from '../../model/fact.ts';
 import { Failure, isUnreachable } from '../../model/failure.ts';
 import type { Host } from '../../model/host.ts';
-import type { MembershipChange } from '../../model/membership.ts';
-import type { Site } from '../decision.ts';
+import { rolling } from '../../model/operation.ts';
+import { plural } from '../../model/text.ts';
+import type { Decision, Proposal, Site } from '../decision.ts';
 import { type MoveOutcome, proposeMove } from '../endpoint-move/decide.ts';
 import { needsMove } from '../endpoint-move/needs-move.ts';
 import { type Guarded, guarded } from '../guard/guard.ts';
-import { type ReturningHost, returningHosts } from '../members/returning-hosts.ts';
+import { returningHosts } from '../members/returning-hosts.ts';
 import { membershipAfterUp } from '../members/safe-membership.ts';
 import { replace, withBackup } from '../members/stages.ts';
 import { exists, refuse, runPreflight } from '../preflight/run-preflight.ts';
 import { renumberedHosts } from '../renumber/renumbered-hosts.ts';
+import { absentMembers, newHosts, proposeWithout } from './absent-hosts.ts';
+import { withAccess } from './access.ts';
 import { type AddonRequest, withAddons } from './addons.ts';
+import type { UpOutcome } from './outcome.ts';
 import { refuseEmptyCluster } from './refuse-empty-cluster.ts';
 import { up } from './stages.ts';
 
@@ -31,35 +40,69 @@ export interface UpRequest {
   readonly joining?: readonly string[] | undefined;
   /** Absent: the add-ons of a running cluster stay as they are, so that none of them can hold up a repair. */
   readonly addons?: AddonRequest | undefined;
+  /** Also applies `state: absent` and spec.access, and compares the kubelets. Default: these stay as they are. */
+  readonly wholeFile?: boolean | undefined;
 }
 
-export interface UpOutcome {
-  readonly kind: 'up';
-  /** Hosts that etcd and Kubernetes know, but that cannot go on as they are: they leave the cluster and join again. */
-  readonly rejoining: readonly ReturningHost[];
-  /** undefined: the members of etcd stay. */
-  readonly quorum: MembershipChange | undefined;
-  /** As in Renumbering. */
-  readonly later: readonly string[];
-  readonly twofold: readonly string[];
-  /** The cluster exists, but has not named its members: only after the run can it tell whether a host must join again. */
-  readonly unasked: boolean;
-}
+type Outcome = UpOutcome | MoveOutcome;
 
-export const decideUp = guarded(
-  async (site, request: UpRequest, read) => {
+export const decideUp: (site: Site, request: UpRequest) => Promise<Decision<Outcome>> = guarded(
+  async (site, request: UpRequest, read): Promise<Guarded<Outcome>> => {
     const { cluster } = site;
+    const absent = request.wholeFile ? await absentMembers(cluster, read) : [];
+    const plain = (given: Site) => proposeUp(given, request, read);
     const [proposal, dormant] = await Promise.all([
-      proposeUp(site, request, read),
+      absent.length === 0 ? plain(site) : proposeWithout(site, { absent, drainSeconds: request.drainSeconds, plain }, read),
       hasAddon(cluster, 'network-policy') ? [] : dormantPolicies.run({ cluster, hosts: cluster.hosts, read }),
     ]);
     for (const { message, remedy } of dormant) site.emit({ kind: 'warning', message: `${message}: ${remedy}` });
-    return proposal.outcome.kind === 'up' && proposal.outcome.later.length === 0
-      ? withAddons(site, proposal, request.addons, read)
-      : proposal;
+    const { outcome } = proposal;
+    if (outcome.kind === 'move') return proposal;
+    const run = { ...proposal, outcome, next: undefined, ...(await hostEffects(proposal.cluster, outcome, read)) };
+    if (outcome.later.length > 0) return { ...run, next: (then) => renumberNext(then, request, outcome.later.length) };
+    const [applying, edits] = await Promise.all([
+      withAddons(site, run, request.addons, read),
+      request.wholeFile ? kubeletEdits(run.cluster, read) : [],
+    ]);
+    const edited = withKubeletEdits(applying, edits, request.addons?.revertEdits === true);
+    const whole = request.wholeFile ? await withAccess(site, edited, read) : edited;
+    return outcome.absent?.leaveNext ? { ...whole, next: (then) => decideUp(then, request) } : whole;
   },
   { preflight: true },
 );
+
+/** One run for each host: while one leaves and joins again, the others serve. */
+async function renumberNext(site: Site, request: UpRequest, left: number): Promise<Decision<Outcome>> {
+  const decision = await decideUp(site, request);
+  if (decision.outcome.kind === 'move' || decision.outcome.later.length < left) return decision;
+  throw new Failure('STEP_FAILED', `${plural(left, 'host')} still ${left === 1 ? 'has its' : 'have their'} former address in the cluster`, {
+    remedy: 'trivet status shows its nodes; then run trivet up again',
+  });
+}
+
+/** The hosts that come and go, also those of the runs that follow. */
+async function hostEffects(
+  cluster: Cluster,
+  { rejoining, later, absent }: UpOutcome,
+  read: ReadFact,
+): Promise<Pick<Proposal<unknown>, 'effects' | 'setsUp'>> {
+  const again = [...rejoining.map(({ host }) => host.name), ...later];
+  const fresh = (await newHosts(cluster, read)).filter(({ name }) => !again.includes(name));
+  const hostText = ({ name, address, roles }: Host) => `the host ${name} (${address}, ${roles.join(' and ')})`;
+  const changes: readonly Change[] = [
+    ...fresh.map((host) => ({ verb: 'create', object: `${hostText(host)}, which is set up and joins` }) as const),
+    ...again.map((name) => ({ verb: 'change', object: `the host ${name}, which leaves and joins again` }) as const),
+    ...(absent?.leaving ?? []).map(({ host }) => ({ verb: 'remove', object: hostText(host) }) as const),
+  ];
+  return { effects: { changes }, setsUp: [...fresh.map(({ name }) => name), ...again] };
+}
+
+function withKubeletEdits(proposal: Guarded<UpOutcome>, found: readonly Change[], reverts: boolean): Guarded<UpOutcome> {
+  const { operation, cluster, edits = [] } = proposal;
+  if (!reverts || operation === undefined || found.length === 0) return { ...proposal, edits: [...edits, ...found] };
+  const hosts = cluster.hosts.filter(({ name }) => found.some((one) => one.hosts?.includes(name)));
+  return { ...proposal, operation: { ...operation, stages: [...operation.stages, rolling([revertKubelets(hosts)], joinedServe)] } };
+}
 
 export async function proposeUp(given: Site, request: UpRequest, read: ReadFact): Promise<Guarded<UpOutcome | MoveOutcome>> {
   await refuseUnreachable(given, given.cluster.hosts, request.joining);
@@ -109,4 +152,13 @@ async function refuseUnreachable({ connect, signal }: Site, hosts: readonly Host
   const attempts = await Promise.allSettled(hosts.filter(({ name }) => names.includes(name)).map((host) => connect(host, signal)));
   const failure = combineFailures(attempts.flatMap((one) => (one.status === 'rejected' && isUnreachable(one.reason) ? [one.reason] : [])));
   if (failure !== undefined) throw failure;
+}
+
+/** Before any host is contacted. A run in which hosts rejoin has more phases than usual. Throws USAGE. */
+export function refuseUnknownPhase(...names: readonly (string | undefined)[]): void {
+  const possible = phaseNames(withBackup(replace, []));
+  refuseUnknownPhases(
+    up,
+    names.filter((name) => name !== undefined && !possible.includes(name)),
+  );
 }

@@ -1,12 +1,17 @@
 /** Decides the next run of `trivet upgrade`: to the next version on the way, or back to the former one. */
 
 import { kubeadmAddonProblems } from '../../components/upgrade/addon-problems.ts';
+import { managesEtcdVersion } from '../../components/upgrade/upgraded-files.ts';
 import { runOperation } from '../../engine/run-operation.ts';
 import type { Bundle } from '../../model/bundle.ts';
+import type { Effects } from '../../model/change.ts';
 import type { Cluster, ClusterSpec } from '../../model/cluster.ts';
+import { etcdHosts, masters, nodes } from '../../model/cluster.ts';
 import type { ReadFact } from '../../model/fact.ts';
 import { Failure } from '../../model/failure.ts';
-import type { Site } from '../decision.ts';
+import type { Host } from '../../model/host.ts';
+import { versionsOfMinor } from '../../versions/versions.ts';
+import type { Decision, Site } from '../decision.ts';
 import { everyCheck, type Guarded, guarded } from '../guard/guard.ts';
 import { withUnlistedAddons } from '../guard/unlisted-addons.ts';
 import { refuse, runPreflight, warn } from '../preflight/run-preflight.ts';
@@ -33,6 +38,9 @@ export interface UpgradeRequest {
 }
 
 export interface UpgradeOutcome extends PlannedUpgrade {
+  readonly kind: 'upgrade';
+  /** etcd gets the versions that belong to Kubernetes. */
+  readonly upgradesEtcd: boolean;
   /** Empty if nothing restarts. */
   readonly parts: readonly UpgradePart[];
 }
@@ -40,55 +48,60 @@ export interface UpgradeOutcome extends PlannedUpgrade {
 const everyHost = { name: 'upgrade', needs: 'every-host' } as const;
 const underWay = { exempt: { writes: 'a webhook may be down until this run has brought its node back' } };
 
-export const decideUpgrade = guarded(async (site, request: UpgradeRequest, read): Promise<Guarded<UpgradeOutcome>> => {
-  const { wanted, statesVersion, drainSeconds, atOnce, allowRemovedApis, prepare, run } = request;
-  const given = await site.files.spec();
-  const planned = await planUpgrade({ ...site.cluster, kubernetes: given.kubernetes }, wanted, read, { statesVersion });
-  const { from, path, continues } = planned;
-  const [next] = path;
-  if (run === 'later' && next === from) {
-    throw new Failure('PREFLIGHT', `etcd is still too old for ${path[1]}, although ${from} was installed again`, {
-      remedy: `its bundle may be an old one: trivet bundle create --kubernetes ${from}`,
-    });
-  }
-  if (prepare && continues) {
-    throw new Failure('USAGE', `the upgrade to ${next} has begun already`, { remedy: 'continue it: trivet upgrade' });
-  }
-  if (next === undefined) {
-    // An interrupted run may have left the former version and its bundle in the cluster file.
-    const bundle = given.bundle === undefined ? undefined : await site.files.findBundle(from, given.bundle).catch(() => undefined);
-    const cluster = await clusterAt(site, given, { version: from, bundle }, from);
-    return { cluster, operation: undefined, outcome: { ...planned, parts: [] }, exempt: everyCheck('no host changes') };
-  }
-  const found = await openAll(site, path, given);
-  const bundles = found.map(({ bundle }) => bundle);
-  const cluster = await clusterAt(site, given, { version: next, bundle: found[0]?.path }, from);
-  const how = { bundles, drainSeconds, atOnce, backup: continues ? undefined : backupBefore('upgrading to', next) };
-  const checked = await runPreflight({ ...site, cluster }, everyHost, read);
-  if (!continues) {
-    const problems = [
-      ...(await upgradeProblems({ cluster, bundles, allowRemovedApis }, read)),
-      ...(await kubeadmAddonProblems(cluster, path.at(-1) ?? next, read)),
-      ...(await addonProblems(cluster, bundles.at(-1), read)),
-    ];
-    warn(site.emit, problems);
-    refuse(problems);
-    if (run === 'first') await refusePendingChanges(site, given, from, read);
-  }
-  const destroys = await drainsOf(
-    { ...site, cluster: checked.cluster },
-    { goal: path.at(-1) ?? next, drainSeconds, begun: continues },
-    read,
-  );
-  if (prepare) return { ...checked, operation: prepareUpgrade(bundles), outcome: { ...planned, parts: [] } };
-  return {
-    ...checked,
-    ...(continues && underWay),
-    destroys,
-    operation: upgrade(checked.cluster, how),
-    outcome: { ...planned, parts: upgradeParts(cluster, how) },
-  };
-});
+export const decideUpgrade: (site: Site, request: UpgradeRequest) => Promise<Decision<UpgradeOutcome>> = guarded(
+  async (site, request: UpgradeRequest, read): Promise<Guarded<UpgradeOutcome>> => {
+    const { wanted, statesVersion, drainSeconds, atOnce, allowRemovedApis, prepare, run } = request;
+    const given = await site.files.spec();
+    const planned = await planUpgrade({ ...site.cluster, kubernetes: given.kubernetes }, wanted, read, { statesVersion });
+    const { from, path, continues } = planned;
+    const [next] = path;
+    const outcome = { ...planned, kind: 'upgrade', upgradesEtcd: managesEtcdVersion(site.cluster) } as const;
+    if (run === 'later' && next === from) {
+      throw new Failure('PREFLIGHT', `etcd is still too old for ${path[1]}, although ${from} was installed again`, {
+        remedy: `its bundle may be an old one: trivet bundle create --kubernetes ${from}`,
+      });
+    }
+    if (prepare && continues) {
+      throw new Failure('USAGE', `the upgrade to ${next} has begun already`, { remedy: 'continue it: trivet upgrade' });
+    }
+    if (next === undefined) {
+      // An interrupted run may have left the former version and its bundle in the cluster file.
+      const bundle = given.bundle === undefined ? undefined : await site.files.findBundle(from, given.bundle).catch(() => undefined);
+      const cluster = await clusterAt(site, given, { version: from, bundle }, from);
+      return { cluster, operation: undefined, outcome: { ...outcome, parts: [] }, exempt: everyCheck('no host changes') };
+    }
+    const found = await openAll(site, path, given);
+    const bundles = found.map(({ bundle }) => bundle);
+    const cluster = await clusterAt(site, given, { version: next, bundle: found[0]?.path }, from);
+    const how = { bundles, drainSeconds, atOnce, backup: continues ? undefined : backupBefore('upgrading to', next) };
+    const checked = await runPreflight({ ...site, cluster }, everyHost, read);
+    if (!continues) {
+      const problems = [
+        ...(await upgradeProblems({ cluster, bundles, allowRemovedApis }, read)),
+        ...(await kubeadmAddonProblems(cluster, path.at(-1) ?? next, read)),
+        ...(await addonProblems(cluster, bundles.at(-1), read)),
+      ];
+      warn(site.emit, problems);
+      refuse(problems);
+      if (run === 'first') await refusePendingChanges(site, given, from, read);
+    }
+    const { destroys, evicts } = await drainsOf(
+      { ...site, cluster: checked.cluster },
+      { goal: path.at(-1) ?? next, drainSeconds, begun: continues },
+      read,
+    );
+    if (prepare) return { ...checked, operation: prepareUpgrade(bundles), outcome: { ...outcome, parts: [] } };
+    return {
+      ...checked,
+      ...(continues && underWay),
+      destroys,
+      operation: upgrade(checked.cluster, how),
+      outcome: { ...outcome, parts: upgradeParts(cluster, how) },
+      effects: { ...upgradeEffects(cluster, [from, ...path]), interrupts: evicts },
+      next: path.length === 1 ? undefined : (then) => decideUpgrade(then, { ...request, wanted: path.at(-1), run: 'later' }),
+    };
+  },
+);
 
 export const decideRollback = guarded(
   async (site, { drainSeconds, atOnce }: Pick<UpgradeRequest, 'drainSeconds' | 'atOnce'>, read): Promise<Guarded<UpgradeOutcome>> => {
@@ -102,11 +115,37 @@ export const decideRollback = guarded(
     const cluster = await clusterAt(site, given, { version: from, bundle: found[0]?.path }, to);
     const how = { bundles: found.map(({ bundle }) => bundle), drainSeconds, atOnce, backup: backupBefore('going back to', from) };
     const checked = await runPreflight({ ...site, cluster }, everyHost, read);
-    const outcome = { from: to, path: [from], continues: false, parts: rollbackParts(cluster, how) };
-    const destroys = await drainsOf({ ...site, cluster: checked.cluster }, { goal: from, drainSeconds, begun: true }, read);
+    const parts = rollbackParts(cluster, how);
+    const outcome = {
+      kind: 'upgrade',
+      from: to,
+      path: [from],
+      continues: false,
+      parts,
+      upgradesEtcd: managesEtcdVersion(cluster),
+    } as const;
+    const { destroys } = await drainsOf({ ...site, cluster: checked.cluster }, { goal: from, drainSeconds, begun: true }, read);
     return { ...checked, ...underWay, destroys, operation: rollback(checked.cluster, how), outcome };
   },
 );
+
+/** `versions`: the present one first. */
+function upgradeEffects(cluster: Cluster, versions: readonly string[]): Effects {
+  const on = (hosts: readonly Host[], ...programs: readonly string[]) =>
+    programs.map((what) => ({ what, hosts: hosts.map(({ name }) => name) }));
+  const members = { stacked: masters(cluster), hosted: etcdHosts(cluster), foreign: [] }[cluster.etcd.name];
+  const steps = versions.slice(1).map((to, index) => ({ from: versions[index] ?? to, to }));
+  const hasNewDns = steps.some(({ from, to }) => versionsOfMinor(from)?.coredns !== versionsOfMinor(to)?.coredns);
+  return {
+    changes: steps.map((step) => ({ verb: 'change', object: 'Kubernetes', fields: [{ path: 'version', ...step }] })),
+    restarts: [
+      ...(members.length === 0 ? [] : on(members, 'etcd')),
+      ...on(masters(cluster), 'kube-apiserver', 'kube-controller-manager', 'kube-scheduler'),
+      ...on(nodes(cluster), 'kube-proxy', 'kubelet'),
+      ...(hasNewDns ? [{ what: 'the pods of coredns' }] : []),
+    ],
+  };
+}
 
 interface FoundBundle {
   /** For the cluster file: a directory or a tar. */

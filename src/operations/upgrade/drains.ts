@@ -1,6 +1,6 @@
 /** What the drains of an upgrade or a rollback will do to pods. */
 
-import { turnEffects } from '../../components/drain/drain-effects.ts';
+import { type DrainEffects, turnEffects } from '../../components/drain/drain-effects.ts';
 import type { ReadFact } from '../../model/fact.ts';
 import { Failure } from '../../model/failure.ts';
 import type { Site } from '../decision.ts';
@@ -14,10 +14,14 @@ interface Drains {
   readonly begun: boolean;
 }
 
-/** Returns what the drains destroy; refuses what will block them. */
-export async function drainsOf({ cluster, emit }: Site, { goal, drainSeconds, begun }: Drains, read: ReadFact): Promise<readonly string[]> {
+/** Refuses what will block the drains. */
+export async function drainsOf(
+  { cluster, emit }: Site,
+  { goal, drainSeconds, begun }: Drains,
+  read: ReadFact,
+): Promise<Omit<DrainEffects, 'problems'>> {
   try {
-    const { destroys, problems } = await turnEffects(
+    const { problems, ...effects } = await turnEffects(
       cluster,
       ({ status }) => status?.nodeInfo?.kubeletVersion !== goal,
       drainSeconds,
@@ -30,9 +34,9 @@ export async function drainsOf({ cluster, emit }: Site, { goal, drainSeconds, be
     });
     warn(emit, found);
     refuse(found);
-    return destroys;
+    return effects;
   } catch (error) {
     if (!begun || !(error instanceof Failure) || !['KUBERNETES_UNREACHABLE', 'KUBERNETES_BUSY'].includes(error.code)) throw error;
-    return [`the emptyDir data of the pods that are still to be evicted (${error.message})`];
+    return { destroys: [`the emptyDir data of the pods that are still to be evicted (${error.message})`] };
   }
 }

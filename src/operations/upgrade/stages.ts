@@ -171,7 +171,7 @@ const onEveryHost = clusterChecks.map(
 
 function complete(cluster: ClusterSpec, { bundles }: UpgradeOptions): UpgradePart {
   return {
-    title: 'replace CoreDNS, and store the version in the cluster and in the cluster file',
+    title: 'replace CoreDNS, and store the version',
     stages: [
       parallel(upgradeDns),
       parallel(publishUpgrade, unpinImages(bundles)),

@@ -5,7 +5,6 @@ import { dirname, join } from 'node:path';
 import { expect } from 'vitest';
 import { specOf } from '../../../bench/parts/by-hand.ts';
 import { withSettings } from '../../../bench/parts/with-settings.ts';
-import { bindCluster } from '../../../src/cli/bind-cluster.ts';
 import { turnEffects } from '../../../src/components/drain/drain-effects.ts';
 import { nodeTurns } from '../../../src/components/drain/node-turns.ts';
 import { shellProgram } from '../../../src/components/shell-program.ts';
@@ -18,6 +17,7 @@ import { workers } from '../../../src/model/cluster.ts';
 import type { Emit } from '../../../src/model/event.ts';
 import type { Phase } from '../../../src/model/phase.ts';
 import { quote } from '../../../src/model/quote.ts';
+import { bindCluster } from '../../../src/operations/local-files/bind-cluster.ts';
 import { phase } from '../../fake-host/small-operation.ts';
 import { emit, onHost, outputOf, printedByTrivet, trivet, trivetOk, until } from '../on-lab.ts';
 

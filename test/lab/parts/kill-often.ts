@@ -27,7 +27,7 @@ const logs = join(stateDirectory(), 'logs');
 export async function killOften({ cluster, kills, random, prepare, startsOver = false }: KillOften): Promise<void> {
   for (let made = 0; made < kills; ) {
     const args = await prepare();
-    const planned = JSON.parse(await trivetOk(...args, '--dry-run', '-o', 'json')).steps.length;
+    const planned = JSON.parse(await trivetOk(...args, '--dry-run', '--verbose', '-o', 'json')).steps.length;
     const begun = new Set<string>();
     for (let complete = false; !complete; ) {
       // Each step causes two events: started and changed.

@@ -59,10 +59,10 @@ export function lastDiskSuite({ step, cluster }: MemberSuite): void {
 
       const files = 'find /var/lib/trivet-backup | sort';
       const before = await on(files);
-      expect((await run('restore', ...lost, '--dry-run')).stderr).toMatch(/source +the disk of m1/);
+      expect((await run('restore', ...lost, '--dry-run')).stdout).toMatch(/source +the disk of m1/);
       const refused = await run('restore', older.name, ...lost, '-y');
       expect([refused.code, refused.stderr]).toEqual([1, expect.stringMatching(/the disk of m1\s+still\s+has[\s\S]*--discard-changes/)]);
-      expect((await run('restore', older.name, ...lost, '--discard-changes', '--dry-run')).stderr).toContain('default/last-write');
+      expect((await run('restore', older.name, ...lost, '--discard-changes', '--dry-run')).stdout).toContain('default/last-write');
       expect(await on(files)).toBe(before);
 
       const made = JSON.parse(await ok('backup', 'now', '-o', 'json'));

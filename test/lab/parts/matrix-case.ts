@@ -73,7 +73,7 @@ export function matrixCase(name: string, theCase: MatrixCase): void {
       const { changed } = JSON.parse(await trivetOk('up', '-f', machines.file, '-y', '-o', 'json'));
       result.changedAgain = changed;
       expect(changed).toBe(0);
-      expect(JSON.parse(await trivetOk('plan', '-f', machines.file, '-o', 'json')).steps).toEqual([]);
+      expect(JSON.parse(await trivetOk('plan', '-f', machines.file, '--verbose', '-o', 'json')).steps).toEqual([]);
     });
 
     step('doctor finds nothing', () => untilDoctorFindsNothing(machines.file, machines.lab.machines));

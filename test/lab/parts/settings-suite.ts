@@ -39,7 +39,7 @@ export function settingsSuite({ step, cluster }: SettingsSuite): void {
       'apiVersion: audit.k8s.io/v1\nkind: Policy\nrules: [{ level: Metadata }]\n',
     );
     const file = await variant('settings.yaml', changedSettings, 'extraSANs: [api.example.org], ');
-    const { steps } = JSON.parse(await trivetOk('plan', '-f', file, '-o', 'json'));
+    const { steps } = JSON.parse(await trivetOk('plan', '-f', file, '--verbose', '-o', 'json'));
     expect(steps.map(({ host, title }: { host: string; title: string }) => `${host} ${title}`)).toEqual(
       expect.arrayContaining([
         expect.stringMatching(/^m3 change kube-apiserver: .*--contention-profiling=false/),

@@ -9,6 +9,7 @@ import type { RunResult } from '../../../src/model/connection.ts';
 
 export interface TrivetOptions {
   readonly env?: Readonly<Record<string, string>>;
+  readonly cwd?: string;
   /** Called with the process id, so that a test can kill it. */
   readonly started?: (pid: number) => void;
 }
@@ -31,6 +32,7 @@ export function lastClusterFile(lab: string): string {
 export function spawnTrivet(args: readonly string[], options: TrivetOptions = {}): Promise<RunResult> {
   const child = spawn(join(packageRoot(), 'trivet'), args, {
     env: { ...process.env, ...options.env },
+    cwd: options.cwd,
     stdio: ['ignore', 'pipe', 'pipe'],
   });
   const output = { stdout: '', stderr: '' };

@@ -219,7 +219,7 @@ test('up names the pods that a new taint would delete, and evicts them before', 
 
 test('the table has every decision', async () => {
   const sources = await Promise.all(globSync(join(packageRoot(), 'src/operations/**/*.ts')).map((path) => readFile(path, 'utf8')));
-  const decisions = sources.flatMap((text) => [...text.matchAll(/const (\w+) = guarded\(/g)].map(([, name]) => name));
+  const decisions = sources.flatMap((text) => [...text.matchAll(/const (\w+)(?::.*)? = guarded\(/g)].map(([, name]) => name));
   const tried = Object.values(commands).map((command) => /decide\w+/.exec(String(command))?.[0]);
   expect(tried.toSorted()).toEqual(decisions.toSorted());
 });
