@@ -39,6 +39,7 @@ function linesFor(action: Action, file: string, restarts: ReadonlySet<string>): 
       return [`mkdir -p ${quote([dirname(action.path)])}`, `ln -sfn ${quote([action.target])} ${quote([action.path])}`];
     case 'upload':
     case 'transfer':
+    case 'request':
       return [];
     case 'service':
       return serviceLines(action.unit, action.enabled, action.active, restarts.has(action.unit));

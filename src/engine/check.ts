@@ -4,6 +4,7 @@ import type { RunResult } from '../model/connection.ts';
 import { reveal } from '../model/secret.ts';
 import type { FileAction, LinkAction, ServiceAction, Step, UploadAction } from '../model/step.ts';
 import { withBlock } from './execute/block.ts';
+import { lacking } from './execute/wait.ts';
 import { type FileState, type FileStates, fileStatesArgv, parseFileStates } from './file-states.ts';
 import { REMAINING, script } from './host-scripts.ts';
 import type { HostSession } from './host-session.ts';
@@ -22,14 +23,19 @@ export async function checkPhases(
   phases: readonly (readonly Step[])[],
   timeoutSeconds?: number,
 ): Promise<ReadonlySet<Step>> {
-  const { units, removals, alone, commands } = checkCommands(phases.flat());
-  const [files, services, remaining, ...answers] = await runBatch(session, 'check the steps', commands, timeoutSeconds);
+  const { units, removals, alone, commands } = checkCommands(phases.flat().filter(({ action }) => action.kind !== 'request'));
+  const isReached = async (step: Step) =>
+    step.action.kind === 'request' && (await lacking(session, step.action, false)) === undefined ? [step] : [];
+  const [[files, services, remaining, ...answers], ...reached] = await Promise.all([
+    runBatch(session, 'check the steps', commands, timeoutSeconds),
+    ...phases.flat().map(isReached),
+  ]);
   const findings = {
     seen: parseFileStates(files?.stdout ?? ''),
     units: parseUnitStates(services?.stdout ?? '', units),
     remaining: new Set(removals.length === 0 ? [] : remaining?.stdout.split('\n')),
   };
-  const done = new Set<Step>();
+  const done = new Set<Step>(reached.flat());
   for (const steps of phases) {
     const restarting = new Set<string>();
     for (const step of steps) {
@@ -70,6 +76,8 @@ function isDone({ action }: Step, { seen, units, remaining, answer, restarting }
     case 'transfer':
     case 'wait':
       return answer?.code === 0;
+    case 'request':
+      return false;
   }
 }
 
@@ -120,7 +128,7 @@ function checkCommands(steps: readonly Step[]) {
     else if (action.kind === 'upload' || action.kind === 'link') plain.push(action.path);
     else if (action.kind === 'service') units.add(action.unit);
     else if (action.kind === 'remove') removals.push(action.path);
-    else {
+    else if (action.kind !== 'request') {
       alone.push(step);
       own.push(action.kind === 'block' ? ['cat', '--', action.path] : action.kind === 'wait' ? action.argv : action.check);
     }

@@ -9,6 +9,7 @@ import { Failure } from '../model/failure.ts';
 import type { Host } from '../model/host.ts';
 import type { Operation, Stage } from '../model/operation.ts';
 import type { Step } from '../model/step.ts';
+import { onlyWaits } from '../model/step.ts';
 import { type Clock, realClock, secondsSince } from './clock.ts';
 import { asFailure, combineFailures } from './failures.ts';
 import { passesNow, settle } from './gate.ts';
@@ -113,7 +114,7 @@ export async function runOperation(input: RunOperationInput): Promise<RunOperati
   const seconds = secondsSince(clock, start);
   emit({ ...common, state: 'finished', changed, seconds });
   // Waiting alone is no change: a node or an apiserver may only have answered late.
-  const changes = planned.some(({ action }) => action.kind !== 'wait' || action.attempt !== undefined) ? planned : [];
+  const changes = planned.every(({ action }) => onlyWaits(action)) ? [] : planned;
   return { changed, planned: changes, seconds, skipped, ...(unsettled && { unsettled }) };
 }
 

@@ -1,6 +1,7 @@
 /** A step: one change on one host, with a check whether it is done, and a way to undo it. */
 
 import type { Effects } from './change.ts';
+import type { ReadFact } from './fact.ts';
 import type { Host } from './host.ts';
 import type { Secret } from './secret.ts';
 
@@ -13,6 +14,7 @@ export type Action =
   | ServiceAction
   | CommandAction
   | WaitAction
+  | RequestAction
   | RemoveAction;
 
 /** Writes a file. An existing file that trivet did not write is copied first, and restored by reset. */
@@ -107,7 +109,7 @@ export interface WaitAction {
   readonly argv: readonly string[];
   /**
    * Repeated in place of argv: a request that the API may refuse for a while, which exits 0 once argv would. It does not take the host's
-   * lock, so a drain that waits for a budget delays no other node.
+   * lock.
    */
   readonly attempt?: readonly string[];
   /** The host may be unreachable meanwhile, or refuse logins, as while it boots. */
@@ -115,6 +117,19 @@ export interface WaitAction {
   readonly everySeconds: number;
   readonly deadlineSeconds: number;
   readonly hint: string;
+}
+
+/** Asks the API of Kubernetes, through the step's host, until a goal is reached. Takes no lock on the host, and ends with the operator's run. */
+export interface RequestAction {
+  readonly kind: 'request';
+  /** Returns what is lacking; undefined: nothing. With `acts`, it also asks for that. A Failure counts as lacking. `read` has no facts yet. */
+  readonly lacks: (read: ReadFact, acts: boolean) => Promise<string | undefined>;
+  /** false: it only waits. */
+  readonly changes: boolean;
+  readonly deadlineSeconds: number;
+  readonly hint: string;
+  /** The run goes on without it, with a warning. */
+  readonly optional?: true;
 }
 
 export interface RemoveAction {
@@ -154,6 +169,11 @@ export interface Step {
   readonly warning?: string;
   /** Hosts with a problem that does not concern this run. The run warns of them, and does not wait for their health in the end. */
   readonly leavesOut?: readonly { readonly host: string; readonly warning: string }[];
+}
+
+/** Whether it changes nothing. */
+export function onlyWaits(action: Action): boolean {
+  return action.kind === 'wait' ? action.attempt === undefined : action.kind === 'request' && !action.changes;
 }
 
 /** A step for whichever control-plane node acts for the cluster. */

@@ -1,22 +1,21 @@
-/** Simulates drain.sh, and the lists that a drain reads. Every node has one pod, besides the objects that a test adds. */
+/** Simulates an apiserver for drains: lists, patches of nodes, and evictions. Every node has one pod, besides the objects that a test adds. */
 
 import { gzipSync } from 'node:zlib';
 import type { KubeNode } from '../../src/components/drain/objects.ts';
 import type { PodObject } from '../../src/components/drain/pods.ts';
-import { noteKey } from '../../src/components/drain/workloads.ts';
 import type { RunResult } from '../../src/model/connection.ts';
 import { type FakeCluster, readyNodes, serves } from './fake-cluster.ts';
 import type { Answer } from './fake-machine.ts';
-import { parameter } from './settings-answers.ts';
 
 const unschedulable = 'node.kubernetes.io/unschedulable:NoSchedule';
 
 export function drainAnswers(cluster: FakeCluster): Answer {
-  return ([, , script = '', name, first = '', ...words], machine) => {
+  return ([, , , name, first = '', ...words], machine, stdin) => {
     if (words.some((word) => word.startsWith('namespaces,persistentvolumeclaims'))) return {};
-    if (name !== 'cluster-objects' && name !== 'drain') return undefined;
+    if (name !== 'cluster-objects' && name !== 'api-write') return undefined;
     const answers = machine.files.has('/etc/kubernetes/admin.conf') && serves(cluster);
-    if (name === 'drain') return answers ? drain(cluster, script, first, words) : { code: 1, stderr: 'connection refused\n' };
+    if (name === 'api-write')
+      return answers ? write(cluster, words[1] ?? '', JSON.parse(stdin)) : { code: 7, stderr: 'connection refused\n' };
     return { stdout: answers ? listAnswer(first, objectsOf(cluster, first)) : '' };
   };
 }
@@ -63,11 +62,14 @@ function objectsOf(cluster: FakeCluster, path: string): readonly object[] {
   }
   const added = cluster.objects.get(resource) ?? [];
   if (resource !== 'pods') return added;
-  return [...names.filter((name) => !cluster.drained.has(name)).map((name) => fakePod(`app-${name}`, name)), ...added];
+  const released = (pod: Partial<PodObject>) => ({ ...pod, metadata: { ...pod.metadata, deletionGracePeriodSeconds: 0 } });
+  const own = added.map((pod: Partial<PodObject>) => (cluster.drained.has(pod.spec?.nodeName ?? '') ? released(pod) : pod));
+  return [...names.filter((name) => !cluster.drained.has(name)).map((name) => fakePod(`app-${name}`, name)), ...own];
 }
 
 function nodeOf(cluster: FakeCluster, name: string, ready: ReadonlySet<string> = new Set(readyNodes(cluster))): KubeNode {
   const { labels = {}, annotations, taints = [] } = cluster.nodes.get(name) ?? {};
+  const bootID = cluster.machines.get(name)?.files.get('/proc/sys/kernel/random/boot_id')?.content ?? 'boot';
   const capacity = { cpu: '2', memory: '4Gi', pods: '110' };
   return {
     metadata: {
@@ -81,46 +83,44 @@ function nodeOf(cluster: FakeCluster, name: string, ready: ReadonlySet<string> =
     },
     spec: { unschedulable: cluster.cordoned.has(name) || taints.includes(unschedulable) },
     status: {
-      ...{ capacity, allocatable: capacity, nodeInfo: { kubeletVersion: cluster.kubelets.get(name) ?? 'v1.34.4' } },
+      ...{ capacity, allocatable: capacity, nodeInfo: { bootID, kubeletVersion: cluster.kubelets.get(name) ?? 'v1.34.4' } },
       conditions: [{ type: 'Ready', status: ready.has(name) ? 'True' : 'Unknown' }],
     },
   };
 }
 
-function drain(cluster: FakeCluster, script: string, verb: string, [version]: readonly string[]): Partial<RunResult> {
-  const name = parameter(script, 'node');
-  const leaves = parameter(script, 'mark') === 'leaving';
-  const { spec, status } = nodeOf(cluster, name);
-  const isMaintenance = parameter(script, 'mark') === 'maintenance';
-  const isBack = (isMaintenance || status?.nodeInfo?.kubeletVersion === version) && readyNodes(cluster).includes(name);
-  if (verb.startsWith('note')) {
-    const { annotations = {} } = cluster.nodes.get(name) ?? {};
-    if (verb === 'note' && version) annotations[noteKey] = version;
-    else if (verb === 'note') delete annotations[noteKey];
-    return { code: (annotations[noteKey] ?? '') === version ? 0 : 1 };
+interface Body {
+  readonly metadata: { readonly name?: string; readonly annotations?: Readonly<Record<string, string | null>> };
+  readonly spec?: { readonly unschedulable?: boolean | null };
+}
+
+function write(cluster: FakeCluster, path: string, { metadata, spec }: Body): Partial<RunResult> {
+  const refusal = path.endsWith('/eviction')
+    ? evict(cluster, metadata.name)
+    : patchNode(cluster, resourceOf(path), { metadata, ...(spec && { spec }) });
+  return { stdout: refusal ? `${JSON.stringify({ message: refusal })}\n429` : '{}\n200' };
+}
+
+/** One eviction ends all pods of a node. */
+function evict(cluster: FakeCluster, pod: string | undefined): string | undefined {
+  const added: Partial<PodObject> | undefined = cluster.objects.get('pods')?.find((one: Partial<PodObject>) => one.metadata?.name === pod);
+  const name = added?.spec?.nodeName ?? pod?.replace('app-', '') ?? '';
+  if (cluster.badSettings.has(`drain ${name}`)) return 'The disruption budget app needs 1 healthy pods';
+  if (!cluster.drained.has(name) && !cluster.nodes.get(name)?.taints.includes(unschedulable)) cluster.restarts.push(`${name} drained`);
+  cluster.drained.add(name);
+  return undefined;
+}
+
+function patchNode(cluster: FakeCluster, name: string, { metadata, spec }: Body): undefined {
+  const { annotations = {}, taints = [] } = cluster.nodes.get(name) ?? {};
+  const { 'trivet.dev/leaving': leaving, 'trivet.dev/upgrade': _, ...others } = metadata.annotations ?? {};
+  for (const [key, value] of Object.entries(others)) {
+    if (value === null) delete annotations[key];
+    else annotations[key] = value;
   }
-  if (verb === 'cordon' && spec?.unschedulable !== true) {
-    cluster.drained.delete(name);
-    if (leaves) cluster.nodes.get(name)?.taints.push(unschedulable);
-    else cluster.cordoned.set(name, true);
-  }
-  if (verb === 'evict') {
-    if (cluster.badSettings.has(`drain ${name}`))
-      return { code: 1, stdout: '1 left; shop/app: The disruption budget app needs 1 healthy pods\n' };
-    cluster.drained.add(name);
-    if (!leaves) cluster.restarts.push(`${name} drained`);
-  }
-  if (leaves && verb.startsWith('uncordon')) {
-    const { taints = [] } = cluster.nodes.get(name) ?? {};
-    if (verb === 'uncordon' && taints.includes(unschedulable)) taints.splice(taints.indexOf(unschedulable), 1);
-    return { code: taints.includes(unschedulable) ? 1 : 0 };
-  }
-  if (verb === 'uncordon' && isBack && cluster.cordoned.get(name) === true) {
-    cluster.cordoned.delete(name);
-    cluster.drained.delete(name);
-  }
-  if (verb === 'returned') return { code: isBack ? 0 : 1 };
-  if (verb.startsWith('cordon')) return { code: nodeOf(cluster, name).spec?.unschedulable ? 0 : 1 };
-  if (verb.startsWith('evict')) return { code: cluster.drained.has(name) ? 0 : 1 };
-  return { code: isBack && cluster.cordoned.get(name) !== true ? 0 : 1 };
+  if (spec?.unschedulable === undefined || (spec.unschedulable && nodeOf(cluster, name).spec?.unschedulable)) return;
+  if (leaving === undefined) cluster.cordoned[spec.unschedulable ? 'set' : 'delete'](name, true);
+  else if (spec.unschedulable) taints.push(unschedulable);
+  else taints.splice(taints.indexOf(unschedulable), 1);
+  if (spec.unschedulable || leaving === undefined) cluster.drained.delete(name);
 }

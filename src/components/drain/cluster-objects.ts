@@ -1,11 +1,14 @@
-/** Reads Kubernetes objects through one control-plane node. */
+/** Reads and changes Kubernetes objects through one control-plane node. */
 
 import { gunzipSync } from 'node:zlib';
 import { masters, reachableHosts } from '../../model/cluster.ts';
 import type { Fact, ReadFact } from '../../model/fact.ts';
 import { Failure, isUnreachable } from '../../model/failure.ts';
 import type { Host } from '../../model/host.ts';
+import { fieldsOf, parseJson, recordsOf } from '../../model/json.ts';
 import type { PlanInput } from '../../model/phase.ts';
+import { lastLine } from '../../model/text.ts';
+import { ownApiCurl, ownApiserver } from '../kubeadm/api-curl.ts';
 import { type ApiList, apiListFunction, itemsOf, listSeconds, parseList } from '../kubeadm/api-list.ts';
 import type { KubeNode } from './objects.ts';
 
@@ -50,6 +53,24 @@ export function list<Item>(api: Api, path: string): Promise<readonly Item[]> {
 /** undefined: the cluster has no such node. */
 export async function nodeNamed(api: Api, name: string): Promise<KubeNode | undefined> {
   return (await list<KubeNode>(api, nodePath(name)))[0];
+}
+
+/** A merge patch, or a new object. Returns the reason of a refusal, or of no answer; undefined if the apiserver has accepted it. */
+export function write({ master, read }: Api, method: 'PATCH' | 'POST', path: string, body: object): Promise<string | undefined> {
+  const type = method === 'PATCH' ? 'merge-patch+json' : 'json';
+  const script = `${ownApiCurl} -S --max-time 10 -X "$2" -H 'Content-Type: application/${type}' --data-binary @- -w '\\n%{http_code}' "${ownApiserver}$3"`;
+  const stdin = JSON.stringify(body);
+  return read(master, {
+    name: `api-write ${method} ${path} ${stdin}`,
+    argv: ['sh', '-c', script, 'api-write', master.internalAddress, method, path],
+    stdin,
+    parse: ({ stdout, stderr }) => {
+      if (lastLine(stdout).startsWith('2')) return undefined;
+      const { message, details } = fieldsOf(parseJson(stdout.slice(0, stdout.lastIndexOf('\n'))));
+      // The cause of a refused eviction names its budget.
+      return String(recordsOf(fieldsOf(details).causes).at(-1)?.message ?? message ?? (lastLine(stderr) || `status ${lastLine(stdout)}`));
+    },
+  });
 }
 
 function nodePath(name: string): string {

@@ -3,11 +3,12 @@
 import type { Cluster } from '../../model/cluster.ts';
 import type { Host } from '../../model/host.ts';
 import type { Phase, PlanInput, Watch } from '../../model/phase.ts';
-import type { Step } from '../../model/step.ts';
+import type { RequestAction, Step } from '../../model/step.ts';
 import { plural } from '../../model/text.ts';
-import { shellProgram } from '../shell-program.ts';
 import { type Api, apiFor, nodeNamed } from './cluster-objects.ts';
+import { evicted } from './evictions.ts';
 import { lastAttempts } from './interruptions.ts';
+import { cordoned, type Goal, noted } from './node-goals.ts';
 import { hasCondition, type KubeNode } from './objects.ts';
 import { isEvicted, type Pod, podsOn } from './pods.ts';
 import { interrupted, requiredWebhooks } from './webhooks.ts';
@@ -43,10 +44,9 @@ export interface Turn extends PlanInput {
 interface Request {
   readonly id: string;
   readonly title: string;
-  /** Verbs of drain.sh. Without `attempt`, the step only waits. */
-  readonly attempt?: string;
-  readonly goal: string;
-  readonly words?: readonly string[];
+  readonly goal: Goal;
+  /** Without it, the step only waits. */
+  readonly acts?: true;
   readonly seconds: number;
   readonly hint: string;
 }
@@ -66,12 +66,9 @@ export function nodePhase(
       const { host, read, delegate: master = host } = input;
       const api = { master, read };
       const node = await nodeNamed(api, host.name);
-      const parameters = { node: host.name, address: master.internalAddress, mark: mark.replace(/.*\//, '') };
-      const program = shellProgram('components/drain/drain.sh', parameters);
-      const request = ({ id, title, attempt, goal, words = [], seconds: deadlineSeconds, hint }: Request): Step => {
-        const run = (verb: string) => ['sh', '-c', program, 'drain', verb, ...words];
-        const repeated = attempt === undefined ? {} : { attempt: run(attempt) };
-        const action = { kind: 'wait', argv: run(goal), ...repeated, everySeconds: 2, deadlineSeconds, hint } as const;
+      const request = ({ id, title, goal, acts, seconds: deadlineSeconds, hint }: Request): Step => {
+        const lacks: RequestAction['lacks'] = (fresh, now) => goal({ api: { master, read: fresh }, name: host.name, mark, acts: now });
+        const action = { kind: 'request', lacks, changes: acts === true, deadlineSeconds, hint } as const;
         return { id: `${about.name}/${host.name}${id}`, host: master.name, title, action };
       };
       return node === undefined ? [] : plan({ ...input, api, node, request });
@@ -100,7 +97,7 @@ export async function noteWorkloads(turn: Turn, leaves: boolean): Promise<readon
 
 function noteStep({ host, request }: Turn, title: string, text: string): Step {
   const hint = `kubectl annotate --dry-run=server node ${host.name} trial= shows why`;
-  return { ...request({ id: '/workloads', title, attempt: 'note', goal: 'noted', words: [text], seconds: 60, hint }), bookkeeping: true };
+  return { ...request({ id: '/workloads', title, goal: noted(text), acts: true, seconds: 60, hint }), bookkeeping: true };
 }
 
 /** Ends a node's turn. `halted`: as for workloadsReturn(). */
@@ -132,11 +129,11 @@ export function drainPhase(name: string, rules: DrainRules): Phase {
     if (!rules.concerns(node) || seconds === 0 || !hasCondition(node, 'Ready')) return [];
     const isCareful = turn.workloadSeconds !== 0;
     const [pods, webhooks, notes] = await Promise.all([podsOn(api, [host.name]), requiredWebhooks(api), isCareful ? openNotes(api) : []]);
-    const evicted = pods.filter((pod) => isEvicted(pod, rules.leaves) && !rules.spares?.(pod, host));
-    const jobs = isCareful ? await lastAttempts(api, evicted) : [];
+    const moving = pods.filter((pod) => isEvicted(pod, rules.leaves) && !rules.spares?.(pod, host));
+    const jobs = isCareful ? await lastAttempts(api, moving) : [];
     const admitting = new Set(webhooks.flatMap(({ serving }) => serving));
     const waves = Map.groupBy(
-      evicted.filter((pod) => !jobs.includes(pod)),
+      moving.filter((pod) => !jobs.includes(pod)),
       ({ uid, controller }) => (admitting.has(uid) ? '/webhooks' : controller === undefined ? '/bare' : ''),
     );
     // A successor cannot start elsewhere while another pod keeps their volume attached to this node.
@@ -145,8 +142,8 @@ export function drainPhase(name: string, rules: DrainRules): Phase {
       pods.some((other) => other !== pod && other.claims.some((one) => pod.claims.includes(one)));
     const isReplica = (pod: Pod) => notes.some(({ ready }) => (ready[pod.workload] ?? 0) > 1) && !sharesVolume(pod);
     const uids = noteOn(node)?.uids;
-    const kin = ({ controller, workload }: Pod) => [...new Set([controller?.uid, ...(uids?.[workload] ?? [])])].join('+');
-    const word = (pod: Pod) => `${pod.id}/${pod.uid}${isReplica(pod) ? `@${kin(pod)}` : ''}`;
+    const kin = ({ controller, workload }: Pod) => [controller?.uid ?? [], uids?.[workload] ?? []].flat();
+    const gone = (some: readonly Pod[]) => evicted(some.map((pod) => ({ uid: pod.uid, kin: isReplica(pod) ? kin(pod) : undefined })));
     const hint = `${rules.remedy(host)}. With --workload-timeout 0, a drain waits for no replica and no Job`;
     const kinds = [
       ['', ''],
@@ -154,16 +151,13 @@ export function drainPhase(name: string, rules: DrainRules): Phase {
       ['/webhooks', ' of webhooks'],
     ] as const;
     const evictions = kinds.flatMap(([id, kind]) => {
-      const words = waves.get(id)?.map(word) ?? [];
-      const title = `evict ${plural(words.length, 'pod')}${kind} on ${host.name}`;
-      return words.length === 0 ? [] : [request({ id, title, attempt: 'evict', goal: 'evicted', words, seconds, hint })];
+      const wave = waves.get(id) ?? [];
+      const title = `evict ${plural(wave.length, 'pod')}${kind} on ${host.name}`;
+      return wave.length === 0 ? [] : [request({ id, title, goal: gone(wave), acts: true, seconds, hint })];
     });
     // First: they may need the other pods.
     const title = `wait for the end of ${plural(jobs.length, 'pod')} of Jobs on ${host.name}`;
-    return [
-      ...(jobs.length === 0 ? [] : [request({ id: '/jobs', title, goal: 'evicted', words: jobs.map(word), seconds, hint })]),
-      ...evictions,
-    ];
+    return [...(jobs.length === 0 ? [] : [request({ id: '/jobs', title, goal: gone(jobs), seconds, hint })]), ...evictions];
   });
   return { ...phase, watch: (input) => webhooksReturn(input, rules.leaves) };
 }
@@ -173,8 +167,8 @@ function cordon({ host: { name }, request }: Turn): readonly Step[] {
     request({
       id: '',
       title: `cordon ${name}`,
-      attempt: 'cordon',
-      goal: 'cordoned',
+      goal: cordoned,
+      acts: true,
       seconds: 60,
       hint: `kubectl cordon ${name} shows why`,
     }),
@@ -185,14 +179,14 @@ function cordon({ host: { name }, request }: Turn): readonly Step[] {
 async function webhooksReturn(input: PlanInput, leaves: boolean): Promise<Watch | undefined> {
   const api = await apiFor(input);
   const [pods, webhooks] = await Promise.all([podsOn(api, [input.host.name]), requiredWebhooks(api)]);
-  const evicted = pods.filter((pod) => pod.controller !== undefined && isEvicted(pod, leaves));
-  const awaited = interrupted(webhooks, evicted);
+  const moving = pods.filter((pod) => pod.controller !== undefined && isEvicted(pod, leaves));
+  const awaited = interrupted(webhooks, moving);
   if (awaited.length === 0) return undefined;
   const run: Watch['check']['run'] = async ({ read }) => {
     const [now, waiting] = await Promise.all([requiredWebhooks({ ...api, read }), podsOn({ ...api, read }, [''])]);
     const homeless = new Set(waiting.filter(({ unschedulable }) => unschedulable).map(({ controller }) => controller?.uid));
     return awaited.flatMap(({ name, configuration, serving }) => {
-      const pod = evicted.find(({ uid }) => serving.includes(uid));
+      const pod = moving.find(({ uid }) => serving.includes(uid));
       const isDown = now.some((hook) => hook.name === name && hook.configuration === configuration && hook.serving.length === 0);
       if (!isDown || homeless.has(pod?.controller?.uid)) return [];
       const remedy = `kubectl -n ${pod?.namespace} get pods,events shows why; then run the same command again`;

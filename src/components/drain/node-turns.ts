@@ -8,6 +8,7 @@ import type { Phase, PlanInput } from '../../model/phase.ts';
 import { afterUncordon, beforeDrain } from '../hooks/hooks.ts';
 import { apiFor, list, nodeNamed } from './cluster-objects.ts';
 import { cordonMark, cordonPhase, type DrainRules, drainPhase, nodePhase, workloadsPhase } from './drain-phases.ts';
+import { uncordoned } from './node-goals.ts';
 import { hasCondition, type KubeNode } from './objects.ts';
 import { noteOn } from './workloads.ts';
 
@@ -62,9 +63,8 @@ export function uncordonPhase(rules: DrainRules): Phase {
       request({
         id: '',
         title: `let ${name} accept pods again`,
-        attempt: 'uncordon',
-        goal: 'uncordoned',
-        words: rules.leaves ? [] : [cluster.kubernetes.version],
+        goal: uncordoned(rules.leaves ? undefined : cluster.kubernetes.version),
+        acts: true,
         seconds: 240,
         hint: `kubectl describe node ${name} shows what it lacks; on that host: journalctl -u kubelet -n 50`,
       }),

@@ -29,7 +29,7 @@ export interface KubeNode {
     readonly conditions?: readonly Condition[];
     readonly capacity?: Strings;
     readonly allocatable?: Strings;
-    readonly nodeInfo?: { readonly kubeletVersion?: string };
+    readonly nodeInfo?: { readonly kubeletVersion?: string; readonly bootID?: string };
     readonly volumesAttached?: readonly { readonly name: string }[];
   };
 }

@@ -13,6 +13,7 @@ import {
   noteWorkloads,
   workloadsPhase,
 } from '../drain/drain-phases.ts';
+import { returned, uncordoned } from '../drain/node-goals.ts';
 import { type Pod, podsOn } from '../drain/pods.ts';
 import { afterUncordon, beforeDrain } from '../hooks/hooks.ts';
 import { maintenanceMark } from '../host/maintenance-record.ts';
@@ -78,11 +79,9 @@ export function leavePhases({ hosts, undrained, drainSeconds }: Turns, run = '')
 export function notePhase(hosts: readonly Host[]): Phase {
   const about = { name: 'note-workloads', summary: 'note which workloads are ready', usualSeconds: 2 };
   return nodePhase(about, drainRules(hosts, 0), async (turn) =>
-    (await noteWorkloads(turn, false)).map((step) => {
-      if (step.action.kind !== 'wait') return step;
-      const { attempt: argv = [], argv: check, hint } = step.action;
-      return { ...step, action: { kind: 'command', argv, check, hint, timeoutSeconds: 30, optional: true } };
-    }),
+    (await noteWorkloads(turn, false)).map((step) =>
+      step.action.kind === 'request' ? { ...step, action: { ...step.action, deadlineSeconds: 0, optional: true } } : step,
+    ),
   );
 }
 
@@ -174,12 +173,11 @@ export function returnPhases(
       request({
         id: '/ready',
         title: `wait for ${name}${isAwaited ? ' and its DaemonSets' : ''}`,
-        goal: 'returned',
-        words: [boot, since, ...uids],
+        goal: returned(boot, since, uids),
         seconds,
         hint,
       }),
-      request({ id: '', title: `let ${name} accept pods again`, attempt: 'uncordon', goal: 'uncordoned', seconds: 120, hint }),
+      request({ id: '', title: `let ${name} accept pods again`, goal: uncordoned(), acts: true, seconds: 120, hint }),
     ];
   });
   return [servePhase(hosts, seconds), uncordon, afterUncordon(uncordon.hosts, async () => isAwaited !== undefined)];

@@ -3,12 +3,12 @@
 import { type Cluster, etcdHosts, hasHostedMember, masters, nodes } from '../../model/cluster.ts';
 import type { Fact, ReadFact } from '../../model/fact.ts';
 import type { Host } from '../../model/host.ts';
+import { subnetAddress } from '../../model/ipv4.ts';
 import type { Phase } from '../../model/phase.ts';
 import type { CommandAction, Step } from '../../model/step.ts';
 import { readRecord } from '../../model/stored-format.ts';
 import { memberAccess } from '../etcd/etcd-paths.ts';
 import { type MaintenanceRecord, maintenancePath, storedMaintenance } from '../host/maintenance-record.ts';
-import { subnetAddress } from '../host/subnet.ts';
 import { shellProgram } from '../shell-program.ts';
 import { stopHooks } from './stop-hooks.ts';
 

@@ -7,6 +7,7 @@ import type { Phase } from '../../model/phase.ts';
 import type { Step } from '../../model/step.ts';
 import { list } from '../drain/cluster-objects.ts';
 import { cordonPhase, type DrainRules, drainPhase, nodePhase, workloadsPhase } from '../drain/drain-phases.ts';
+import { detached } from '../drain/node-goals.ts';
 import { uncordonPhase } from '../drain/node-turns.ts';
 import { claimOf, hasCondition, type Volume } from '../drain/objects.ts';
 import { podsOn } from '../drain/pods.ts';
@@ -52,10 +53,10 @@ export const detachVolumes: Phase = nodePhase(
     const used = volumes
       .filter((one) => claims.has(claimOf(one)))
       .map(({ spec: { csi } }) => `kubernetes.io/csi/${csi?.driver}^${csi?.volumeHandle}`);
-    const words = attached.map(({ name }) => name).filter((name) => !used.includes(name));
+    const moved = attached.map(({ name }) => name).filter((name) => !used.includes(name));
     const hint = `kubectl get volumeattachments shows why. Then run the same command again; --drain-timeout 0 does not wait`;
     const title = `wait until the volumes of ${host.name} are detached`;
-    return words.length === 0 ? [] : [request({ id: '', title, goal: 'detached', words, seconds: rules.seconds(cluster, host), hint })];
+    return moved.length === 0 ? [] : [request({ id: '', title, goal: detached(moved), seconds: rules.seconds(cluster, host), hint })];
   },
 );
 

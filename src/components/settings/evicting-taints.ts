@@ -8,6 +8,7 @@ import { type Operation, parallel, rolling, type Stage } from '../../model/opera
 import { listed } from '../../model/text.ts';
 import { apiFor, list } from '../drain/cluster-objects.ts';
 import { cordonPhase, type DrainRules, drainPhase, nodePhase, workloadsPhase } from '../drain/drain-phases.ts';
+import { uncordoned } from '../drain/node-goals.ts';
 import { hasCondition, type KubeNode } from '../drain/objects.ts';
 import { tolerates } from '../drain/placement.ts';
 import { isEvicted, type Pod, podsOn } from '../drain/pods.ts';
@@ -60,7 +61,7 @@ function around(stage: Stage, hosts: readonly Host[]): readonly Stage[] {
   };
   const about = { name: 'uncordon-tainted', summary: 'let the nodes accept pods that tolerate their taints', usualSeconds: 1 };
   const uncordon = nodePhase(about, rules, async ({ host: { name }, node, request }) => {
-    const wish = { id: '', title: `let ${name} accept pods again`, attempt: 'uncordon', goal: 'uncordoned', seconds: 60 };
+    const wish = { id: '', title: `let ${name} accept pods again`, goal: uncordoned(), acts: true, seconds: 60 } as const;
     return rules.concerns(node) ? [request({ ...wish, hint: `kubectl uncordon ${name}` })] : [];
   });
   const drain = rolling([drainPhase('drain-tainted', rules), workloadsPhase(rules, false)], []);

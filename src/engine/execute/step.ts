@@ -2,6 +2,7 @@
 
 import { completedMarker, receiptDirectory } from '../../model/receipt.ts';
 import type { Step } from '../../model/step.ts';
+import { onlyWaits } from '../../model/step.ts';
 import type { HostSession } from '../host-session.ts';
 import { writeBlock } from './block.ts';
 import { runCommand } from './command.ts';
@@ -21,8 +22,8 @@ export async function executeStep(session: HostSession, step: Step): Promise<'ch
     case 'service':
       return setService(session, action);
     case 'wait':
-      await waitUntil(session, step, action);
-      return action.attempt === undefined ? 'unchanged' : 'changed';
+    case 'request':
+      return (await waitUntil(session, step, action)) && !onlyWaits(action) ? 'changed' : 'unchanged';
     case 'command':
       session.units.stale = true;
       return action.heavy ? inTurn(session, () => runCommand(session, step, action)) : runCommand(session, step, action);

@@ -5,6 +5,7 @@ import { type Change, type Effects, type FieldChange, joinEffects, type Restart 
 import { type Cluster, etcdHosts, masters } from '../../model/cluster.ts';
 import { receiptDirectory } from '../../model/receipt.ts';
 import type { Action, Step } from '../../model/step.ts';
+import { onlyWaits } from '../../model/step.ts';
 import type { Decision } from '../decision.ts';
 
 export interface PlannedStep {
@@ -111,8 +112,7 @@ function clientsOf({ what }: Restart, cluster: Cluster): readonly string[] {
 }
 
 function isBookkeeping({ action, bookkeeping }: Step): boolean {
-  if (action.kind === 'wait') return bookkeeping ?? action.attempt === undefined;
   const isRecord =
     (action.kind === 'remove' || (action.kind === 'file' && !action.restarts)) && action.path.startsWith(`${receiptDirectory}/`);
-  return bookkeeping ?? isRecord;
+  return bookkeeping ?? (isRecord || onlyWaits(action));
 }

@@ -97,8 +97,7 @@ export function drainSuite({ step, cluster }: DrainSuite): void {
       kubectl(`patch ${what} --subresource status --type merge -p ${quote([JSON.stringify({ status })])}`);
     const attachment = async () => (await kubectl('get volumeattachments -o name')).trim();
     const volume = 'kubernetes.io/csi/disk.example.org^gone';
-    const isDetached = async () =>
-      (await run('components/drain/drain.sh', { address: '192.0.2.11', mark: 'leaving' }, 'detached', volume)).code === 0;
+    const isDetached = async () => !(await kubectl("get node gone -o 'jsonpath={.status.volumesAttached}'")).includes(volume);
     await kubectl(`create --validate=false -f - << 'END'\n${deadNode}\nEND`);
     try {
       await until('the volume is requested', 30, async () => (await attachment()) !== '');

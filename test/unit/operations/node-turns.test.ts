@@ -19,7 +19,6 @@ import { fakeBundle } from '../../fake-host/fake-bundle.ts';
 import { connectTo } from '../../fake-host/fake-machine.ts';
 import { livingCluster } from '../../fake-host/living-cluster.ts';
 import { bind, clusterFile, specOf } from '../../fake-host/rehearsal.ts';
-import { parameter } from '../../fake-host/settings-answers.ts';
 import { siteOf } from '../../fake-host/site.ts';
 import { phase } from '../../fake-host/small-operation.ts';
 
@@ -47,8 +46,8 @@ describe('nodeTurns', () => {
       ...connection,
       run: async (argv, options) => {
         await new Promise(setImmediate);
-        const node = argv[4] === 'evict' ? parameter(argv[2] ?? '', 'node') : '';
-        if (sharing.includes(node) && sharing.some((other) => fake.drained.has(other))) return { code: 1, stdout: 'budget\n', stderr: '' };
+        const node = /app-(\w+)\/eviction/.exec(argv.at(-1) ?? '')?.[1] ?? '';
+        if (sharing.includes(node) && sharing.some((other) => fake.drained.has(other))) return { code: 0, stdout: '{}\n429', stderr: '' };
         cordoned.push([...fake.cordoned.keys()].join());
         return connection.run(argv, options);
       },
@@ -163,7 +162,10 @@ test('detachVolumes waits for the volumes of a leaving node, except those of pod
   const read: ReadFact = async (_, { argv: [, , , , path = ''], parse }) =>
     parse({ code: 0, stdout: listAnswer(path, objects[resourceOf(path)] ?? []), stderr: '' });
   const steps = await detachVolumes.plan({ cluster: { ...cluster, leaving: [{ host, state: 'serving', drainSeconds: 60 }] }, host, read });
-  expect(steps.map(({ action }) => action.kind === 'wait' && action.argv.slice(4))).toEqual([['detached', 'kubernetes.io/csi/disk^moved']]);
+  const lacking = () => Promise.all(steps.map(({ action }) => action.kind === 'request' && action.lacks(read, false)));
+  expect(await lacking()).toEqual(['kubernetes.io/csi/disk^moved is attached']);
+  volumesAttached.shift();
+  expect(await lacking()).toEqual([undefined]);
 });
 
 test('drainsOf refuses a new upgrade for a budget; one that has begun goes on, even without an API', async () => {
@@ -179,11 +181,11 @@ test('drainsOf refuses a new upgrade for a budget; one that has begun goes on, e
     code: 'PREFLIGHT',
     findings: [expect.stringMatching(/shop\/db never.*--drain-timeout 0/)],
   });
-  expect(await drains(false, 'v1.34.4')).toEqual([]);
-  expect([await drains(true), site.warnings]).toEqual([
+  expect(await drains(false, 'v1.34.4')).toEqual({ destroys: [], evicts: [] });
+  expect([(await drains(true)).destroys, site.warnings]).toEqual([
     ['the emptyDir data of the pod shop/db-0 on w2: cache'],
     ['only replica', 'budget shop/db', 'only replica'].map((text) => expect.stringContaining(text)),
   ]);
   powerOff('m1');
-  expect(await drains(true)).toEqual([expect.stringContaining('still to be evicted')]);
+  expect((await drains(true)).destroys).toEqual([expect.stringContaining('still to be evicted')]);
 });
