@@ -76,7 +76,8 @@ describe('readCredentials', () => {
       'has no user in its current context',
     ],
     ['a directory', undefined, 'cannot be read'],
-    ['HTML', '<html>\n<body>', 'line 1 of the kubeconfig cannot be parsed'],
+    ['HTML', '<html>\n<body>', 'has no user in its current context'],
+    ['a line that is cut off', 'users: []\nkey: "abc', 'line 2 of'],
     ['a list', '- a\n', 'has no user in its current context'],
   ])('refuses %s with a Failure', async (_name, text, why) => {
     const file = text === undefined ? directory : kubeconfig(text);

@@ -2,10 +2,10 @@
 
 import { readFile } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
+import { readFirstDocument } from '../../local/read-first-document.ts';
 import { Failure } from '../../model/failure.ts';
 import { Secret } from '../../model/secret.ts';
 import { decodeText } from '../../model/text.ts';
-import { readPlainYaml } from './kubeconfig-text.ts';
 
 export interface Credentials {
   /** PEM of the cluster's CA; undefined: not in the kubeconfig. */
@@ -22,7 +22,7 @@ export interface Credentials {
 export async function readCredentials(kubeconfig: string): Promise<Credentials | undefined> {
   const text = await readIfThere(kubeconfig);
   if (text === undefined) return undefined;
-  const config = map(readPlainYaml(text));
+  const config = map(await readFirstDocument(text, kubeconfig));
   const context = named(config.contexts, config['current-context'], 'context');
   const cluster = named(config.clusters, context?.cluster, 'cluster');
   const user = named(config.users, context?.user, 'user');
