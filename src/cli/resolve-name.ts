@@ -2,8 +2,8 @@
 
 import { lookup } from 'node:dns/promises';
 import { runLocal } from '../local/run-local.ts';
+import { parseIpv4 } from '../model/ipv4.ts';
 import type { ResolvedName } from '../spec/import/complete-cluster.ts';
-import { parseIpv4 } from '../spec/ipv4.ts';
 
 /** Connects to no host. undefined if the name has no IPv4 address. */
 export async function resolveName(name: string): Promise<ResolvedName | undefined> {

@@ -3,10 +3,10 @@
 import { namedAddons } from '../addons/named-addons.ts';
 import { kindOf } from '../model/addon.ts';
 import { didYouMean } from '../model/did-you-mean.ts';
+import { isHostAddress, parseIpv4, parseSubnet } from '../model/ipv4.ts';
 import { listOf } from '../model/json.ts';
 import type { Draft } from './draft.ts';
 import { describeValue, type Finding, type Path } from './finding.ts';
-import { isHostAddress, parseIpv4, parseSubnet } from './ipv4.ts';
 import { record } from './record.ts';
 import { labelPattern } from './schema-values.ts';
 

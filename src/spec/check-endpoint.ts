@@ -1,11 +1,11 @@
 /** The endpoint's address: suitable for the scheme, unused by any host, and outside the cluster's networks. */
 
+import { contains, formatIpv4, isHostAddress } from '../model/ipv4.ts';
 import type { Scheme } from '../model/scheme.ts';
 import { defaultScheme } from '../schemes/schemes.ts';
 import { portFindings } from './check-port.ts';
 import type { AddressText, Draft, DraftHost, DraftSubnet, Placed } from './draft.ts';
 import type { Finding, Path } from './finding.ts';
-import { contains, formatIpv4, isHostAddress } from './ipv4.ts';
 import { serviceSubnetOf } from './scheme-options.ts';
 
 const path: Path = ['spec', 'controlPlaneEndpoint', 'address'];

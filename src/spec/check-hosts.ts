@@ -1,8 +1,8 @@
 /** Hosts: unique names and addresses, and addresses that a host can have. */
 
+import { isHostAddress } from '../model/ipv4.ts';
 import type { Draft, DraftHost, Placed } from './draft.ts';
 import type { Finding } from './finding.ts';
-import { isHostAddress } from './ipv4.ts';
 
 export function hostFindings(draft: Draft): readonly Finding[] {
   const hosts = draft.listedHosts;

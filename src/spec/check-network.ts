@@ -1,8 +1,8 @@
 /** The cluster's networks: valid subnets, large enough, and apart from each other and from the hosts. */
 
+import { contains, formatSubnet, overlap, parseIpv4 } from '../model/ipv4.ts';
 import type { Draft, DraftSubnet, Placed } from './draft.ts';
 import type { Finding } from './finding.ts';
-import { contains, formatSubnet, overlap, parseIpv4 } from './ipv4.ts';
 
 /** Each node gets a /24 of the pod subnet: the controller manager's default. */
 const nodeMask = 24;

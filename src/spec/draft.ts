@@ -1,8 +1,8 @@
 /** The readable parts of a cluster file that may have errors elsewhere, so that one mistake does not hide the others. */
 
+import { parseIpv4, parseSubnet, type Subnet } from '../model/ipv4.ts';
 import type { Scheme } from '../model/scheme.ts';
 import type { Path } from './finding.ts';
-import { parseIpv4, parseSubnet, type Subnet } from './ipv4.ts';
 import { record } from './record.ts';
 import { probableScheme, serviceSubnetOf } from './scheme-options.ts';
 

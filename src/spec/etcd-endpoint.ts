@@ -1,6 +1,6 @@
 /** A client URL of the user's own etcd. */
 
-import { isHostAddress, parseIpv4 } from './ipv4.ts';
+import { isHostAddress, parseIpv4 } from '../model/ipv4.ts';
 
 export type EtcdEndpoint =
   | {

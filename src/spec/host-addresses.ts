@@ -1,7 +1,7 @@
 /** The hosts of --master, --node and --lb: single addresses, comma-separated lists and ranges, as in sealos. */
 
 import { mostHosts } from '../model/host.ts';
-import { formatIpv4, parseIpv4 } from './ipv4.ts';
+import { formatIpv4, parseIpv4 } from '../model/ipv4.ts';
 
 export interface FlagHost {
   readonly address: string;

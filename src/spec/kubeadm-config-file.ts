@@ -1,7 +1,7 @@
 /** A kubeadm configuration file → raw kubeadm configuration, and the values that the cluster file has keys for. */
 
+import { parseIpv4 } from '../model/ipv4.ts';
 import type { Finding, Path } from './finding.ts';
-import { parseIpv4 } from './ipv4.ts';
 import { placer } from './parse-cluster-file.ts';
 import type { Problem } from './problem.ts';
 import { readYaml, type YamlDocument } from './read-yaml.ts';

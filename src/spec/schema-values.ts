@@ -2,7 +2,7 @@
 
 import * as z from 'zod';
 import type { JsonObject } from '../model/cluster.ts';
-import { parseIpv4, parseSubnet } from './ipv4.ts';
+import { parseIpv4, parseSubnet } from '../model/ipv4.ts';
 
 export const expects = (expected: string) => ({ error: expected });
 

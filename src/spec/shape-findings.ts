@@ -2,10 +2,10 @@
 
 import type { z } from 'zod';
 import { didYouMean } from '../model/did-you-mean.ts';
+import { formatSubnet, parseSubnet } from '../model/ipv4.ts';
 import { placeText, probablePlace } from '../model/storage.ts';
 import { versionsOfMinor } from '../versions/versions.ts';
 import { describeValue, type Finding, type Path } from './finding.ts';
-import { formatSubnet, parseSubnet } from './ipv4.ts';
 import { keyOfOtherKinds, knownKeys } from './known-keys.ts';
 import { valueAt } from './record.ts';
 import { otherToolsKey, synonymOf, unsupportedValue } from './unsupported.ts';

@@ -2,8 +2,8 @@
 
 import * as z from 'zod';
 import { hostNetwork } from '../../components/host/network.ts';
-import { subnetContains } from '../../components/host/subnet.ts';
 import { nodes, reachableHosts } from '../../model/cluster.ts';
+import { subnetContains } from '../../model/ipv4.ts';
 import { listOf } from '../../model/json.ts';
 import { listed } from '../../model/text.ts';
 import { statusOnly } from '../install/held-data.ts';

@@ -1,8 +1,8 @@
 /** Finds the Services whose addresses leave the pools of MetalLB, and what it gives them instead: the first free ones. */
 
 import { BlockList, isIP } from 'node:net';
-import { subnetAddress } from '../../components/host/subnet.ts';
 import type { Problem } from '../../model/check.ts';
+import { subnetAddress } from '../../model/ipv4.ts';
 import { fieldsOf, listOf } from '../../model/json.ts';
 import { balancerAddresses } from '../../model/readiness.ts';
 import { listed } from '../../model/text.ts';

@@ -1,10 +1,10 @@
 /** Implements trivet renumber: changes the address of a host in the cluster file and runs `up`, which lets the host join again with it. */
 
 import { Failure } from '../../model/failure.ts';
+import { parseIpv4 } from '../../model/ipv4.ts';
 import { unknownHost } from '../../model/unknown-host.ts';
 import { planFileChange, withFileChange } from '../../operations/local-files/edit-cluster-file.ts';
 import { withAddress, withoutAdopted } from '../../spec/edit-hosts.ts';
-import { parseIpv4 } from '../../spec/ipv4.ts';
 import { clusterFileOf, readClusterSpec } from '../cluster-options.ts';
 import type { RemoveOptions } from './remove.ts';
 import { up } from './up.ts';

@@ -1,13 +1,13 @@
 /** What administrators and distributions have set up on a host, and Kubernetes depends on: firewalls, name servers, swap, mounts. */
 
 import type { Fact } from '../../model/fact.ts';
+import { formatIpv4, type HostSubnet } from '../../model/ipv4.ts';
 import { type FlagInFile, flagsInFiles, kubeletFlagFiles } from '../kubelet/removed-flags.ts';
 import { activeUnits } from './active-units.ts';
 import { nameServersIn, resolvConfPath } from './name-servers.ts';
 import { littleEndian } from './network.ts';
 import { otherKubernetesUnits } from './other-kubernetes.ts';
 import { lines, readSections, sections } from './sections.ts';
-import { formatIpv4, type Subnet } from './subnet.ts';
 import { swapAtBoot } from './swap.ts';
 
 const reasons = ['read-only', 'noexec', 'missing', 'no-directory', 'foreign', 'no-program', 'old-program'] as const;
@@ -29,7 +29,7 @@ export interface HostSettings {
   /** Of the default routes. */
   readonly gateways: readonly string[];
   /** Networks behind other gateways, such as those of a VPN. */
-  readonly routes: readonly (Subnet & { readonly via: string; readonly interface: string })[];
+  readonly routes: readonly (HostSubnet & { readonly via: string; readonly interface: string })[];
   /** Units of other distributions of Kubernetes that run, or start at boot. */
   readonly otherKubernetes: readonly string[];
   /** Flags for the kubelet from an earlier installation. */

@@ -1,15 +1,15 @@
 /** A host's IPv4 addresses, the subnets of its interfaces, and its MAC addresses, from /proc and /sys. */
 
 import { type Fact, parseOnce } from '../../model/fact.ts';
+import { formatIpv4, type HostSubnet, subnetContains } from '../../model/ipv4.ts';
 import { lines, readSections, sections } from './sections.ts';
-import { formatIpv4, type Subnet, subnetContains } from './subnet.ts';
 
 export interface HostNetwork {
   /** Names of all interfaces but lo; empty when unknown. */
   readonly interfaces: readonly string[];
   /** Every local address but loopback's, including a virtual IP that keepalived holds. */
   readonly addresses: readonly string[];
-  readonly subnets: readonly (Subnet & { readonly interface: string })[];
+  readonly subnets: readonly (HostSubnet & { readonly interface: string })[];
   /** What the host reaches without a router beside its subnets: routes to single addresses or to all, and gateways. Absent: nothing. */
   readonly otherNeighbours?: HostNetwork['subnets'];
   /** Interface → MAC address; only network cards (no bridges, veth pairs or tunnels). */
@@ -89,7 +89,7 @@ function localAddresses(trie: string): readonly string[] {
 }
 
 /** The gateway of a route, or its destination if it has none. */
-function neighboursOf(line: string): readonly (Subnet & { readonly interface: string })[] {
+function neighboursOf(line: string): readonly (HostSubnet & { readonly interface: string })[] {
   const fields = line.split(/\s+/);
   const [name = '', destination = '', gateway = '', flags = ''] = fields;
   const prefixLength = [...littleEndian(fields[7] ?? '').toString(2)].filter((bit) => bit === '1').length;

@@ -3,9 +3,9 @@
 import { type Cluster, nodes, reachableHosts } from '../../model/cluster.ts';
 import { oncePerReader, type ReadFact } from '../../model/fact.ts';
 import type { Host } from '../../model/host.ts';
+import { subnetContains } from '../../model/ipv4.ts';
 import type { PlanInput } from '../../model/phase.ts';
 import { hostNetwork, ownSubnets } from '../host/network.ts';
-import { subnetContains } from '../host/subnet.ts';
 import { completedMaster } from '../kubeadm/joining.ts';
 import { joinedNodes } from '../nodes/cluster-nodes.ts';
 import type { PodRoute } from './pod-routes.ts';

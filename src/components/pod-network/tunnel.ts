@@ -3,8 +3,8 @@
 import { type Cluster, nodes, reachableHosts } from '../../model/cluster.ts';
 import type { Fact, ReadFact } from '../../model/fact.ts';
 import type { Host } from '../../model/host.ts';
+import { subnetContains } from '../../model/ipv4.ts';
 import { type HostNetwork, hostNetwork } from '../host/network.ts';
-import { subnetContains } from '../host/subnet.ts';
 
 export const tunnelDevice = 'vxlan.trivet';
 

@@ -2,9 +2,9 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import type { Json, JsonObject } from '../../model/cluster.ts';
+import { subnetAddress } from '../../model/ipv4.ts';
 import { isObject } from '../../model/json.ts';
 import { asObject } from '../apply-difference.ts';
-import { subnetAddress } from '../host/subnet.ts';
 import type { ClusterSettings } from '../kubeadm/kubeadm-config.ts';
 
 export function withoutDefaults({ cluster, kubelet, kubeProxy }: ClusterSettings): ClusterSettings {

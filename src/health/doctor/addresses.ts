@@ -1,8 +1,8 @@
 /** Subjects: the ranges of pods and Services cover nothing that the hosts need, and Services are reachable from the hosts. */
 
 import { ownSubnets } from '../../components/host/network.ts';
-import { subnetContains } from '../../components/host/subnet.ts';
 import type { Problem } from '../../model/check.ts';
+import { subnetContains } from '../../model/ipv4.ts';
 import { type Examined, problemsOf, type Subject } from './subject.ts';
 
 const ranges = problemsOf('address-ranges');

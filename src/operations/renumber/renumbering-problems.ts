@@ -4,7 +4,6 @@ import { memberAt } from '../../components/etcd/etcd-members.ts';
 import { answersOnLink } from '../../components/host/answers-on-link.ts';
 import { type HostNetwork, hostNetwork } from '../../components/host/network.ts';
 import { reachable } from '../../components/host/reachable.ts';
-import { subnetContains } from '../../components/host/subnet.ts';
 import { keepalivedFound } from '../../components/keepalived/keepalived-found.ts';
 import { controlPlaneLabel } from '../../components/nodes/cluster-members.ts';
 import type { LivingCluster } from '../../components/nodes/living-cluster.ts';
@@ -12,6 +11,7 @@ import type { Problem } from '../../model/check.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import type { ReadFact } from '../../model/fact.ts';
 import type { Host } from '../../model/host.ts';
+import { subnetContains } from '../../model/ipv4.ts';
 
 export interface MovedHost {
   /** As in the cluster file. */

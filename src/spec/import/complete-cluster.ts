@@ -2,11 +2,11 @@
 
 import type { ClusterSpec } from '../../model/cluster.ts';
 import { Failure } from '../../model/failure.ts';
+import { parseIpv4 } from '../../model/ipv4.ts';
 import { isRecord } from '../../model/json.ts';
 import { reveal } from '../../model/secret.ts';
 import { everyScheme } from '../../schemes/schemes.ts';
 import { defaultKubernetesVersion, knownVersions, minorOf, versionsOfMinor } from '../../versions/versions.ts';
-import { parseIpv4 } from '../ipv4.ts';
 import { record, valueAt } from '../record.ts';
 import { labelPattern } from '../schema-values.ts';
 import type { ForeignCluster, ForeignHost, ForeignSsh, Note } from './foreign-cluster.ts';

@@ -3,7 +3,7 @@
 import pLimit from 'p-limit';
 import { Failure } from '../../model/failure.ts';
 import { mostHosts } from '../../model/host.ts';
-import { parseIpv4 } from '../ipv4.ts';
+import { parseIpv4 } from '../../model/ipv4.ts';
 import { record } from '../record.ts';
 import { type CompletedCluster, type CompleteOptions, completeCluster, type ResolvedName } from './complete-cluster.ts';
 import type { ForeignCluster, ForeignHost, Note, ParsedFile, Tool } from './foreign-cluster.ts';

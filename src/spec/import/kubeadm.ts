@@ -4,8 +4,8 @@
  */
 
 import type { Taint } from '../../model/host.ts';
+import { parseIpv4 } from '../../model/ipv4.ts';
 import { listOf } from '../../model/json.ts';
-import { parseIpv4 } from '../ipv4.ts';
 import { record } from '../record.ts';
 import { safeArguments } from './component-arguments.ts';
 import type { ForeignCluster, ForeignHost, Note, Tool } from './foreign-cluster.ts';

@@ -1,12 +1,12 @@
 /** Preflight check: the ranges of pods and Services cover nothing that the hosts need. */
 
 import { isVirtualInterface, ownSubnets } from '../../../components/host/network.ts';
-import { type Subnet, subnetContains } from '../../../components/host/subnet.ts';
 import type { Judge, Problem, Severity } from '../../../model/check.ts';
 import type { Cluster } from '../../../model/cluster.ts';
+import { type HostSubnet, subnetContains } from '../../../model/ipv4.ts';
 import { belongs, type Survey, type SurveyedHost } from '../survey.ts';
 
-interface Used extends Subnet {
+interface Used extends HostSubnet {
   readonly host: string;
   readonly what: string;
   /** Default: error. */
@@ -26,7 +26,10 @@ export const addressRanges: Judge<Survey> = ({ cluster, hosts }) => {
   ];
   return ranges.flatMap(({ key, of, text, others }) => {
     const range = parse(text);
-    const within = (outer: Subnet) => [...used.filter((each) => overlap(outer, each)), ...routed.filter((each) => isPartOf(outer, each))];
+    const within = (outer: HostSubnet) => [
+      ...used.filter((each) => overlap(outer, each)),
+      ...routed.filter((each) => isPartOf(outer, each)),
+    ];
     const free = others.find((other) => within(parse(other)).length === 0);
     return within(range).map(
       ({ host, what, severity = 'error' }): Problem => ({
@@ -73,15 +76,15 @@ function routedBy(cluster: Cluster, { host: { name: host }, settings }: Surveyed
 }
 
 /** A wider route, such as one to all of 10.0.0.0/8, does not show which addresses are in use. */
-function isPartOf(range: Subnet, route: Subnet): boolean {
+function isPartOf(range: HostSubnet, route: HostSubnet): boolean {
   return route.prefixLength >= range.prefixLength && subnetContains(range, route.network);
 }
 
-function parse(text: string): Subnet {
+function parse(text: string): HostSubnet {
   const [network = '', length] = text.split('/');
   return { network, prefixLength: Number(length ?? 32) };
 }
 
-function overlap(one: Subnet, other: Subnet): boolean {
+function overlap(one: HostSubnet, other: HostSubnet): boolean {
   return subnetContains(one, other.network) || subnetContains(other, one.network);
 }

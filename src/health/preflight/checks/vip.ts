@@ -3,10 +3,10 @@
  * subnets.
  */
 
-import { subnetContains } from '../../../components/host/subnet.ts';
 import type { Judge, Problem } from '../../../model/check.ts';
 import type { Cluster } from '../../../model/cluster.ts';
 import type { Host } from '../../../model/host.ts';
+import { subnetContains } from '../../../model/ipv4.ts';
 import { belongs, hasOwnAddress, hasVip, type Survey, vipInterface } from '../survey.ts';
 
 export const vip: Judge<Survey> = (survey) => {

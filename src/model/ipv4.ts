@@ -52,3 +52,22 @@ export function isHostAddress(address: number): boolean {
     return subnet !== undefined && contains(subnet, address);
   });
 }
+
+/** A subnet as hosts report it. */
+export interface HostSubnet {
+  /** For example 192.0.2.0. */
+  readonly network: string;
+  readonly prefixLength: number;
+}
+
+/** False for anything that is not an IPv4 address. */
+export function subnetContains({ network, prefixLength }: HostSubnet, address: string): boolean {
+  const [subnet, value] = [parseSubnet(`${network}/${prefixLength}`), parseIpv4(address)];
+  return subnet !== undefined && value !== undefined && contains(subnet, value);
+}
+
+/** The address at a position: 10.96.0.0/12 and 10 → 10.96.0.10. undefined for anything but an IPv4 subnet. */
+export function subnetAddress(subnet: string, position: number): string | undefined {
+  const first = parseIpv4(subnet.split('/')[0] ?? '');
+  return first === undefined ? undefined : formatIpv4(first + position);
+}
