@@ -58,8 +58,8 @@ async function measure(peer: DefaultsRun['peer'], { lab, clusterFile }: BenchLab
   const trials = [];
   for (let trial = 1; trial <= Number(values.trials); trial++) {
     const input = { lab, clusterFile, variant: { scheme: 'local-care' }, set: { name: peer, fault: 'master' }, trial, signal } as const;
-    const { clients, leaderThere, lost = Number.NaN } = await failoverTrial(input);
-    trials.push({ leaderThere, lost, connections: gapSeconds(clients, 'new connections'), writes: gapSeconds(clients, 'writes') });
+    const { clients, writes, leaderThere, lost = Number.NaN } = await failoverTrial(input);
+    trials.push({ leaderThere, lost, connections: gapSeconds(clients, 'new connections'), writes });
   }
   return { peer, seconds, trials, replaced: await replacement(clusterFile, signal) };
 }

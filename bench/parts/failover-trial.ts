@@ -2,6 +2,7 @@
 
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Lab } from '../../src/lab/lab-file.ts';
+import { gapSeconds } from './clients-schema.ts';
 import { type EtcdLeader, etcdLeader, moveEtcdLeader, ownPartStopped, untilHealthy } from './cluster-state.ts';
 import type { Trial } from './failover-result.ts';
 import type { FailoverSet } from './failover-sets.ts';
@@ -29,7 +30,7 @@ export interface TrialInput {
 }
 
 /** Waits for a healthy cluster first. Throws if there are no figures. */
-export async function failoverTrial(input: TrialInput): Promise<Trial> {
+export async function failoverTrial(input: TrialInput): Promise<Trial & { readonly writes: number }> {
   const { lab, clusterFile, variant, set, signal, trial } = input;
   await waitHealthy(input);
   const victim = await victimOf(lab, variant, set.fault, trial);
@@ -52,6 +53,8 @@ export async function failoverTrial(input: TrialInput): Promise<Trial> {
     ...(after.etcdTerm === undefined ? {} : { termAfter: after.etcdTerm }),
     clients: main,
     ...(kubeletMs === undefined ? {} : { kubeletMs }),
+    // Only the clients outside write.
+    writes: gapSeconds(clients.get('outside'), 'writes'),
     acknowledged: found.acknowledged,
     ...(lost === undefined ? {} : { lost: lost.length }),
     ...(healedSeconds === undefined ? { error: 'the cluster did not recover' } : { healedSeconds }),
