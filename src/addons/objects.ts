@@ -105,9 +105,14 @@ export function contentOf({ apiVersion: _, kind, status: __, metadata, ...rest }
   return isObject(whole) ? whole : {};
 }
 
+/** Kubernetes' own kinds that ignore the namespace of objectsIn(). */
+const clusterWide = /^(Cluster.+|Namespace|PersistentVolume|APIService|CSIDriver|FlowSchema|.+(Class|Definition|Configuration|AdmissionPolicy.*))$/;
+
 /** `Deployment shop/web` */
-export function titleOf({ kind, metadata }: KubeObject): string {
-  return `${kind} ${metadata.namespace ? `${metadata.namespace}/` : ''}${metadata.name}`;
+export function titleOf(object: KubeObject): string {
+  const { kind, metadata } = object;
+  const isPlaced = metadata.namespace && (isCustom(object) || !clusterWide.test(kind));
+  return `${kind} ${isPlaced ? `${metadata.namespace}/` : ''}${metadata.name}`;
 }
 
 export function isWorkload(object: KubeObject): boolean {
