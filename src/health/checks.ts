@@ -151,7 +151,7 @@ export const preflightChecks: readonly Check[] = checksOf(gatherSurvey, {
 });
 
 /** Before changed settings are applied. */
-export const settingsChecks: readonly Check[] = [fixedSettings, kubeletRoom, encryptionKeys, mountedFiles, oidcIssuer];
+export const inputChecks: readonly Check[] = [kubeletRoom, encryptionKeys, mountedFiles, oidcIssuer];
 
 /** Preflight checks that belong to components. They read their own facts, and throw if they cannot. */
 export const componentChecks: readonly Check[] = [
@@ -160,7 +160,8 @@ export const componentChecks: readonly Check[] = [
   clusterMembers,
   vrrpPeers,
   kubernetesVersion,
-  ...settingsChecks,
+  fixedSettings,
+  ...inputChecks,
   authorityKey,
   borrowedAddresses,
   tunnelReady,

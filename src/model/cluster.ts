@@ -257,9 +257,13 @@ export interface ControlPlaneFile {
 /** `network`: before nodes are waited for. */
 export type AddonSteps = Partial<Record<'network' | 'install' | 'remove', readonly ClusterStep[]>>;
 
-export interface Cluster extends ClusterSpec {
+export interface Cluster extends ClusterSpec, Inputs, Run {
   readonly scheme: Scheme;
   readonly etcd: EtcdTopology;
+}
+
+/** What the cluster file names on this computer. */
+interface Inputs {
   /** The opened bundle; undefined if the cluster file names none. */
   readonly openBundle: Bundle | undefined;
   /** The trivet executable for schemes that run it on the nodes; undefined: not needed. */
@@ -274,18 +278,32 @@ export interface Cluster extends ClusterSpec {
   readonly extras?: ExtrasContent;
   /** The cluster file without credentials, which `up` keeps in the cluster. Absent: this run keeps none. */
   readonly keptFile?: string;
+}
+
+/** The hosts may still have another endpoint, or another version, than the cluster file; never both. */
+type Transition = { readonly kind: 'move' } | { readonly kind: 'upgrade'; readonly from: string };
+
+/** What a decision has settled for one run. */
+interface Run {
   /** Secrets get trivet's keys, whatever the level is. */
   readonly encrypts?: true | undefined;
   /** Absent: this run applies and removes no add-on. */
   readonly addonSteps?: AddonSteps;
   /** Unreachable hosts that this run does not change. They remain members: the others keep them as peers. Absent: none. */
   readonly skipped?: readonly Host[];
-  /** True: this run moves the endpoint, so the hosts may still have another scheme than the cluster file. */
-  readonly movesEndpoint?: true;
-  /** This run upgrades Kubernetes from this version to that of the cluster file, so the hosts may have either. Absent: it does not. */
-  readonly upgradesFrom?: string;
+  /** Absent: the hosts have the endpoint and the version of the cluster file. */
+  readonly transition?: Transition | undefined;
   /** Hosts that this run removes from the cluster. One that joins again is also in `hosts`. Absent: none. */
   readonly leaving?: readonly LeavingHost[];
+}
+
+export function movesEndpoint({ transition }: Run): boolean {
+  return transition?.kind === 'move';
+}
+
+/** undefined: the run is no upgrade. */
+export function upgradesFrom({ transition }: Run): string | undefined {
+  return transition?.kind === 'upgrade' ? transition.from : undefined;
 }
 
 /**
@@ -304,8 +322,8 @@ export function isNodeLocal({ scheme, endpoint }: Cluster): boolean {
 }
 
 /** Whether trivet writes the endpoint's name and its own records there: on an adopted host only once it keeps or moves the endpoint. */
-export function hasOwnRecords({ scheme, movesEndpoint }: Cluster, { adopted }: Host): boolean {
-  return adopted !== true || movesEndpoint === true || scheme.balancer !== 'user';
+export function hasOwnRecords(cluster: Cluster, { adopted }: Host): boolean {
+  return adopted !== true || movesEndpoint(cluster) || cluster.scheme.balancer !== 'user';
 }
 
 /** Returns the names that each apiserver's certificate must have. Only trivet puts the endpoint's address beside its name. */

@@ -2,7 +2,7 @@
 
 import { X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
-import { type Cluster, certifiedNames, isAdopted } from '../../model/cluster.ts';
+import { type Cluster, certifiedNames, isAdopted, movesEndpoint } from '../../model/cluster.ts';
 import type { Fact } from '../../model/fact.ts';
 import type { Host } from '../../model/host.ts';
 import { completedMarker } from '../../model/receipt.ts';
@@ -125,7 +125,7 @@ export function hostCertificates(cluster: Cluster, host: Host): Fact<HostCertifi
       const isThere = (path: string) =>
         keys.has(path) || (files.get(path) ?? '').trim() !== '' || kubeconfigLines.some((line) => line.startsWith(`${path}:`));
       const property = unitProperties(section('units'));
-      const names = isAdopted(cluster) || cluster.movesEndpoint ? [] : certifiedNames(cluster);
+      const names = isAdopted(cluster) || movesEndpoint(cluster) ? [] : certifiedNames(cluster);
       const lacks = lackedNames(files.get(`${kubernetesPki}/apiserver.crt`), names);
       return {
         ...(lacks.length > 0 && { lacks }),

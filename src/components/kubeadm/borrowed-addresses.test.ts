@@ -33,7 +33,9 @@ test('borrowedAddresses: no control-plane node may join, and no endpoint move, w
   ];
   expect(await problems('192.168.182.220')).toEqual(expected);
   const complete = ['m1', 'm2', 'm3', 'w1'];
-  expect(await problems('192.168.182.220', { joined: complete, cluster: { ...adopted, movesEndpoint: true } })).toEqual(expected);
+  expect(await problems('192.168.182.220', { joined: complete, cluster: { ...adopted, transition: { kind: 'move' } as const } })).toEqual(
+    expected,
+  );
   // Nothing changes: doctor reports it.
   expect(await problems('192.168.182.220', { joined: complete })).toEqual([]);
 });

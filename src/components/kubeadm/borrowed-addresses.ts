@@ -1,7 +1,7 @@
 /** Check: an adopted control-plane node uses its own address for etcd and the apiserver, not the virtual one that many guides put there. */
 
 import type { Check } from '../../model/check.ts';
-import { masters } from '../../model/cluster.ts';
+import { masters, movesEndpoint } from '../../model/cluster.ts';
 import type { Fact } from '../../model/fact.ts';
 import { lines, readSections, sections } from '../host/sections.ts';
 import { shellFunctions } from '../shell-program.ts';
@@ -37,7 +37,7 @@ export const borrowedAddresses: Check = {
   run: async ({ cluster, hosts, read }) => {
     const control = masters(cluster).filter((host) => hosts.includes(host));
     const joined = await Promise.all(control.map(async (host) => (await read(host, kubernetesState)).completed));
-    if (!cluster.movesEndpoint && joined.every(Boolean)) return [];
+    if (!movesEndpoint(cluster) && joined.every(Boolean)) return [];
     const found = await Promise.all(
       control.map(async (host, index) => ({
         host,

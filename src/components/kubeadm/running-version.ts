@@ -1,7 +1,7 @@
 /** Check: the cluster file asks for the Kubernetes version that the control plane runs, and hosts that join have it. */
 
 import type { Check, CheckInput, Problem } from '../../model/check.ts';
-import { masters, nodes } from '../../model/cluster.ts';
+import { masters, nodes, upgradesFrom } from '../../model/cluster.ts';
 import type { Fact } from '../../model/fact.ts';
 import { isOlder } from '../../versions/upgrade-path.ts';
 import { kubernetesState } from './kubernetes-state.ts';
@@ -36,7 +36,7 @@ export const kubernetesVersion: Check = {
   name: 'kubernetes-version',
   run: async (input) => {
     const { cluster, hosts, read } = input;
-    if (cluster.upgradesFrom !== undefined) return [];
+    if (upgradesFrom(cluster) !== undefined) return [];
     const control = masters(cluster).filter((host) => hosts.includes(host));
     const [versions, records] = await Promise.all([
       Promise.all(control.map(async (host) => [host.name, await read(host, apiserverVersion)] as const)),

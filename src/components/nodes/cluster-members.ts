@@ -1,7 +1,7 @@
 /** Check: the cluster file lists the members of the running cluster with the same name, address and role. Only workers may be missing. */
 
 import type { Check, Problem } from '../../model/check.ts';
-import { type Cluster, masters, nodes } from '../../model/cluster.ts';
+import { type Cluster, masters, movesEndpoint, nodes } from '../../model/cluster.ts';
 import type { ReadFact } from '../../model/fact.ts';
 import type { Host } from '../../model/host.ts';
 import { etcdMembers } from '../etcd/etcd-members.ts';
@@ -37,7 +37,7 @@ export const clusterMembers: Check = {
     const listed = new Set([...cluster.hosts.flatMap(({ name, internalAddress }) => [name, internalAddress]), ...leaving]);
     // A move would take the endpoint away from one that runs.
     const isTolerated = ({ name, address = '', role, ready }: Member) =>
-      role === 'worker' && !listed.has(name) && !listed.has(address) && !(ready && cluster.movesEndpoint);
+      role === 'worker' && !listed.has(name) && !listed.has(address) && !(ready && movesEndpoint(cluster));
     const { unlisted = [], others = [] } = Object.groupBy(members, (member) => (isTolerated(member) ? 'unlisted' : 'others'));
     return [
       ...unlistedWorkers(unlisted),

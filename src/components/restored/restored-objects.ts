@@ -22,7 +22,7 @@ export const restoredObjects: Phase = {
   adopted: true,
   plan: async (input) => {
     const { cluster, host, read } = input;
-    if (cluster.movesEndpoint || cluster.upgradesFrom !== undefined || host !== (await completedMaster(cluster, read))) return [];
+    if (cluster.transition || host !== (await completedMaster(cluster, read))) return [];
     const stored = await currentSettings(cluster, host, read);
     const hasEveryNode = reachableHosts(cluster, nodes(cluster)).length === nodes(cluster).length;
     return [...(await endpointSteps(input, stored)), ...(hasEveryNode ? await versionSteps(input, stored) : [])];

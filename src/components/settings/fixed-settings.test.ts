@@ -34,7 +34,7 @@ describe('changedFixedSettings', () => {
     expect(problems(now, 'local-proxy/haproxy')).toEqual(refused);
     expect(problems(now.replace('spec:\n', 'spec:\n  network: { serviceSubnet: 10.97.0.0/16 }\n'), 'local-care/nft')).toEqual(refused);
     // A move takes over the former range.
-    const moving = { ...clusterOf(now), movesEndpoint: true as const };
+    const moving = { ...clusterOf(now), transition: { kind: 'move' } as const };
     expect(changedFixedSettings(moving, settingsOf(former), settingsOf(now), 'local-care/nft')).toEqual(refused);
   });
 

@@ -1,7 +1,7 @@
 /** Check: the cluster file does not change what is fixed when a cluster is created. */
 
 import type { Check, Problem } from '../../model/check.ts';
-import { type Cluster, isAdopted, type Json, type JsonObject, masters } from '../../model/cluster.ts';
+import { type Cluster, isAdopted, type Json, type JsonObject, masters, movesEndpoint } from '../../model/cluster.ts';
 import { argumentOf } from '../../model/component-argument.ts';
 import type { ReadFact } from '../../model/fact.ts';
 import { Failure } from '../../model/failure.ts';
@@ -104,7 +104,7 @@ async function joinsWithoutEndpoint(
   read: ReadFact,
 ): Promise<readonly Problem[]> {
   // A move gives it one before they join.
-  if (controlPlaneEndpoint || cluster.movesEndpoint) return [];
+  if (controlPlaneEndpoint || movesEndpoint(cluster)) return [];
   const control = masters(cluster).filter((host) => hosts.includes(host));
   const joined = await Promise.all(control.map(async (host) => (await read(host, kubernetesState)).completed));
   const joining = control.filter((_, index) => !joined[index]).map(({ name }) => name);
@@ -154,8 +154,8 @@ function cannotChange({ name }: Cluster, key: string, reason: string, had: Json 
 }
 
 /** The cluster file need not name the range of Services: each scheme has a default. The check scheme-change reports the other scheme. */
-function followsScheme({ scheme, movesEndpoint }: Cluster, subnet: Json | undefined, former: string | undefined): boolean {
-  if (movesEndpoint || former === undefined || former.split('/')[0] === scheme.name) return false;
+function followsScheme({ scheme, transition }: Cluster, subnet: Json | undefined, former: string | undefined): boolean {
+  if (transition?.kind === 'move' || former === undefined || former.split('/')[0] === scheme.name) return false;
   return subnet === (scheme.serviceSubnet ?? '10.96.0.0/12');
 }
 

@@ -1,7 +1,7 @@
 /** The settings that the cluster file asks for, in a form that can be compared with those of the cluster. */
 
 import { isDeepStrictEqual } from 'node:util';
-import { type Cluster, certifiedNames, isAdopted, type Json, type JsonObject, masters } from '../../model/cluster.ts';
+import { type Cluster, certifiedNames, isAdopted, type Json, type JsonObject, masters, movesEndpoint } from '../../model/cluster.ts';
 import { isObject } from '../../model/json.ts';
 import { asList, asObject } from '../apply-difference.ts';
 import { type ClusterSettings, clusterSettings, ownEntries } from '../kubeadm/kubeadm-config.ts';
@@ -42,7 +42,7 @@ function asCreated(cluster: Cluster, wanted: JsonObject, before: JsonObject): Js
   const { controlPlaneEndpoint: endpoint = null, networking } = before;
   const control = masters(cluster);
   // Others cannot join without one, and only a move lets them try.
-  const needsOne = cluster.movesEndpoint === true && control.length > 1;
+  const needsOne = movesEndpoint(cluster) && control.length > 1;
   const hasNone = endpoint === null && !needsOne && isAdopted(cluster) && control.some(({ internalAddress }) => internalAddress === domain);
   const pods = asObject(networking).podSubnet ?? null;
   return {

@@ -15,8 +15,8 @@ export const recordUpgrade: Phase = {
   hosts: masters,
   plan: async (input) => {
     const { cluster, host } = input;
-    if (cluster.upgradesFrom === undefined) return [];
-    const record = await currentRecord(input, { from: cluster.upgradesFrom, to: cluster.kubernetes.version });
+    if (cluster.transition?.kind !== 'upgrade') return [];
+    const record = await currentRecord(input, { from: cluster.transition.from, to: cluster.kubernetes.version });
     return [
       {
         id: 'record-upgrade/file',

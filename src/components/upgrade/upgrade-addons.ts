@@ -1,6 +1,6 @@
 /** Phases: kube-proxy and CoreDNS get the images of the next version. Their settings stay: kubeadm has not changed its own since 1.34. */
 
-import { type Cluster, masters } from '../../model/cluster.ts';
+import { type Cluster, masters, upgradesFrom } from '../../model/cluster.ts';
 import type { Phase, PlanInput } from '../../model/phase.ts';
 import type { Step } from '../../model/step.ts';
 import { isOlder } from '../../versions/upgrade-path.ts';
@@ -21,7 +21,7 @@ export const upgradeKubeProxy: Phase = {
     const { cluster, host, read } = input;
     if ((await completedMaster(cluster, read)) !== host) return [];
     const { kubeProxy } = await read(host, addonWorkloads);
-    const versions = { former: cluster.upgradesFrom, next: cluster.kubernetes.version };
+    const versions = { former: upgradesFrom(cluster), next: cluster.kubernetes.version };
     return rollSteps(input, 'upgrade-kube-proxy/image', 'daemonset/kube-proxy', kubeProxy, versions);
   },
 };
@@ -35,7 +35,7 @@ export const upgradeDns: Phase = {
     const { cluster, host, read } = input;
     const next = versionsOfMinor(cluster.kubernetes.version)?.coredns;
     if (next === undefined || (await completedMaster(cluster, read)) !== host) return [];
-    const versions = { former: versionsOfMinor(cluster.upgradesFrom ?? '')?.coredns, next };
+    const versions = { former: versionsOfMinor(upgradesFrom(cluster) ?? '')?.coredns, next };
     const { dnsDeployment, dnsDaemonSet } = await read(host, addonWorkloads);
     return [
       ...rollSteps(input, 'upgrade-dns/deployment', 'deployment/coredns', dnsDeployment, versions),

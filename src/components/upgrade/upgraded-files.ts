@@ -34,9 +34,9 @@ export async function upgradedFiles(
   files: readonly ComponentFile[],
 ): Promise<readonly UpgradedFile[] | undefined> {
   const master = await completedMaster(cluster, read);
-  if (master === undefined || cluster.upgradesFrom === undefined) return [];
+  if (master === undefined || cluster.transition?.kind !== 'upgrade') return [];
   const before = await currentSettings(cluster, master, read);
-  const former = { ...before, cluster: { ...before.cluster, kubernetesVersion: cluster.upgradesFrom } };
+  const former = { ...before, cluster: { ...before.cluster, kubernetesVersion: cluster.transition.from } };
   const [renderings, text] = await Promise.all([
     read(master, renderedVersions(master, `${phase} --dry-run`, [former, upgradedSettings(cluster, before)])),
     read(host, filesOnHost(files)),

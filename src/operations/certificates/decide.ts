@@ -35,6 +35,7 @@ export const decideRenewal = guarded(async (site, _: undefined): Promise<Guarded
       upgrade: anyTime,
       writes: 'a renewal can be interrupted anywhere, and may be what repairs a webhook',
       version: 'certificates do not depend on it',
+      inputs: 'it applies no setting',
       ...(expired.length + kubelets.length > 0 && { members: urgent, settings: urgent }),
     },
   };

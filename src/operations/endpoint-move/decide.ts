@@ -55,7 +55,7 @@ export interface Leg {
 export const decideMove: (site: Site, request: MoveRequest) => Promise<Decision<MoveOutcome>> = guarded(proposeMove, { preflight: true });
 
 export async function proposeMove(site: Site, request: MoveRequest, read: ReadFact): Promise<Guarded<MoveOutcome>> {
-  const goal: Cluster = { ...site.cluster, movesEndpoint: true };
+  const goal: Cluster = { ...site.cluster, transition: { kind: 'move' } };
   if (request.onlyContinues && (await recordedMove(goal, read)) === undefined) throw noMove();
   // Each reads the hosts itself: the clocks that an earlier preflight has read would seem slow.
   const preflight = (cluster: Cluster) => runPreflight({ ...site, cluster }, { name: 'endpoint move', needs: 'every-host' });

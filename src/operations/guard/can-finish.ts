@@ -8,6 +8,7 @@ import { currentSettings } from '../../components/settings/cluster-settings.ts';
 import { sameSettings, wantedSettings } from '../../components/settings/settings.ts';
 import type { Problem } from '../../model/check.ts';
 import type { Cluster, LeavingHost } from '../../model/cluster.ts';
+import { upgradesFrom } from '../../model/cluster.ts';
 import type { ReadFact } from '../../model/fact.ts';
 import { unlessUnreadable } from '../../model/failure.ts';
 
@@ -20,8 +21,8 @@ export async function writeProblems(cluster: Cluster, leaving: readonly LeavingH
     joining: await joiningNodes(cluster, read),
     leaving,
     settings: await changesSettings(cluster, read),
-    rollout: cluster.upgradesFrom !== undefined || cluster.movesEndpoint === true,
-    drains: cluster.upgradesFrom !== undefined || leaving.some(({ state, drainSeconds }) => state === 'serving' && drainSeconds > 0),
+    rollout: cluster.transition !== undefined,
+    drains: upgradesFrom(cluster) !== undefined || leaving.some(({ state, drainSeconds }) => state === 'serving' && drainSeconds > 0),
   };
   const awaited = nodes.filter(({ annotations }) => annotations[awaitFinalizers] === 'true').map(({ name }) => name);
   return refusedWrites(master, writesOf(changes, master.name), new Set(awaited), read);

@@ -5,7 +5,7 @@ import { endpointAsBuilt } from '../../components/host/endpoint-as-built.ts';
 import { apiserverVersion, kubernetesVersion } from '../../components/kubeadm/running-version.ts';
 import { clusterMembers } from '../../components/nodes/cluster-members.ts';
 import { fixedSettings } from '../../components/settings/fixed-settings.ts';
-import { settingsChecks } from '../../health/checks.ts';
+import { inputChecks } from '../../health/checks.ts';
 import { etcdTopology } from '../../health/preflight/checks/etcd-topology.ts';
 import { schemeChange } from '../../health/preflight/checks/scheme-change.ts';
 import { type CheckInput, type Problem, runChecks } from '../../model/check.ts';
@@ -20,8 +20,11 @@ const checks = {
   endpoint: async (input) => ((await isMoving(input)) ? [] : endpointDifferences(input.cluster, input.read)),
   version: async (input) => ((await runsVersion(input)) ? [] : kubernetesVersion.run(input)),
   members: clusterMembers.run,
-  // The others compare files on this computer, which only operations that apply settings have read.
-  settings: (input) => runChecks(input.cluster.controlPlaneFiles === undefined ? [fixedSettings] : settingsChecks, input),
+  settings: fixedSettings.run,
+  inputs: async (input) => {
+    if (input.cluster.controlPlaneFiles === undefined) throw new Failure('INTERNAL', 'the files of the control plane were not read');
+    return runChecks(inputChecks, input);
+  },
 } satisfies Record<string, (input: CheckInput) => Promise<readonly Problem[]>>;
 
 export type FileCheck = keyof typeof checks;
@@ -34,7 +37,8 @@ export async function fileProblems(
   read: ReadFact,
 ): Promise<readonly Problem[]> {
   const input = { cluster, hosts: reachableHosts(cluster, cluster.hosts), read };
-  const found = await Promise.all(Object.entries(checks).map(([name, run]) => (name in exempt ? [] : run(input))));
+  const isExempt = (name: string) => name in exempt || (name === 'inputs' && 'settings' in exempt);
+  const found = await Promise.all(Object.entries(checks).map(([name, run]) => (isExempt(name) ? [] : run(input))));
   return found.flat();
 }
 

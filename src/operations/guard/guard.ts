@@ -25,7 +25,7 @@ import { ownedByNodes } from './owned-by-nodes.ts';
 import { readUnderWay, refuseUnfinished, withRecords } from './unfinished.ts';
 import { withUnlistedAddons } from './unlisted-addons.ts';
 
-/** For each check that is left out, the reason. `writes` includes `alarms`. `upgrade`, `move`: it may run while one is unfinished. */
+/** For each check that is left out, the reason. `writes` includes `alarms`, and `settings` `inputs`. `upgrade`, `move`: it may run while one is unfinished. */
 export type Exemptions = Readonly<Partial<Record<FileCheck | 'writes' | 'alarms' | 'upgrade' | 'move', string>>>;
 
 export interface Guarded<Outcome, Next = Outcome> extends Proposal<Outcome, Next> {

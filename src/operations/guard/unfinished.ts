@@ -8,7 +8,7 @@ import { forgetOperation, type OperationRecord, reachableNames, recordOperation 
 import { type UnderWay, type Unfinished, underWay } from '../../components/records/unfinished.ts';
 import { controlPlaneSettings } from '../../components/settings/phases.ts';
 import { unfinishedProblems } from '../../health/unfinished.ts';
-import { type Cluster, type LeavingHost, masters, reachableHosts, rejoins } from '../../model/cluster.ts';
+import { type Cluster, type LeavingHost, masters, movesEndpoint, reachableHosts, rejoins, upgradesFrom } from '../../model/cluster.ts';
 import type { ReadFact } from '../../model/fact.ts';
 import { unlessUnreadable } from '../../model/failure.ts';
 import { type Operation, parallel } from '../../model/operation.ts';
@@ -64,9 +64,9 @@ function blocks(one: Unfinished, { name, cluster, during }: Intent): boolean {
       // Once no host can start with the former data, it may need the same repairs as an upgrade.
       return one.waiting.length > 0 || !during.includes('upgrade');
     case 'upgrade':
-      return cluster.upgradesFrom === undefined;
+      return upgradesFrom(cluster) === undefined;
     case 'move':
-      return !cluster.movesEndpoint;
+      return !movesEndpoint(cluster);
     case 'operation':
       return one.record.kind === 'reset';
   }
@@ -125,7 +125,7 @@ async function beginnings(
       command: command ?? (operation.name === 'remove' ? `trivet remove ${name}` : 'trivet up'),
       on,
     }) as const;
-  const hasOwnRecord = cluster.movesEndpoint || cluster.upgradesFrom !== undefined;
+  const hasOwnRecord = cluster.transition !== undefined;
   const changes = !hasOwnRecord && at(controlPlaneSettings.name) >= 0 && (await changesSettings(cluster, read));
   return [
     ...leavingNext.map((one) => ({ stage: 0, record: removal(one) })),

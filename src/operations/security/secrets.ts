@@ -113,5 +113,6 @@ export const decideRotation = guarded(async (site, _: undefined, read): Promise<
   // The backup program of an earlier release does not find the keys.
   const first = isOn ? [] : [parallel(backups), rolling([controlPlaneSettings], servingChecks), parallel(publishSettings)];
   const stages = [...first, ...rotation(Math.max(1, generation + Number(outcome === 'rotate')))];
-  return { cluster, outcome, operation: { name: 'secrets rotate', summary: 'store all Secrets with a new key', needs: 'quorum', stages } };
+  const operation = { name: 'secrets rotate', summary: 'store all Secrets with a new key', needs: 'quorum', stages } as const;
+  return { cluster, outcome, operation, exempt: isOn ? { inputs: 'it applies no setting' } : {} };
 });

@@ -178,9 +178,9 @@ interface Software {
 }
 
 /** The cluster as it will be after this run. */
-async function clusterAt({ files }: Site, given: ClusterSpec, { version, bundle }: Software, upgradesFrom: string): Promise<Cluster> {
+async function clusterAt({ files }: Site, given: ClusterSpec, { version, bundle }: Software, from: string): Promise<Cluster> {
   const spec = { ...given, kubernetes: { ...given.kubernetes, version }, bundle };
-  return { ...(await files.bind(spec)), upgradesFrom };
+  return { ...(await files.bind(spec)), transition: { kind: 'upgrade', from } };
 }
 
 function backupBefore(what: string, version: string): UpgradeOptions['backup'] {

@@ -98,7 +98,9 @@ test('kubeletProblems: never newer than the apiservers, and at most three minors
     ...{ name, kubeletVersion, internalAddress: '', podCidr: undefined, ready: true, labels: {}, annotations: {}, taints: [] },
     ...{ runtimeVersion: '', cordoned: false, pressures: [] },
   });
-  const start = { cluster: { ...bind(specOf(file.replace('v1.34.4', v135)), undefined), upgradesFrom: 'v1.34.4' } };
+  const start = {
+    cluster: { ...bind(specOf(file.replace('v1.34.4', v135)), undefined), transition: { kind: 'upgrade', from: 'v1.34.4' } as const },
+  };
   const nodes = [node('a', 'v1.34.4'), node('b', 'v1.32.1'), node('c', 'v1.31.9'), node('d', 'v1.35.0'), node('virtual', '')];
   expect(kubeletProblems(start, { nodes, leaders: [] }).map(({ host, message }) => `${host}: ${message}`)).toEqual([
     `c: its kubelet is v1.31.9, which is too old for apiservers ${v135}`,
@@ -129,7 +131,7 @@ apiserver_resource_objects{group="storagemigration.k8s.io",resource="storagevers
 
 describe('problems of a start', () => {
   const manifest = { ...sampleManifest(), kubernetesVersion: v135 };
-  const target = { ...bind(specOf(file.replace('v1.34.4', v135)), undefined), upgradesFrom: 'v1.34.4' };
+  const target = { ...bind(specOf(file.replace('v1.34.4', v135)), undefined), transition: { kind: 'upgrade', from: 'v1.34.4' } as const };
   const large = manifest.files.map((one) => ({ ...one, bytes: one.part === 'image' ? 200e6 : one.part === 'binary' ? 160e6 : 0 }));
   const start = {
     cluster: target,

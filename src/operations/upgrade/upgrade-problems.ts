@@ -13,7 +13,7 @@ import { clusterChecks } from '../../health/checks.ts';
 import { unlessIgnored } from '../../health/preflight/unless-ignored.ts';
 import type { Bundle } from '../../model/bundle.ts';
 import { type Problem, runChecks, type Severity } from '../../model/check.ts';
-import { type Cluster, masters, nodes } from '../../model/cluster.ts';
+import { type Cluster, masters, nodes, upgradesFrom } from '../../model/cluster.ts';
 import type { ReadFact } from '../../model/fact.ts';
 import type { Host } from '../../model/host.ts';
 import { isOlderMinor, minorOf, refusesCgroupV1 } from '../../versions/versions.ts';
@@ -77,14 +77,14 @@ function memberProblems(cluster: Cluster): readonly Problem[] {
 
 /** A kubelet may be up to three minors older than the apiservers, and never newer. */
 export function kubeletProblems({ cluster }: Pick<UpgradeStart, 'cluster'>, { nodes: known }: ApiserverView): readonly Problem[] {
-  const { upgradesFrom = '', kubernetes } = cluster;
+  const [{ kubernetes }, from = ''] = [cluster, upgradesFrom(cluster)];
   const minor = (version: string) => Number((minorOf(version) ?? '').split('.')[1]);
   return known.flatMap(({ name, kubeletVersion }) => {
     // A virtual kubelet may report no version.
     if (!(minor(kubeletVersion) > 0)) return [];
-    if (isOlderMinor(upgradesFrom, kubeletVersion)) {
-      const remedy = `install the kubelet ${upgradesFrom} there: it must not be newer than the apiservers`;
-      return [problem('upgrade-kubelets', `its kubelet is ${kubeletVersion}, and the apiservers are ${upgradesFrom}`, remedy, name)];
+    if (isOlderMinor(from, kubeletVersion)) {
+      const remedy = `install the kubelet ${from} there: it must not be newer than the apiservers`;
+      return [problem('upgrade-kubelets', `its kubelet is ${kubeletVersion}, and the apiservers are ${from}`, remedy, name)];
     }
     if (minor(kubernetes.version) - minor(kubeletVersion) <= 3) return [];
     const message = `its kubelet is ${kubeletVersion}, which is too old for apiservers ${kubernetes.version}`;
@@ -122,7 +122,7 @@ function gigabytes(bytes: number): string {
 /** From 1.35 on, the kubelet refuses control groups of version 1, and kubeadm refuses to join such a host, unless the cluster file accepts them. */
 export async function cgroupProblems(start: UpgradeStart, master: Host, read: ReadFact): Promise<readonly Problem[]> {
   const { cluster } = start;
-  if (!refusesCgroupV1(goalOf(start)) || refusesCgroupV1(cluster.upgradesFrom ?? '')) return [];
+  if (!refusesCgroupV1(goalOf(start)) || refusesCgroupV1(upgradesFrom(cluster) ?? '')) return [];
   const all = nodes(cluster);
   const environments = await Promise.all(all.map((host) => read(host, hostEnvironment)));
   const old = all.filter((_, index) => environments[index]?.cgroupV1);
@@ -149,7 +149,7 @@ export async function apiProblems(start: UpgradeStart, read: ReadFact): Promise<
   const { cluster, allowRemovedApis } = start;
   const seen = (await Promise.all(masters(cluster).map((host) => read(host, deprecatedApis(host.internalAddress))))).flat();
   const removed = seen.filter(
-    ({ removedIn }) => !isOlderMinor(goalOf(start), removedIn) && isOlderMinor(cluster.upgradesFrom ?? '', removedIn),
+    ({ removedIn }) => !isOlderMinor(goalOf(start), removedIn) && isOlderMinor(upgradesFrom(cluster) ?? '', removedIn),
   );
   return [...new Map(removed.map((api) => [api.name, api])).values()].map(({ name, removedIn }) => ({
     ...problem(

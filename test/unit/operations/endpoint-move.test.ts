@@ -70,12 +70,12 @@ async function living(file: string) {
       readonly change?: (connection: Connection) => Connection;
     } = {},
   ) => {
-    const target: Cluster = { ...bind(specOf(text), bundle), movesEndpoint: true };
+    const target: Cluster = { ...bind(specOf(text), bundle), transition: { kind: 'move' } as const };
     for (const host of target.hosts) machineOf(host);
     for (let legs = 1; ; legs += 1) {
       const { move: leg } = await planMove({ cluster: target, former: current, back: how.back ?? false, read: read() });
       const operation = endpointMove(leg, { backup: undefined, retire: how.retire ?? 'when-unused' });
-      const cluster: Cluster = { ...bind({ ...target, ...leg.to }, bundle), movesEndpoint: true };
+      const cluster: Cluster = { ...bind({ ...target, ...leg.to }, bundle), transition: { kind: 'move' } as const };
       const result = await run(operation, cluster, (connection) => watched(how.change?.(connection) ?? connection));
       const complete = result.error === undefined && (leg.route?.ahead ?? []).length === 0;
       if (complete) current = target;

@@ -74,7 +74,7 @@ function story(origin: keyof typeof origins) {
   };
   let former: FormerCluster = bind(specOf(file), bundle);
   const move = async (text: string, { back = false, retire = 'when-unused', change = (connection) => connection }: How = {}) => {
-    const cluster: Cluster = { ...bind(specOf(text), bundle), keptFile: text, movesEndpoint: true };
+    const cluster: Cluster = { ...bind(specOf(text), bundle), keptFile: text, transition: { kind: 'move' } as const };
     const connections = machines(cluster);
     const changed = connections.map(change);
     const read = factReader({ connect: connectTo(...connections), mode: 'apply', signal: new AbortController().signal });
@@ -98,7 +98,7 @@ const names = ['its own address', 'no endpoint'] as const;
 
 test('the gates of a move ask the only control-plane node, also before it changes itself', async () => {
   const { file, machines } = story('its own address');
-  const cluster: Cluster = { ...bind(specOf(await movedTo(file, 'local-care/nft')), bundle), movesEndpoint: true };
+  const cluster: Cluster = { ...bind(specOf(await movedTo(file, 'local-care/nft')), bundle), transition: { kind: 'move' } as const };
   const read = factReader({ connect: connectTo(...machines(cluster)), mode: 'apply', signal: new AbortController().signal });
   const { move } = await planMove({ cluster, former: bind(specOf(file), bundle), back: false, read });
   const gates = endpointMove(move, { backup: undefined, retire: 'when-unused' }).stages.flatMap((stage) =>

@@ -60,11 +60,11 @@ async function living(text = plain) {
   };
   const upgradeTo = async (version: string, how: Go = {}) => {
     const { from } = await planUpgrade(at('v1.34.4'), version, read());
-    return go(upgrade, { ...at(version), upgradesFrom: from }, how);
+    return go(upgrade, { ...at(version), transition: { kind: 'upgrade', from } as const }, how);
   };
   const goBack = async (how: Go = {}) => {
     const { from, to } = await planRollback(at('v1.34.4'), read());
-    return go(rollback, { ...at(from === 'v1.34.4' ? from : v135), upgradesFrom: to }, how);
+    return go(rollback, { ...at(from === 'v1.34.4' ? from : v135), transition: { kind: 'upgrade', from: to } as const }, how);
   };
   return { ...whole, upgradeTo, goBack, problems, at };
 }
@@ -235,11 +235,15 @@ describe('upgrade', () => {
     const { cluster } = await plan(['m2']);
     expect((await run(remove, cluster)).error).toBeUndefined();
     const whole = at(v135);
-    const target = { ...whole, hosts: whole.hosts.filter(({ name }) => name !== 'm2'), upgradesFrom: 'v1.34.4' };
+    const target = {
+      ...whole,
+      hosts: whole.hosts.filter(({ name }) => name !== 'm2'),
+      transition: { kind: 'upgrade', from: 'v1.34.4' } as const,
+    };
     const bundle = whole.openBundle === undefined ? [] : [whole.openBundle];
     expect((await run(upgrade(target, { backup: undefined, bundles: bundle, drainSeconds: 60 }), target)).error).toBeUndefined();
     expect([runningVersions(fake).kubelet, [...problems], [...fake.cordoned.keys()]]).toEqual([all(4, v135), [], ['m2']]);
-    const { upgradesFrom: _, ...upgraded } = target;
+    const { transition: _, ...upgraded } = target;
     expect((await run(up, upgraded)).steps('changed')).toEqual([]);
   });
 
@@ -269,14 +273,14 @@ describe('upgrade', () => {
     await upgradeTo(v135);
     expect(await planUpgrade(at(v136), undefined, read())).toMatchObject({ path: [v135, v136], continues: true });
     // An addon that is unavailable during a rollback must not get the new version.
-    const cluster = { ...at('v1.34.4'), upgradesFrom: v135 };
+    const cluster = { ...at('v1.34.4'), transition: { kind: 'upgrade', from: v135 } as const };
     const steps = (await Promise.all(cluster.hosts.map((host) => upgradeKubeProxy.plan({ cluster, host, read: read() })))).flat();
     expect([steps.length, JSON.stringify(steps).includes(v135)]).toEqual([1, false]);
   });
 
   test('one that was decided before another operator went further changes nothing', async () => {
     const { fake, upgradeTo, run, at } = await living();
-    const decided = (version: string, upgradesFrom: string) => ({ ...at(version), upgradesFrom });
+    const decided = (version: string, from: string) => ({ ...at(version), transition: { kind: 'upgrade', from } as const });
     const options = { backup: undefined, bundles: [], drainSeconds: 60 };
     const refusal = { code: 'PREFLIGHT', message: expect.stringContaining('has changed') };
     expect((await upgradeTo(v135)).error).toBeUndefined();

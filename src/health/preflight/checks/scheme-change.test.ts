@@ -39,7 +39,7 @@ describe('schemeChange', () => {
 
   test('refuses every change while the endpoint moves, except the move itself', () => {
     expect(messages({ moving: true })).toEqual(['undefined: the endpoint of this cluster is being moved, or its former endpoint is kept']);
-    expect(messages({ moving: true }, { ...testCluster, movesEndpoint: true })).toEqual([]);
+    expect(messages({ moving: true }, { ...testCluster, transition: { kind: 'move' } as const })).toEqual([]);
   });
 
   test('local-care may change between nft and ipvs, but not to proxy, which binds the apiservers', () => {

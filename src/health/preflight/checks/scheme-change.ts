@@ -2,7 +2,7 @@
 
 import type { EndpointAsBuilt } from '../../../components/host/endpoint-as-built.ts';
 import type { Judge, Problem } from '../../../model/check.ts';
-import { type Cluster, certifiedNames, isAdopted } from '../../../model/cluster.ts';
+import { type Cluster, certifiedNames, isAdopted, movesEndpoint } from '../../../model/cluster.ts';
 import type { Host } from '../../../model/host.ts';
 import { belongs, type SurveyedHost } from '../survey.ts';
 
@@ -12,7 +12,7 @@ interface Built {
 }
 
 export const schemeChange: Judge<Built> = ({ cluster, hosts }) => {
-  if (cluster.movesEndpoint) return [];
+  if (movesEndpoint(cluster)) return [];
   if (hosts.some(({ built }) => built?.moving)) return [endpointIsMoving];
   const exists = hosts.some(({ built }) => built?.certificate !== undefined);
   // They are cleaned before they join again. With a new address, their apiservers still listen on the former one.
