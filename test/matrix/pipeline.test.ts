@@ -127,10 +127,7 @@ test('edits by hand are found, and taken back only when told to; an autoscaler i
   );
   await kubectl('-n web rollout restart deployment web');
   await expectQuiet();
-  const firewall = await get(
-    'daemonsets -A',
-    '{range .items[?(@.metadata.annotations.trivet\\.dev/addon=="network-policy")]}-n {.metadata.namespace} daemonset {.metadata.name}{end}',
-  );
+  const firewall = '-n trivet-network-policy daemonset firewall';
   await kubectl(`delete ${firewall}`);
   await kubectl('-n greeter delete secret greeter');
   await kubectl('-n greeter set image deployment/greeter hello=trivet.dev/hello:v1');
