@@ -5,6 +5,7 @@ import { existsSync } from 'node:fs';
 import { access, constants, mkdir, mkdtemp, readdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
+import { withoutTexts } from '../components/field-change.ts';
 import { cacheDirectory } from '../local/directories.ts';
 import { runsHere } from '../local/platform.ts';
 import { runLocal } from '../local/run-local.ts';
@@ -79,16 +80,19 @@ export async function packedChart(chart: string, helm: FindHelm): Promise<Buffer
 interface HelmCall {
   readonly args: readonly string[];
   readonly stdin?: string;
+  /** Helm quotes values in its errors, whole or in parts. */
+  readonly secrets?: readonly string[];
   readonly failure: string;
   readonly remedy: string;
 }
 
 /** Returns standard output. Throws ADDON with Helm's reason. */
-export async function runHelm(helm: FindHelm, { args, stdin = '', failure, remedy }: HelmCall): Promise<string> {
+export async function runHelm(helm: FindHelm, { args, stdin = '', secrets = [], failure, remedy }: HelmCall): Promise<string> {
   const options = { stdin: new Secret(stdin), timeoutSeconds: 120, env: { KUBECONFIG: '/dev/null' } };
   const { code, stdout, stderr } = await runLocal([await helm(), ...args], options);
   if (code === 0) return stdout;
-  const reason = stderr.replace(/^.*?Error: |Use --debug flag.*/gs, '').replaceAll(/\s+/g, ' ');
+  const parts = secrets.flatMap((secret) => [secret, ...(secret.match(/\w{6,}/g) ?? [])]);
+  const reason = withoutTexts(stderr.replace(/^.*?Error: |Use --debug flag.*/gs, ''), parts).replaceAll(/\s+/g, ' ');
   throw new Failure('ADDON', `${failure}: ${reason.trim().slice(0, 600)}`, { remedy });
 }
 

@@ -3,6 +3,7 @@
 import { hash } from 'node:crypto';
 import { relative } from 'node:path';
 import * as z from 'zod';
+import { secretsIn } from '../components/field-change.ts';
 import { hostScript } from '../local/host-script.ts';
 import { type Addon, fullImageName } from '../model/addon.ts';
 import { Failure } from '../model/failure.ts';
@@ -140,6 +141,7 @@ async function chart(addon: Addon, namespace: string, helm: FindHelm): Promise<S
         runHelm(helm, {
           args: ['template', name, path, '--namespace', namespace, '--skip-tests', '--values', '-', ...cluster, ...more],
           stdin: values,
+          secrets: secretsIn(own),
           failure: 'the chart does not render',
           remedy: `correct the chart or its values; helm template --debug ${path} shows more`,
         });

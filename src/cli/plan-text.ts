@@ -4,6 +4,7 @@ import { type Change, fieldLines } from '../model/change.ts';
 import type { Phase } from '../model/phase.ts';
 import { listed, plural } from '../model/text.ts';
 import { hasChanges, type Plan, type PlannedStep, sortedNames } from '../operations/runner/plan.ts';
+import { codeBlock } from './print-result.ts';
 
 export interface PlanView {
   /** As in Presentation. */
@@ -36,10 +37,7 @@ export function briefPlanText(plan: Plan, view: PlanView, phases: readonly Phase
 
 /** Users' text is in code blocks only. */
 export function planMarkdown(plan: Plan, view: PlanView = {}): string {
-  const block = (lines: readonly string[]) => {
-    const fence = '`'.repeat(Math.max(2, ...(lines.join('').match(/`+/g) ?? []).map(({ length }) => length)) + 1);
-    return `${fence}text\n${lines.join('\n')}\n${fence}`;
-  };
+  const block = (lines: readonly string[]) => codeBlock(lines.join('\n'));
   const steps = stepLines(shownSteps(plan, view));
   const notes = notesOf(view);
   const parts = [

@@ -49,3 +49,9 @@ export async function formatted(format: 'json' | 'yaml', data: object, oneLine =
 export function printWarning(text: string): void {
   process.stderr.write(`warning: ${text}\n`);
 }
+
+/** Of Markdown; no text can end it. */
+export function codeBlock(text: string): string {
+  const fence = '`'.repeat(Math.max(2, ...(text.match(/`+/g) ?? []).map(({ length }) => length)) + 1);
+  return `${fence}text\n${text}\n${fence}`;
+}

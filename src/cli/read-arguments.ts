@@ -13,7 +13,7 @@ export interface Arguments {
   /** The command or subcommand that they name; the program itself if they name none. */
   readonly command: Command;
   /** Of `-o`, so that errors have it too. Absent: text. */
-  readonly format?: 'json' | 'yaml';
+  readonly format?: 'json' | 'yaml' | 'markdown';
   /** A flag that no command has, with what to do instead. */
   readonly refused?: Failure;
 }
@@ -129,11 +129,11 @@ function optionOf(command: Command, flag: string): Option | undefined {
   return command.options.find(({ short, long }) => flag === short || flag === long);
 }
 
-function formatOf(command: Command, args: readonly string[]): 'json' | 'yaml' | undefined {
+function formatOf(command: Command, args: readonly string[]): Arguments['format'] {
   // Without a parent: the command is unknown.
   if (command.parent !== null && optionOf(command, '--output')?.argChoices?.includes('json') !== true) return undefined;
   const values = args.map((word, index) =>
     /^(-o|--output)$/.test(args[index - 1] ?? '') ? word : (/^(?:-o|--output=)(.+)$/.exec(word)?.[1] ?? ''),
   );
-  return values.find(isForPrograms);
+  return values.find(isForPrograms) ?? (command.name() === 'plan' && values.includes('markdown') ? 'markdown' : undefined);
 }

@@ -7,7 +7,7 @@ import { subcommands } from './commands/subcommands.ts';
 import { helpWidth } from './help/help-text.ts';
 import { helpCommand, rootHelp } from './help/root-help.ts';
 import { errorJson, printError } from './print-error.ts';
-import { formatted } from './print-result.ts';
+import { codeBlock, formatted, isForPrograms } from './print-result.ts';
 import { readArguments } from './read-arguments.ts';
 import { unknownCommand } from './unknown-command.ts';
 import { usageFailure } from './usage-failure.ts';
@@ -25,7 +25,7 @@ export async function runCli(): Promise<void> {
   const { args, command, format, refused } = readArguments(program, process.argv.slice(2));
   try {
     if (refused !== undefined) throw refused;
-    if (args[0] === '--version' && format !== undefined) process.stdout.write(await formatted(format, { version }));
+    if (args[0] === '--version' && isForPrograms(format)) process.stdout.write(await formatted(format, { version }));
     else await program.parseAsync(args, { from: 'user' });
   } catch (error) {
     // Help that was asked for, or that was printed because a subcommand is missing.
@@ -35,7 +35,9 @@ export async function runCli(): Promise<void> {
       const code = printError(failure);
       // 2 means that there are changes.
       process.exitCode = code === 2 && args.includes('--exit-code') ? 1 : code;
-      if (format !== undefined) process.stdout.write(await formatted(format, errorJson(failure)));
+      if (isForPrograms(format)) process.stdout.write(await formatted(format, errorJson(failure)));
+      // A pipeline posts it in the place of the plan.
+      if (format === 'markdown') printError(failure, (text) => process.stdout.write(`## No plan\n\n${codeBlock(text.trim())}\n`));
     }
   }
 }

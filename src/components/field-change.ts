@@ -57,9 +57,13 @@ function masked(value: unknown, hidden: Hidden, key = ''): unknown {
   return Array.isArray(value) ? inner : isRecord(value) ? Object.fromEntries(keys.map((one, index) => [one, inner[index]])) : value;
 }
 
+/** A short secret is too likely a part of other words. */
+export function withoutTexts(text: string, secrets: readonly string[]): string {
+  return secrets.reduce((left, secret) => (secret.length < 6 && secret !== left ? left : left.replaceAll(secret, mask)), text);
+}
+
 function maskedText(text: string, secrets: readonly string[]): string {
-  return secrets
-    .reduce((left, secret) => (secret.length < 6 && secret !== left ? left : left.replaceAll(secret, mask)), text)
+  return withoutTexts(text, secrets)
     .replaceAll(/-----BEGIN [A-Z ]*PRIVATE KEY-----[^-]*/g, mask)
     .replaceAll(/(:\/\/[^\s/:@]*:)[^\s/]+@/g, `$1${mask}@`)
     .replaceAll(assigned, (whole, name, sign) => (harmless.test(name) ? whole : `${name}${sign}${mask}`));

@@ -116,7 +116,7 @@ function problemsOf({ name, namespace, state, inFile, details }: AddonState, unr
     details.join('; '),
     unreachable.length > 0 && !details.some((detail) => detail.endsWith('is missing'))
       ? `make ${unreachable.join(', ')} reachable first, where its pods may be: kubectl -n ${namespace} get pods -o wide`
-      : `kubectl -n ${namespace} get pods,events; to restore its objects: trivet addon add ${name} --again`,
+      : `kubectl -n ${namespace} get pods,events; to restore its objects: trivet up --revert-edits`,
   );
 }
 

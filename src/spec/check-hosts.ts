@@ -8,10 +8,10 @@ export function hostFindings(draft: Draft): readonly Finding[] {
   const hosts = draft.listedHosts;
   const byLogin = Map.groupBy(hosts, loginOf);
   return [
-    ...repeated(hosts, 'name', (host) => host.name),
+    ...repeated(draft, 'name', (host) => host.name),
     // Two hosts behind one address differ in their SSH ports.
-    ...repeated(hosts, 'address', (host) => host.address && { path: host.address.path, value: loginOf(host) }),
-    ...repeated(hosts, 'internal address', (host) => {
+    ...repeated(draft, 'address', (host) => host.address && { path: host.address.path, value: loginOf(host) }),
+    ...repeated(draft, 'internal address', (host) => {
       const own = host.internalAddress;
       return own && own !== host.address ? { path: own.path, value: own.value.text } : ownOrAddress(host, byLogin.get(loginOf(host)) ?? []);
     }),
@@ -32,9 +32,9 @@ function ownOrAddress(host: DraftHost, withSameLogin: readonly DraftHost[]): Pla
   return withSameLogin.length > 1 ? undefined : { path: address.path, value: address.value.text };
 }
 
-function repeated(hosts: readonly DraftHost[], what: string, pick: (host: DraftHost) => Placed<string> | undefined): readonly Finding[] {
+function repeated({ hosts, listedHosts }: Draft, what: string, pick: (host: DraftHost) => Placed<string> | undefined): readonly Finding[] {
   const first = new Map<string, DraftHost>();
-  return hosts.flatMap((host) => {
+  return listedHosts.flatMap((host) => {
     const picked = pick(host);
     if (picked === undefined) return [];
     const other = first.get(picked.value);
@@ -44,7 +44,8 @@ function repeated(hosts: readonly DraftHost[], what: string, pick: (host: DraftH
     }
     const value = picked.value.replace(/:22$/, '');
     const message = `the ${what} ${value} is already used by ${what === 'name' ? `spec.hosts[${other.path.at(-1)}]` : other.label}`;
-    return [{ path: picked.path, at: 'value', message, expected: `a different ${what} for each host` } satisfies Finding];
+    const advice = hosts.includes(host) && hosts.includes(other) ? '' : '; apply state: absent first, then delete that entry';
+    return [{ path: picked.path, at: 'value', message, expected: `a different ${what} for each host${advice}` } satisfies Finding];
   });
 }
 

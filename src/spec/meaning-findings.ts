@@ -19,12 +19,11 @@ export function meaningFindings(data: unknown, allowEven: boolean): Meaning {
   const etcd = etcdFindings(draft, allowEven);
   const kubeadm = kubeadmFindings(draft);
   const extras = extrasFindings(data, draft);
+  const absent = draft.hosts.length < draft.listedHosts.length ? ' (hosts with state: absent do not count)' : '';
   return {
     findings: [
       ...hostFindings(draft),
-      ...roleFindings(draft),
-      ...masters.findings,
-      ...etcd.findings,
+      ...[...roleFindings(draft), ...masters.findings, ...etcd.findings].map((one) => ({ ...one, message: one.message + absent })),
       ...endpointFindings(draft),
       ...networkFindings(draft),
       ...kubeadm.findings,

@@ -56,7 +56,7 @@ export function withoutPasswords(line: string): string {
   // An unquoted value ends at a comma inside braces, else at the end of the line.
   const plain = line.includes('{') ? String.raw`[^\s{},"'][^,}]*` : String.raw`[^\s{"'].*`;
   const pattern = new RegExp(
-    String.raw`((?:pass\w*|secret|token)["']?\s*[:=：]\s*(?:\{\s*(?!["']?(?:env|file|prompt)\b)\w+:\s*)?)("[^"]*"?|'[^']*'?|${plain})`,
+    String.raw`((?:pass\w*|secret|token|(?:api|access)[-_]?key)["']?\s*[:=：]\s*(?:\{\s*(?!["']?(?:env|file|prompt)\b)\w+:\s*)?)("[^"]*"?|'[^']*'?|${plain})`,
     'gi',
   );
   const stars = (value: string): string => '*'.repeat(value.length);

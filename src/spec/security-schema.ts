@@ -51,7 +51,7 @@ const person = z
   .refine((one) => one.role !== undefined || one.state === 'absent', { ...expects('a role: view, edit or admin'), path: ['role'] })
   .refine((one) => one.role !== 'edit' || one.namespace !== undefined || one.state === 'absent', {
     ...expects(`a namespace for the role edit: ${whyEditNeedsNamespace}`),
-    path: ['role'],
+    path: ['namespace'],
   });
 
 export const access = z

@@ -55,6 +55,10 @@ const plans = () => import('../../operations/runner/saved-plan.ts');
 export async function applyFile(given: FileOptions): Promise<void> {
   const { out, plan: path, from, only } = given;
   refuseUnknownPhase(from, only);
+  if ([out, path].some((name) => name === '' || name === '-'))
+    throw new Failure('USAGE', `${out === undefined ? '--plan' : '--out'} needs the name of a file`, {
+      remedy: 'trivet plan --out plan.json, and then trivet up --plan plan.json',
+    });
   if (out !== undefined) await (await plans()).refuseOtherFile(out);
   const saved = path === undefined ? undefined : await savedPlan(path, given);
   const { revertEdits = false, discardVolumes = false, drainTimeout = 300 } = saved?.flags ?? given;

@@ -11,7 +11,7 @@ import { lacks } from '../extensions.ts';
 import { asPod } from '../pod-traffic.ts';
 
 const check = 'network-policies';
-const logs = `kubectl -n ${networkPolicy.namespace} logs -l app=firewall --prefix; to restore its objects: trivet addon add network-policy --again`;
+const logs = `kubectl -n ${networkPolicy.namespace} logs -l app=firewall --prefix; to restore its objects: trivet up --revert-edits`;
 
 const ownPods = (app: string): string => `/api/v1/namespaces/${networkPolicy.namespace}/pods?labelSelector=app%3D${app}`;
 
@@ -56,9 +56,7 @@ export const dormantPolicies: Check = {
     if (firewalls === undefined || isEnforced || !(isBuiltin || (await daemonImages(input)).includes('flannel'))) return [];
     const severity = cluster.addons?.some(isTurnedOff) ? 'warning' : 'error';
     const message = `nothing enforces the NetworkPolicies ${listed(policies, 20)}`;
-    const remedy = isBuiltin
-      ? `trivet addon add ${networkPolicy.name} --again; or ${withoutPolicies}`
-      : `turn on flannel's netpol option; or ${withoutPolicies}`;
+    const remedy = isBuiltin ? `trivet up; or ${withoutPolicies}` : `turn on flannel's netpol option; or ${withoutPolicies}`;
     if (firewalls.length === 0) return [{ severity, check, message, remedy }];
     // The kubelet writes this field, so it stays as it was on a node that is off.
     const down = firewalls.flatMap(({ spec, status }) => (status.containerStatuses?.[0]?.ready === false ? (spec.nodeName ?? []) : []));

@@ -6,8 +6,9 @@ import { findSame, type KubeObject, titleOf } from '../../addons/objects.ts';
 import { openAddon, unlistedImages } from '../../addons/open-addon.ts';
 import type { Addon } from '../../model/addon.ts';
 import type { ClusterSpec } from '../../model/cluster.ts';
-import { Failure } from '../../model/failure.ts';
+import { Failure, messageOf } from '../../model/failure.ts';
 import { plural } from '../../model/text.ts';
+import { refuseOwnNamespace } from '../security/confine.ts';
 import { listedAddons } from '../up/policies.ts';
 import { readManifest } from './bind-cluster.ts';
 import { readControlPlaneFiles } from './control-plane-files.ts';
@@ -19,6 +20,9 @@ export interface Validation {
   /** What is not on this computer, and may be a secret that is kept elsewhere. */
   readonly unchecked: readonly string[];
 }
+
+/** Helm's words for a template that runs, and fails. */
+const demandsValues = /execution error|executing "|specifications of the schema/;
 
 /** Throws CLUSTER_FILE with all problems. */
 export async function validateFiles(spec: ClusterSpec): Promise<Validation> {
@@ -33,30 +37,39 @@ export async function validateFiles(spec: ClusterSpec): Promise<Validation> {
     if (!existsSync(path)) unchecked.push(`${path} is not on this computer`);
     return existsSync(path);
   };
+  const addons = listedAddons(spec);
   const files = spec.kubernetes.files.filter(({ source }) => isHere(source));
   await Promise.all([
     readControlPlaneFiles({ ...spec, kubernetes: { ...spec.kubernetes, files } }).catch(noting('')),
     readExtras({ hooks: spec.hooks, files: spec.files?.filter(({ source }) => isHere(source)) }).catch(noting('')),
     readManifest(spec).catch(noting('')),
   ]);
+  await Promise.all(
+    (spec.access ?? []).map((one) => (async () => refuseOwnNamespace({ ...spec, addons }, one))().catch(noting(`access of ${one.name}: `))),
+  );
   const helm = async () => findHelm(await bundleHere(spec));
-  const [all, apis]: readonly [KubeObject[], string[]] = [[], []];
-  for (const listed of listedAddons(spec)) {
+  const [owners, apis]: readonly [Map<KubeObject, string>, string[]] = [new Map(), []];
+  for (const listed of addons) {
     const addon: Addon = { ...listed, valuesFiles: listed.valuesFiles?.filter(isHere) };
-    // It may demand the values that are missing.
     const lacksValues = addon.valuesFiles?.length !== listed.valuesFiles?.length;
+    const isExcused = (error: unknown) => lacksValues && demandsValues.test(messageOf(error));
     const about = `add-on ${addon.name}: `;
     const open = await openAddon(addon, helm).catch(noting(about));
-    const rendered = await open?.render(spec.kubernetes.version, apis).catch(noting(about, lacksValues ? unchecked : problems));
+    const rendered = await open
+      ?.render(spec.kubernetes.version, apis)
+      .catch((error: unknown) => noting(about, isExcused(error) ? unchecked : problems)(error));
     if (rendered === undefined) continue;
-    const known = [...all, ...rendered.objects];
-    const twice = rendered.objects.filter((object) => object.kind !== 'Namespace' && findSame(known, object) !== object);
-    problems.push(...twice.map((object) => `${about}${titleOf(object)} is defined twice\n  Remedy: keep one of them`));
+    for (const object of rendered.objects) owners.set(object, addon.name);
+    const known = [...owners.keys()];
+    for (const object of rendered.objects) {
+      const first = findSame(known, object) ?? object;
+      if (first !== object && object.kind !== 'Namespace')
+        problems.push(`${about}${titleOf(object)} is already defined by ${owners.get(first)}\n  Remedy: keep one of them`);
+    }
     warnings.push(...unlistedImages(addon, rendered).map((line) => `${about}${line}`));
-    all.push(...rendered.objects);
     apis.push(...rendered.apis);
   }
-  if (problems.length === 0) return { objects: all.length, warnings, unchecked };
+  if (problems.length === 0) return { objects: owners.size, warnings, unchecked };
   throw new Failure('CLUSTER_FILE', `the files of ${spec.name} have ${plural(problems.length, 'problem')}`, {
     findings: problems,
     remedy: 'fix the errors above and run the command again',

@@ -12,6 +12,7 @@ import type { Emit } from '../../model/event.ts';
 import type { ReadFact } from '../../model/fact.ts';
 import { Failure, isHostFailure, type Need } from '../../model/failure.ts';
 import type { Operation } from '../../model/operation.ts';
+import { plural } from '../../model/text.ts';
 import type { Site } from '../decision.ts';
 import { skippedHosts, stateOf } from '../skipped-hosts.ts';
 import { checkExternalEtcd } from './check-external-etcd.ts';
@@ -141,7 +142,7 @@ export function refuse(problems: readonly Problem[], summary?: string): void {
   const errors = problems.filter(({ severity }) => severity === 'error');
   if (errors.length === 0) return;
   const foreign = errors.every((problem) => problem.check === 'foreign-cluster');
-  const what = summary ?? `preflight found ${errors.length} ${errors.length === 1 ? 'error' : 'errors'}`;
+  const what = summary ?? `preflight found ${plural(new Set(errors.map(({ host, message }) => `${host} ${message}`)).size, 'error')}`;
   throw new Failure(foreign ? 'FOREIGN_CLUSTER' : 'PREFLIGHT', `${what}; nothing was changed`, {
     findings: formatFindings(errors),
     remedy: 'fix the errors above and run the command again',

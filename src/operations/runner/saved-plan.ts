@@ -1,7 +1,8 @@
 /** A plan in a file: what a colleague approves, and what `up --plan` holds a run to. */
 
 import { randomBytes, scrypt } from 'node:crypto';
-import { readFile, stat } from 'node:fs/promises';
+import { access, constants, readFile, stat } from 'node:fs/promises';
+import { dirname } from 'node:path';
 import { promisify } from 'node:util';
 import * as z from 'zod';
 import { replaceFile } from '../../local/replace-file.ts';
@@ -62,10 +63,11 @@ export interface Planned {
 const planAgain = 'make a new plan, and have it approved: trivet plan --out FILE';
 const mostBytes = 256e6;
 
-/** Throws PLAN_FILE if the path has something else than an earlier plan. */
+/** Throws PLAN_FILE if the path cannot be written, or has something else than an earlier plan. */
 export async function refuseOtherFile(path: string): Promise<void> {
+  await access(dirname(path), constants.W_OK).catch((cause: unknown) => Promise.reject(unwritable(path, cause)));
   const found = await stat(path).catch(() => undefined);
-  const text = found?.isFile() && found.size < mostBytes ? await readFile(path, 'utf8').catch(() => undefined) : undefined;
+  const text = found?.isFile() && found.size < mostBytes ? await readFile(path).then(decodeText, () => undefined) : undefined;
   if (found === undefined || text === '' || /^\{\s*"formatVersion": \d+,\s*"kind": "Plan"/.test(text ?? '')) return;
   throw new Failure('PLAN_FILE', `${path} exists, and is no saved plan`, { remedy: 'choose another name with --out FILE' });
 }
@@ -74,8 +76,15 @@ export async function savePlan(path: string, planned: Planned, flags: SavedPlan[
   const salt = randomBytes(16).toString('hex');
   const [authority, inputs] = await Promise.all([authorityOf(planned.site), digests(planned, salt)]);
   const saved: SavedPlan = { formatVersion: 1, kind: 'Plan', trivet: version, authority, flags, salt, inputs, plan: planned.plan };
-  await replaceFile(path, `${JSON.stringify(saved, undefined, 2)}\n`, 0o644).catch((cause: unknown) => {
-    throw new Failure('PLAN_FILE', `${path} cannot be written`, { remedy: 'name a file in a directory that you may write to', cause });
+  await replaceFile(path, `${JSON.stringify(saved, undefined, 2)}\n`, 0o644).catch((cause: unknown) =>
+    Promise.reject(unwritable(path, cause)),
+  );
+}
+
+function unwritable(path: string, cause: unknown): Failure {
+  return new Failure('PLAN_FILE', `${path} cannot be written`, {
+    remedy: 'name a file in a directory that exists, and that you may write to',
+    cause,
   });
 }
 
@@ -85,7 +94,8 @@ export async function readSavedPlan(path: string): Promise<SavedPlan> {
     new Failure('PLAN_FILE', `${path} ${why}; nothing was changed`, { remedy: planAgain, cause });
   const unreadable = (cause: unknown) => Promise.reject(refusal(fileProblem(cause), cause));
   const found = await stat(path).catch(unreadable);
-  if (!found.isFile() || found.size > mostBytes) throw refusal(`is no file of at most ${mostBytes / 1e6} MB`);
+  if (!found.isFile()) throw refusal(found.isDirectory() ? 'is a directory' : 'is no regular file');
+  if (found.size > mostBytes) throw refusal(`has more than ${mostBytes / 1e6} MB`);
   const text = await readFile(path).then(decodeText, unreadable);
   const value = parseJson(text);
   if (value === undefined && /^\s*(\{|$)/.test(text)) throw refusal('is cut off or damaged');

@@ -4,7 +4,8 @@ import { namedAddons } from '../../addons/named-addons.ts';
 import { bindingName } from '../../components/access/bindings.ts';
 import { confinementOf } from '../../components/access/confinement.ts';
 import { readBindings } from '../../components/access/grants.ts';
-import type { Cluster } from '../../model/cluster.ts';
+import type { ListedAccess } from '../../model/access.ts';
+import type { Cluster, ClusterSpec } from '../../model/cluster.ts';
 import type { ReadFact } from '../../model/fact.ts';
 import { Failure } from '../../model/failure.ts';
 import { type Operation, parallel } from '../../model/operation.ts';
@@ -22,15 +23,10 @@ export interface Confining {
 /** Changes nothing. Throws USAGE for a namespace that cannot be confined. */
 export async function decideConfining(cluster: Cluster, { name, role, namespace }: AccessWish, read: ReadFact): Promise<Confining> {
   if (role === 'view' || namespace === undefined) return { operation: undefined, concerns: [] };
+  refuseOwnNamespace(cluster, { role, namespace });
   const { host } = await findGrants(cluster, read);
   const [confinement, bindings] = await Promise.all([confinementOf(host, namespace, read), readBindings(host, read)]);
-  const isAddons = namedAddons.some((addon) => addon.namespace === namespace && cluster.addons?.some((one) => one.name === addon.name));
-  if (confinement.kind === 'exempt' || namespace === 'kube-system' || isAddons) {
-    const why = confinement.kind === 'exempt' ? 'Pod Security does not apply to it' : "it has the cluster's own components";
-    throw new Failure('USAGE', `the role ${role} cannot be confined to the namespace ${namespace}: ${why}`, {
-      remedy: 'choose another namespace, or --role view; to hand over the whole cluster: --role admin without -n',
-    });
-  }
+  if (confinement.kind === 'exempt') throw unconfined(role, namespace, 'Pod Security does not apply to it');
   const wider = bindings.filter(
     ({ metadata, subjects = [] }) =>
       metadata.namespace !== namespace && subjects.some((one) => one.kind === 'ServiceAccount' && one.namespace === namespace),
@@ -63,4 +59,20 @@ export async function decideConfining(cluster: Cluster, { name, role, namespace 
       ...accounts,
     ],
   };
+}
+
+/** Throws USAGE. Needs no host. */
+export function refuseOwnNamespace(
+  { addons }: ClusterSpec,
+  { role, namespace }: Pick<ListedAccess, 'namespace'> & { readonly role: string },
+): void {
+  const isAddons = namedAddons.some((addon) => addon.namespace === namespace && addons?.some((one) => one.name === addon.name));
+  if (role !== 'view' && (namespace === 'kube-system' || isAddons))
+    throw unconfined(role, String(namespace), "it has the cluster's own components");
+}
+
+function unconfined(role: string, namespace: string, why: string): Failure {
+  return new Failure('USAGE', `the role ${role} cannot be confined to the namespace ${namespace}: ${why}`, {
+    remedy: 'choose another namespace, or the role view; to hand over the whole cluster: the role admin without a namespace',
+  });
 }
