@@ -35,11 +35,20 @@ import { loadSchema, loadTable } from './parts/load-result.ts';
 import { membersSchema, membersTable } from './parts/members-result.ts';
 import { operationsSchema, operationsTable } from './parts/operations-result.ts';
 import { outcomesSchema, outcomesTable } from './parts/outcomes-result.ts';
-import { planningSchema, planningTable } from './parts/planning-result.ts';
+import { planningSchema, planningTable, planObjectsSchema, planObjectsTable } from './parts/planning-result.ts';
 import { reachSchema, reachTable } from './parts/reach-result.ts';
 import { restoreSchema, restoreTable } from './parts/restore-result.ts';
 import { loadResult, resultsDirectory } from './parts/results.ts';
-import { deadNodesSchema, deadNodesTable, routineSchema, routineTable, vipTimersSchema, vipTimersTable } from './parts/routine-results.ts';
+import {
+  deadNodesSchema,
+  deadNodesTable,
+  defragSchema,
+  defragTable,
+  rebootSchema,
+  rebootTable,
+  vipTimersSchema,
+  vipTimersTable,
+} from './parts/routine-results.ts';
 import { securitySchema, securityTable } from './parts/security-result.ts';
 import { recorderSchema, recorderTable, timeMachineSchema, timeMachineTable } from './parts/time-machine-result.ts';
 import { tunnelSchema, tunnelTable } from './parts/tunnel-result.ts';
@@ -61,7 +70,9 @@ const tables = {
   reach: (result: unknown) => reachTable(reachSchema.parse(result)),
   security: (result: unknown) => securityTable(securitySchema.parse(result)),
   outcomes: (result: unknown) => outcomesTable(outcomesSchema.parse(result)),
-  routine: (result: unknown) => routineTable(routineSchema.parse(result)),
+  reboot: (result: unknown) => rebootTable(rebootSchema.parse(result)),
+  defrag: (result: unknown) => defragTable(defragSchema.parse(result)),
+  'plan-objects': (result: unknown) => planObjectsTable(planObjectsSchema.parse(result)),
   'dead-nodes': (result: unknown) => deadNodesTable(deadNodesSchema.parse(result)),
   'time-machine': (result: unknown) => timeMachineTable(timeMachineSchema.parse(result)),
   recorder: (result: unknown) => recorderTable(recorderSchema.parse(result)),

@@ -8,9 +8,18 @@ const count = z.object({ requests: z.number(), failed: z.number() });
 const work = z.object({ seconds: z.number(), api: count, writes: count, application: count, writeGap: z.number() });
 export type Work = z.infer<typeof work>;
 
-export const routineSchema = z.object({ on: environmentSchema, reboot: work, rebootByHand: work, defrag: work, defragByHand: work });
+export const rebootSchema = z.object({ on: environmentSchema, reboot: work, rebootByHand: work });
+export const defragSchema = z.object({ on: environmentSchema, defrag: work, defragByHand: work });
 
-export function routineTable({ on, reboot, rebootByHand, defrag, defragByHand }: z.infer<typeof routineSchema>): string {
+export function rebootTable({ on, reboot, rebootByHand }: z.infer<typeof rebootSchema>): string {
+  return workTable(on, ['`trivet reboot`', reboot], ['drain, reboot, uncordon', rebootByHand]);
+}
+
+export function defragTable({ on, defrag, defragByHand }: z.infer<typeof defragSchema>): string {
+  return workTable(on, ['`trivet etcd defrag`', defrag], ['`etcdctl defrag --cluster`', defragByHand]);
+}
+
+function workTable(on: z.infer<typeof environmentSchema>, own: readonly [string, Work], byHand: readonly [string, Work]): string {
   const row = (what: string, { seconds, api, writes, application, writeGap }: Work, peer?: Work) => [
     what,
     `${figure(seconds, 0, ' s')}${peer === undefined ? '' : ` (${figure(seconds / peer.seconds, 2)} ×)`}`,
@@ -18,12 +27,7 @@ export function routineTable({ on, reboot, rebootByHand, defrag, defragByHand }:
     figure(writeGap, 1, ' s'),
     peer === undefined ? '–' : goal(api.failed + writes.failed + application.failed, 0, ' failed'),
   ];
-  const rows = [
-    row('`trivet reboot`', reboot, rebootByHand),
-    row('drain, reboot, uncordon', rebootByHand),
-    row('`trivet etcd defrag`', defrag, defragByHand),
-    row('`etcdctl defrag --cluster`', defragByHand),
-  ];
+  const rows = [row(...own, byHand[1]), row(...byHand)];
   return `${markdownTable(['', 'duration', 'failed: new connections', 'writes', 'application', 'longest gap of writes', 'goal'], rows)}\n\n${describeEnvironment(on)}`;
 }
 

@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, onTestFinished, test } from 'vitest';
 import { etcdctl } from '../../bench/parts/cluster-state.ts';
-import { routineSchema, type Work } from '../../bench/parts/routine-results.ts';
+import { defragSchema, rebootSchema, type Work } from '../../bench/parts/routine-results.ts';
 import { monotonicMs } from '../../src/drill/probes/monotonic.ts';
 import { startProbes } from '../../src/drill/probes/start-probes.ts';
 import { requireLab } from '../../src/lab/lab-file.ts';
@@ -13,14 +13,15 @@ import { expectNothingToChange, healthyStatus, onHost, outputOf, trivet, until }
 import { addonLab } from '../lab/parts/addon-lab.ts';
 import { fill, harmingNothing } from '../lab/parts/in-use.ts';
 import { killInPhase } from '../lab/parts/kill-often.ts';
-import { measuredLab } from '../lab/parts/measured-lab.ts';
+import { measuredLab, storedFigures } from '../lab/parts/measured-lab.ts';
 import { bootOf, routineSuite, stopSuite } from '../lab/parts/routine-suite.ts';
 import { described, lostWrites, startSteadyClients } from '../lab/parts/steady-clients.ts';
 
 const name = 'routine';
 const hosts = ['w1', 'm1', 'm2', 'm3'];
 const { file, run, kubectl, refusal } = addonLab(name);
-const figures = measuredLab(name, routineSchema, { nodeFailover: 'fast', etcd: { topology: 'stacked', quota: '1Gi' } });
+const figures = measuredLab(name, rebootSchema, { nodeFailover: 'fast', etcd: { topology: 'stacked', quota: '1Gi' } }, 'reboot');
+const ofEtcd = storedFigures(name, defragSchema, 'defrag');
 const step = (what: string, work: () => Promise<void>) =>
   test(what, async () => {
     await fill(name);
@@ -160,9 +161,9 @@ step('a large etcd is defragmented, and no write fails', async () => {
   await keepDatabasesInMemory();
   expect((await put(600, '/large/$i')).code).toBe(0);
   await healthyStatus(file);
-  figures.defrag = await measured(() => run('etcd', 'defrag').then(() => ({})));
-  figures.defragByHand = await measured(() => etcd('defrag --cluster').then(() => ({})));
-  expectNoFailure(figures.defrag);
+  ofEtcd.defrag = await measured(() => run('etcd', 'defrag').then(() => ({})));
+  ofEtcd.defragByHand = await measured(() => etcd('defrag --cluster').then(() => ({})));
+  expectNoFailure(ofEtcd.defrag);
 });
 
 step('an etcd that is really full accepts writes again', async () => {

@@ -22,9 +22,6 @@ export function measuredLab(
   create = () => addonLab(name).run('up'),
 ): Record<string, unknown> {
   const { file, set } = addonLab(name);
-  const figures = {};
-  // For the tests that are repeated on a kept lab.
-  const kept = join(dirname(file), 'figures.json');
   beforeAll(async () => {
     if ((await keptLab(name)) !== undefined) return;
     await labDown(name, { emit });
@@ -33,6 +30,15 @@ export function measuredLab(
     await create();
   }, 90 * 60_000);
   endLabAfterAll(name, file);
+  return storedFigures(name, schema, result);
+}
+
+/** For a further result of that lab. */
+export function storedFigures(name: string, schema: z.ZodObject, result: string): Record<string, unknown> {
+  const { file } = addonLab(name);
+  const figures = {};
+  // For the tests that are repeated on a kept lab.
+  const kept = join(dirname(file), `figures-${result}.json`);
   afterAll(async () => {
     console.log(JSON.stringify(figures));
     const all = { ...(existsSync(kept) && JSON.parse(readFileSync(kept, 'utf8'))), ...figures };
