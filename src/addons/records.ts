@@ -56,6 +56,7 @@ const list = apiList<{ readonly metadata?: { readonly name: string }; readonly d
 export const addonRecords: Fact<readonly AddonRecord[]> = {
   name: list.name,
   argv: list.argv,
+  shared: list.shared,
   parse: (result) =>
     itemsOf(list.parse(result), 'the add-ons').flatMap(
       ({ metadata, data }) => readRecord({ ...storedAddon, place: `the ConfigMap ${metadata?.name} in kube-system` }, data?.record) ?? [],

@@ -5,6 +5,7 @@ import type { Fact, ReadFact } from '../model/fact.ts';
 import { Failure } from '../model/failure.ts';
 import type { Host } from '../model/host.ts';
 import { runBatch, timedOut } from './run-batch.ts';
+import { sharingCommands } from './share-commands.ts';
 
 export interface FactReaderInput {
   readonly connect: Connect;
@@ -34,10 +35,10 @@ export function factReader({ connect, mode, signal }: FactReaderInput, shared?: 
     common?.set(key, reading);
     return reading;
   };
-  return async (host, fact) => {
+  return sharingCommands(async (host, fact) => {
     if (mode === 'plan' && fact.instead !== undefined) return fact.instead;
     return fact.parse(await result(host, fact), host);
-  };
+  });
 }
 
 type Reading = Pick<FactReaderInput, 'connect' | 'signal'>;
@@ -96,12 +97,12 @@ export function batchingFactReader({ timeoutSeconds, ...reading }: Reading & { r
     } else others.push(one);
     return promise;
   };
-  return async (host, fact) => {
+  return sharingCommands(async (host, fact) => {
     const key = keyOf(host, fact);
     const result = results.get(key) ?? request(host, fact);
     results.set(key, result);
     return fact.parse(await result, host);
-  };
+  });
 }
 
 /** As after the timeout of a command that runs alone. */

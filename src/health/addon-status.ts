@@ -40,6 +40,9 @@ export interface AddonStatus {
 export async function addonStatus(all: CheckInput): Promise<AddonStatus & { readonly problems: readonly Problem[] }> {
   const { cluster } = all;
   if (cluster.addons === undefined) return { problems: [] };
+  const [first] = masters(cluster).filter((one) => all.hosts.includes(one));
+  // In the first round trip.
+  if (first !== undefined) void all.read(first, addonRecords).catch(() => undefined);
   // Each further question to a dead host or apiserver would wait for its own timeout.
   const { hosts } = await clusterFacts(all);
   const alive = healthOf(all.hosts, hosts);

@@ -2,6 +2,7 @@
 
 import { maintenanceMark } from '../components/host/maintenance-record.ts';
 import { briefListFunction, listSeconds, parseList } from '../components/kubeadm/api-list.ts';
+import { shortLists } from '../components/kubeadm/short-lists.ts';
 import { type ClusterNode, type NodeObject, nodeOf } from '../components/nodes/cluster-nodes.ts';
 import type { Fact } from '../model/fact.ts';
 import { type LeaderLease, parseLeases } from './leader-leases.ts';
@@ -43,6 +44,7 @@ export function apiserverView(address: string): Fact<ApiserverView> {
       address,
     ],
     timeoutSeconds: listSeconds,
+    shared: shortLists(address, ['/api/v1/nodes', `/${leases}`], true),
     parse: ({ stdout }) => {
       const now = stdout.split('\n', 1)[0] ?? '';
       const nodes = parseList<NodeObject & NodeDetails>(stdout);

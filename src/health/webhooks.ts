@@ -2,20 +2,20 @@
 
 import { restrictedContainer } from '../components/admission/writes.ts';
 import { ownApiCurl, ownApiserver } from '../components/kubeadm/api-curl.ts';
+import { apiList } from '../components/kubeadm/api-list.ts';
 import type { Check, Problem } from '../model/check.ts';
 import { masters } from '../model/cluster.ts';
-import type { Fact } from '../model/fact.ts';
+import type { Fact, ReadFact } from '../model/fact.ts';
 import type { Host } from '../model/host.ts';
 import { quote } from '../model/quote.ts';
 import { valueOrReason } from './cluster-facts.ts';
-import { lacks } from './extensions.ts';
 
 /** Not among the checks of gates, which repeat theirs every second: a webhook that hangs takes its timeout. */
 export const webhooks: Check = {
   name: 'webhooks',
   run: async ({ cluster, hosts, read }) => {
     const controlPlane = masters(cluster).filter((host) => hosts.includes(host));
-    if (await lacks({ cluster, hosts, read }, 'webhooks')) return [];
+    if (controlPlane[0] !== undefined && (await allMayFail(controlPlane[0], read))) return [];
     // Each apiserver has its own route to a webhook.
     const trials = await Promise.all(controlPlane.map((host) => valueOrReason(read(host, trial(host)))));
     const answers = trials.flatMap((one) => (typeof one !== 'string' && one.answered ? [one.problems] : []));
@@ -24,6 +24,16 @@ export const webhooks: Check = {
     );
   },
 };
+
+const configurations = ['validating', 'mutating'].map((kind) => `/apis/admissionregistration.k8s.io/v1/${kind}webhookconfigurations`);
+
+/** False if that is not known. */
+async function allMayFail(master: Host, read: ReadFact): Promise<boolean> {
+  const lists = await Promise.all(configurations.map((path) => valueOrReason(read(master, apiList(path, master.internalAddress)))));
+  return lists.every(
+    (list) => typeof list === 'object' && list.kind === 'listed' && !JSON.stringify(list).includes('"failurePolicy":"Fail"'),
+  );
+}
 
 const metadata = { generateName: 'trivet-status-' };
 const pod = { metadata, spec: { containers: [restrictedContainer] } };
@@ -59,11 +69,8 @@ function trial({ name, internalAddress }: Host): Fact<{ readonly answered: boole
     ];
     return `"$@" -o ${index} ${quote(words)}`;
   });
-  const configurations = ['validating', 'mutating'].map(
-    (kind) => `${ownApiserver}/apis/admissionregistration.k8s.io/v1/${kind}webhookconfigurations`,
-  );
   const script = `set -- ${ownApiCurl}
-lists=$("$@" -f ${configurations.join(' ')}) || exit 1
+lists=$("$@" -f ${configurations.map((path) => ownApiserver + path).join(' ')}) || exit 1
 echo answered
 case $lists in *'"failurePolicy":"Fail"'*) ;; *) exit 0 ;; esac
 directory=$(mktemp -d /run/trivet-webhooks.XXXXXX) && cd "$directory" || exit 1

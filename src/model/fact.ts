@@ -24,7 +24,25 @@ export interface Fact<T> {
   readonly slow?: true;
   /** True: the output must not appear in logs or events. */
   readonly secret?: boolean;
+  /** Tried before `argv`. */
+  readonly shared?: SharedCommand | undefined;
 }
+
+/** Facts with the same `argv` that are requested together run it once, with the words of all of them. It ends its part for each word with `endOfPart`. */
+export interface SharedCommand {
+  readonly argv: readonly string[];
+  readonly words: readonly string[];
+  /** What the fact's own command would have printed. undefined: that must run. */
+  readonly output: (parts: readonly Part[]) => string | undefined;
+}
+
+export interface Part {
+  readonly text: string;
+  /** False: the command has ended before this word, and `text` is its last part. */
+  readonly isOwn: boolean;
+}
+
+export const endOfPart = '\n==end of part\n';
 
 /** Reads a fact from a host. */
 export type ReadFact = <T>(host: Host, fact: Fact<T>) => Promise<T>;

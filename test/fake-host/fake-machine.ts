@@ -114,6 +114,8 @@ export function connectTo(...machines: readonly Connection[]): Connect {
 }
 
 function answerOf(machine: FakeMachine, answers: readonly Answer[], argv: readonly string[], stdin: string): Partial<RunResult> {
+  // Without a part, each fact runs its own command.
+  if (argv[3] === 'short-lists') return {};
   for (const answer of answers) {
     const result = answer(argv, machine, stdin);
     if (result !== undefined) return result;

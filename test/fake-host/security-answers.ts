@@ -26,8 +26,7 @@ export function securityAnswers(cluster: FakeCluster): Answer {
     if (program === 'test' && path?.endsWith('kubelet-server-current.pem')) return exit(machine.files.has(config));
     if (name === 'encryption-in-use') return { stdout: `# ${keysPath}\n${text(keysPath)}` };
     if (name === 'forget-unit') return exit(!machine.files.has(`/etc/systemd/system/${verb}`));
-    if (name === 'api-list' && /rolebindings|trivet.dev.access/.test(verb)) return { stdout: '==list listed\n' };
-    if (name === 'extensions') return { stdout: 'listed' };
+    if (name === 'api-list' && /rolebindings|trivet.dev.access|webhookconfigurations/.test(verb)) return { stdout: '==list listed\n' };
     if (program === 'kubectl' && verb === 'label' && argument === 'namespaces') return {};
     if (name === 'ca-hashes')
       return { stdout: text('/etc/kubernetes/pki/ca.crt') && text(clusterIdPath) + digest(text('/etc/kubernetes/pki/ca.crt')) };

@@ -10,6 +10,7 @@ import type { PlanInput } from '../../model/phase.ts';
 import { lastLine } from '../../model/text.ts';
 import { ownApiCurl, ownApiserver } from '../kubeadm/api-curl.ts';
 import { type ApiList, apiListFunction, itemsOf, listSeconds, parseList } from '../kubeadm/api-list.ts';
+import { shortLists } from '../kubeadm/short-lists.ts';
 import type { KubeNode } from './objects.ts';
 
 /** A control-plane node whose own apiserver answers. */
@@ -87,9 +88,10 @@ function objects<Item, Picked>({ internalAddress }: Host, path: string, pick: (i
     slow: true,
     // Pods have passwords in their environment.
     secret: true,
+    shared: shortLists(internalAddress, [path]),
     parse: ({ stdout }) => {
-      const pages = stdout.split('\n').filter((line) => line.startsWith('H4sI'));
-      const text = (page: string) => gunzipSync(Buffer.from(page, 'base64')).toString();
+      const pages = stdout.split('\n').filter((line) => /^(H4sI|\{|==list)/.test(line));
+      const text = (page: string) => (page.startsWith('H4sI') ? gunzipSync(Buffer.from(page, 'base64')).toString() : page);
       const last = pages.pop();
       const end = parseList<Picked>(last === undefined ? '' : text(last));
       return end.kind === 'listed'

@@ -4,6 +4,7 @@ import { hostScript } from '../../local/host-script.ts';
 import type { Fact } from '../../model/fact.ts';
 import { Failure } from '../../model/failure.ts';
 import { apiCurl } from './api-curl.ts';
+import { shortLists } from './short-lists.ts';
 
 /** api-list.sh describes the outcomes. */
 export type ApiList<Item> =
@@ -25,6 +26,7 @@ export function apiList<Item>(path: string, address = ''): Fact<ApiList<Item>> {
     name: `api-list ${address} ${path}`,
     argv: ['sh', '-c', `${apiListFunction}api_address=$2; api_list "$1"`, 'api-list', path, address],
     timeoutSeconds: listSeconds,
+    shared: shortLists(address, [path]),
     parse: ({ stdout }) => parseList(stdout),
   };
 }

@@ -7,7 +7,6 @@ import type { Check, CheckInput, Problem } from '../../model/check.ts';
 import { masters, nodes } from '../../model/cluster.ts';
 import { listed } from '../../model/text.ts';
 import { valueOrReason } from '../cluster-facts.ts';
-import { lacks } from '../extensions.ts';
 import { asPod } from '../pod-traffic.ts';
 
 const check = 'network-policies';
@@ -48,7 +47,6 @@ export const dormantPolicies: Check = {
   name: check,
   run: async (input) => {
     const { cluster } = input;
-    if (await lacks(input, 'policies')) return [];
     const policies = (await userPolicies(input)) ?? [];
     if (policies.length === 0) return [];
     const [firewalls, isEnforced] = await Promise.all([list<OwnPod>(input, ownPods('firewall')), hasOtherEnforcer(input)]);

@@ -31,7 +31,6 @@ interface World {
 function hosts(world: World = {}) {
   const answer: Answer = ([program, , , name, path = '', ...rest]) => {
     if (name === 'policy-kernel') return { stdout: (path === 'lacks' ? world.lacks : world.endangers) ?? '' };
-    if (name === 'extensions') return { stdout: '"policyTypes" listed' };
     if (program === 'kubectl' && rest.some((word) => /^(-f|--dry-run.*|networkpolicies.*)$/.test(word))) return {};
     const [, items] = Object.entries(world.lists ?? {}).find(([key]) => name === 'api-list' && path.includes(key)) ?? [];
     return items && { stdout: `${JSON.stringify({ items })}\n==list listed\n` };
