@@ -2,9 +2,11 @@
 
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
+import { parseList } from '../../src/components/kubeadm/api-list.ts';
 import { forLoginShell, rootCommandLine } from '../../src/connection/remote-script.ts';
 import { BATCH, COMMAND, script } from '../../src/engine/host-scripts.ts';
 import type { Connect, Connection, RunResult } from '../../src/model/connection.ts';
+import { endOfPart } from '../../src/model/fact.ts';
 import { Failure } from '../../src/model/failure.ts';
 import type { Host } from '../../src/model/host.ts';
 import { quote } from '../../src/model/quote.ts';
@@ -114,13 +116,26 @@ export function connectTo(...machines: readonly Connection[]): Connect {
 }
 
 function answerOf(machine: FakeMachine, answers: readonly Answer[], argv: readonly string[], stdin: string): Partial<RunResult> {
-  // Without a part, each fact runs its own command.
-  if (argv[3] === 'short-lists') return {};
+  if (argv[3] === 'short-lists')
+    return {
+      stdout: argv
+        .slice(5)
+        .map((path) => shortList(machine, answers, path, argv[4]))
+        .join(''),
+    };
   for (const answer of answers) {
     const result = answer(argv, machine, stdin);
     if (result !== undefined) return result;
   }
   throw new Error(`fake machine ${machine.host.name} does not understand: ${argv.join(' ')}`);
+}
+
+/** Other fakes know nodes, pods and volumes in more detail than that of api-list: their facts run their own commands. */
+function shortList(machine: FakeMachine, answers: readonly Answer[], path: string, address = ''): string {
+  const argv = ['sh', '-c', '', 'api-list', path.replace(/.limit=100$/, ''), address];
+  const asked = /\/(nodes|pods|leases|persistentvolume\w+|\w+configurations)\?/.test(path) ? [] : answers;
+  const list = parseList(asked.reduce<ReturnType<Answer>>((found, answer) => found ?? answer(argv, machine, ''), undefined)?.stdout ?? '');
+  return `${list.kind === 'listed' ? `${JSON.stringify({ metadata: {}, items: list.items })}\n200 1 0` : ''}${endOfPart}`;
 }
 
 /** Simulates COMMAND and COMMAND_INSIDE: check, command, check. */

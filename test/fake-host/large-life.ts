@@ -19,8 +19,9 @@ export async function liveWith(hosts: number): Promise<void> {
   const [from = '', to = ''] = ['1.35', '1.36'].map((minor) => versionsToBuild(minor).kubernetes);
   const directory = await mkdtemp(join(tmpdir(), 'trivet-large-'));
   let commands = 0;
-  const { fake, site, powerOff } = largeCluster([await largeBundle(directory, from), await largeBundle(directory, to)], (_, run) => {
-    commands += 1;
+  const { fake, site, powerOff } = largeCluster([await largeBundle(directory, from), await largeBundle(directory, to)], (argv, run) => {
+    // The fakes leave most of its lists to commands of their own, which count.
+    if (argv[3] !== 'short-lists') commands += 1;
     return run();
   });
   const within = async <T>(name: string, forEachHost: number, work: () => Promise<T>): Promise<T> => {
