@@ -156,7 +156,7 @@ test('edits by hand are found, and taken back only when told to; an autoscaler i
   await plan('--revert-edits');
   await apply();
   await expectQuiet();
-  expect(await get('-n web deployment web', '{.spec.replicas} {..env}')).toBe('2 ');
+  expect(await get('-n web deployment web', '{.spec.replicas} {..env}')).toBe('2');
   expect(await outputOf(name, 'w1', 'grep -E "maxPods|serialize" /var/lib/kubelet/config.yaml')).toMatch(/^maxPods: 150\s*$/);
 });
 
