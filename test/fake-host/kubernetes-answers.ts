@@ -115,7 +115,7 @@ const smallScripts: Answer = (argv, machine) => {
   if (is(argv, podsMemory.argv)) return {};
   if (args[2] === 'pull-settings') return { stdout: matches(machine, '/etc/containerd', args.slice(3)) };
   if (program === 'bridge') return { code: 255 };
-  if (is(argv, ['/usr/local/bin/trivet', '--version'])) return { code: machine.files.has(program ?? '') ? 0 : 127 };
+  if (is(argv.slice(-2), ['/usr/local/bin/trivet', '--version'])) return { code: machine.files.has('/usr/local/bin/trivet') ? 0 : 127 };
   if (is(argv, hostEnvironment.argv)) return { stdout: 'cgroup2fs\nnone\nN\n' };
   if (program === 'sh' && args[2] === 'certificates') return certificates(machine, args.slice(3));
   // Of a host whose certificates are all valid.

@@ -88,6 +88,10 @@ export function guarded<Request, Outcome, Next = Outcome>(
     const underWay = await readUnderWay({ ...cluster, leaving }, read);
     const tolerated = [...during, ...(['upgrade', 'move'] as const).filter((kind) => kind in exempt)];
     refuseUnfinished(site, underWay, { name: proposal.operation?.name, cluster, during: tolerated });
+    const needsWrites = !('writes' in exempt) && proposal.operation !== undefined;
+    // These take longest, so they begin now, unless a dead node must be given up first. Their errors count in their turn.
+    if (leaving.length > 0 && leaving.every(({ state }) => state === 'serving'))
+      void Promise.allSettled([ownedByNodes(cluster, leaving, read), needsWrites && writeProblems(cluster, leaving, read)]);
     // 1. Does the file fit this cluster?
     if (preflight) await refuseOtherCluster(cluster, read, { anyTopology });
     report(site, await fileProblems(cluster, exempt, read), 'the cluster file does not fit the running cluster');
@@ -95,7 +99,6 @@ export function guarded<Request, Outcome, Next = Outcome>(
     await refuseLivingNodes(site, cluster, leaving, read);
     // 3. Will the cluster let us finish? 4. What is destroyed?
     const joinedBefore = leavingNext.length === 0 ? [] : await joiningNodes(cluster, read);
-    const needsWrites = !('writes' in exempt) && proposal.operation !== undefined;
     const [alarms, writes, drain, labels, owned, taints, whole, pruned] = await Promise.all([
       // A dry run never reaches etcd.
       needsWrites && !('alarms' in exempt) ? etcdAlarms.run({ cluster, hosts: [], read }) : [],

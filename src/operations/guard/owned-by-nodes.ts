@@ -1,7 +1,7 @@
 /** What Kubernetes deletes together with the nodes that leave: some provisioners make a node the owner of its volumes. */
 
 import { goesWith } from '../../addons/install/held-data.ts';
-import { apiFor, list, nodeNamed } from '../../components/drain/cluster-objects.ts';
+import { apiFor, nodeNamed } from '../../components/drain/cluster-objects.ts';
 import { type Cluster, type LeavingHost, nodes } from '../../model/cluster.ts';
 import type { ReadFact } from '../../model/fact.ts';
 import { Failure } from '../../model/failure.ts';
@@ -11,11 +11,6 @@ export async function ownedByNodes(cluster: Cluster, leaving: readonly LeavingHo
   const [host] = hosts;
   if (host === undefined) return [];
   const api = await apiFor({ cluster: { ...cluster, leaving }, host, read });
-  // Most have no owner, and to follow owners takes kubectl.
-  const holders = ['namespaces', 'persistentvolumes', 'persistentvolumeclaims'].map((kind) =>
-    list<{ readonly metadata: { readonly ownerReferences?: unknown } }>(api, `/api/v1/${kind}`),
-  );
-  if (!(await Promise.all(holders)).flat().some(({ metadata }) => metadata.ownerReferences)) return [];
   const found = await Promise.all(hosts.map(({ name }) => nodeNamed(api, name)));
   const deleted = found.flatMap((node) => (node === undefined ? [] : { apiVersion: 'v1', kind: 'Node', metadata: { ...node.metadata } }));
   try {

@@ -83,12 +83,20 @@ function localCareWith(backend: CareBackend): SchemeParts {
 
 function runsStep(host: Host): Step {
   const argv = [careProgram, '--version'];
+  // To start it takes longer than any other check of a host.
+  const check = [
+    'sh',
+    '-c',
+    `[ "/proc/$(systemctl show -p MainPID --value ${careUnitName})/exe" -ef "$1" ] || exec "$@"`,
+    'care-runs',
+    ...argv,
+  ];
   const hint = `it needs glibc 2.28 and libstdc++: ldd ${careProgram}. If npm was out of reach when it was built: rm -r ~/.cache/trivet/build/executable-*, and try again. Or use trivet's released executable, or a scheme other than local-care`;
   return {
     id: 'endpoint/care-runs',
     host: host.name,
     title: `check that ${careProgram} runs`,
-    action: { kind: 'command', argv, check: argv, timeoutSeconds: 60, hint },
+    action: { kind: 'command', argv, check, timeoutSeconds: 60, hint },
   };
 }
 
