@@ -122,7 +122,7 @@ function totals(plan: Plan, view: PlanView): readonly string[] {
   const steps = shownSteps(plan, view);
   const hidden = plan.steps.length - steps.length;
   const work = `${plural(steps.length, 'step')} on ${plural(hostsOf(steps).length, 'host')}`;
-  const more = steps.length === 0 ? 'Only records of trivet change' : `${work}, and ${hidden} of bookkeeping`;
+  const more = steps.length === 0 ? `${plural(hidden, 'step')} of bookkeeping` : `${work}, and ${hidden} of bookkeeping`;
   return [
     ...(plan.steps.length === 0 ? [] : [hidden === 0 ? `${work}.` : `${more}; --verbose lists them.`]),
     ...(plan.skipped.length === 0 ? [] : [`Skipped, because they cannot be reached: ${plan.skipped.join(', ')}.`]),

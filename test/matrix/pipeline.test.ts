@@ -175,7 +175,9 @@ test('personal access, and an absent add-on', async () => {
     set('access', [{ name: 'ana', state: 'absent' }])(document),
     set('addons.0', { name: 'web', state: 'absent' })(document),
   ]);
-  expect(await plan()).toMatch(/remove the kubeconfig.*remove the add-on web.*destroys.*Deployment web\/web/s);
+  expect(await plan()).toMatch(
+    /web].state: present → absent.*remove the kubeconfig.*remove the add-on web.*Service web\/web, for good.*destroys.*Deployment web\/web/s,
+  );
   await apply();
   expect([await works(kubeconfig), await kubectl('-n web get deployments -o name')]).toEqual([false, '']);
   await expectQuiet();
@@ -188,7 +190,7 @@ test('a new host, and a removed one', async () => {
   await fill(name);
   await expectQuiet();
   commit(set('hosts.4.state', 'absent'));
-  expect(await plan('--discard-volumes')).toMatch(/remove the host w2.*destroys.*the pod shop\/debug-w2/s);
+  expect(await plan('--discard-volumes')).toMatch(/w2].state: present → absent.*remove the host w2.*destroys.*the pod shop\/debug-w2/s);
   await expectingLosses(name, { removed: ['w2'] }, apply);
   expect(await get('nodes -l kubernetes.io/os', '{.items[*].metadata.name}')).toBe('m1 m2 m3 w1');
   await expectQuiet();
@@ -213,7 +215,9 @@ test('a patch release, only by a plan and only alone', { timeout: 40 * 60_000 },
   commit(set('hosts.3.labels', { disk: 'nvme' }));
   expect((await job('plan')).stderr).toContain('must be the only change');
   revert();
-  expect(await plan()).toContain(`version: ${olderPatch} → ${defaultKubernetesVersion}`);
+  const read = await plan();
+  expect(read).toContain(`version: ${olderPatch} → ${defaultKubernetesVersion}`);
+  expect(read).not.toContain('were not tried');
   await apply();
   const kubelets = await get('nodes -l kubernetes.io/os', '{.items[*].status.nodeInfo.kubeletVersion}');
   expect(kubelets.split(' ')).toEqual(Array(4).fill(defaultKubernetesVersion));

@@ -64,6 +64,7 @@ export async function planRemoval(input: AddonInput, record: AddonRecord, delete
     record,
     byHelm: kind === 'chart',
     objects: (deleteData ? own : plain).filter((object) => kind !== 'chart' || claims.includes(object)),
+    interrupts: found.filter((object) => object.kind === 'Service').map((service) => `the clients of the ${titleOf(service)}, for good`),
     freed: deleteData && data.size > 0 ? await retainedWith(input, own) : [],
     destroys: [...(plain.length === 0 ? [] : [`of ${name}: ${listed(plain.toReversed().map(titleOf), 8)}`]), ...lost, ...further],
     stays: [...(deleteData ? [] : data.values()), ...left.map(titleOf)],

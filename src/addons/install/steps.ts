@@ -54,6 +54,8 @@ export interface Removal {
   readonly objects: readonly KubeObject[];
   /** Retained volumes that go with their claims. */
   readonly freed: readonly KubeObject[];
+  /** As in Effects. */
+  readonly interrupts?: readonly string[];
 }
 
 const helm = '/opt/trivet/bin/helm';
@@ -139,7 +141,7 @@ function installStep(installation: Installation): ClusterStep {
 }
 
 /** Custom resources go first, while their controller can still finalize them. */
-export function removalStep({ record, byHelm, objects, freed }: Removal): ClusterStep {
+export function removalStep({ record, byHelm, objects, freed, interrupts }: Removal): ClusterStep {
   const { name, namespace } = record;
   const isFirst = (object: KubeObject) => isHook(object) || isCustom(object);
   const files = {
@@ -152,7 +154,7 @@ export function removalStep({ record, byHelm, objects, freed }: Removal): Cluste
   return {
     id: name,
     title: `remove the add-on ${name}`,
-    effects: { changes: [{ verb: 'remove', object: `the add-on ${name}`, hosts: [] }] },
+    effects: { changes: [{ verb: 'remove', object: `the add-on ${name}`, hosts: [] }], interrupts },
     action: {
       ...program('remove-addon', { name, namespace }, files),
       check: ['sh', '-c', `left=$(${kubectl} -n kube-system get configmap trivet-addon-${name} --ignore-not-found) && [ -z "$left" ]`],

@@ -61,5 +61,13 @@ export const keptSpec: Fact<KeptSpec | undefined> = {
 export async function fileChanges(cluster: Cluster, read: ReadFact): Promise<readonly FieldChange[]> {
   if (cluster.keptFile === undefined) return [];
   const [former] = await keptSpecs(cluster, read);
-  return isObject(former) ? differences(former, parse(cluster.keptFile).spec, ['spec']).map((one) => fieldChange(one)) : [];
+  if (!isObject(former)) return [];
+  // The kept file leaves absent entries out.
+  const { hosts = [], addons = [], access = [] } = cluster.absent ?? {};
+  const absent = Object.entries({ hosts: hosts.map(({ host }) => host.name), addons, access }).flatMap(([list, names]) =>
+    names.map((name) => `spec.${list}[${name}]`),
+  );
+  return differences(former, parse(cluster.keptFile).spec, ['spec'])
+    .map((one) => fieldChange(one))
+    .map((one) => (absent.includes(one.path) ? { path: `${one.path}.state`, from: 'present', to: 'absent' } : one));
 }

@@ -110,8 +110,9 @@ while [ $# -gt 0 ]; do
   shift 4
   manifest=${manifests:-/etc/kubernetes/manifests}/$name.yaml
   [ ! -e "$manifest" ] || refuse_copies "$name" "$manifest" || exit 1
+  # A plan has uploaded no program yet.
+  if [ ! -s "$arguments" ] || [ ! -d "$programs/$version" ]; then continue; fi
   # Where an image cannot be mounted, its program is not tried: a component that does not start gets its former version back.
-  [ -s "$arguments" ] || continue
   if find_program; then
     # The kubelet and kube-proxy handle --version before their feature gates and configuration files; the others set their gates first.
     case $name in

@@ -1,6 +1,6 @@
 /** Runs check-arguments.sh with a simulated program, which prints the messages of the real ones. */
 
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
@@ -69,8 +69,11 @@ test('check-arguments.sh refuses objects that are stored in an API that is gone'
   expect(check('kube-apiserver', '--v=1', 'x/v1beta1 ys\nx/v1alpha1 zs')).toEqual([1, expect.stringMatching(/^.*get -A zs\.x\)\n$/)]);
 });
 
-test('check-arguments.sh notes a program whose image cannot be mounted', () => {
+test('check-arguments.sh notes a program whose image cannot be mounted, but none that is still to be uploaded', () => {
   write('ctr', '#!/bin/sh\nexit 1\n');
+  expect(check('kube-scheduler', '--gone', '', 'v3')).toEqual([0, '']);
+  expect(existsSync(join(directory, 'trivet-untried'))).toBe(false);
+  write('v3/kubelet', '');
   expect(check('kube-scheduler', '--gone', '', 'v3')).toEqual([0, '']);
   expect(readFileSync(join(directory, 'trivet-untried'), 'utf8')).toBe('kube-scheduler v3\n');
 });

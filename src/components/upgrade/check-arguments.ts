@@ -33,6 +33,7 @@ export const untriedArguments: Phase = {
         host: host.name,
         title: `remove ${untriedPath}`,
         warning,
+        bookkeeping: true,
         action: { kind: 'remove', path: untriedPath },
       },
     ];
