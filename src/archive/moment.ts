@@ -1,4 +1,4 @@
-/** Times as users type and read them. */
+/** Times as users type and read them. A parser that guesses, such as chrono, takes China's CST for Chicago's and month 13 for a day. */
 
 import { Failure } from '../model/failure.ts';
 

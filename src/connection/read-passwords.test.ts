@@ -70,7 +70,8 @@ test('readPasswords: reads a file as editors save it, and refuses an encoding th
     writeFileSync(path, bytes, { mode: 0o600 });
     return (await readPasswords(input)(hostWith({ kind: 'file', path })))?.reveal();
   };
-  const wide = ['\uFEFFpä\r\n', 'pä'].flatMap((text) => [Buffer.from(text, 'utf16le'), Buffer.from(text, 'utf16le').swap16()]);
+  const wide = [Buffer.from('\uFEFFpä\r\n', 'utf16le'), Buffer.from('\uFEFFpä', 'utf16le').swap16()];
   for (const bytes of ['\uFEFFpä', 'pä\r', 'pä\n\n', ...wide]) expect(await read(bytes)).toBe('pä');
-  await expect(read(Buffer.from('pä', 'latin1'))).rejects.toThrow('neither UTF-8');
+  for (const bytes of [Buffer.from('pä', 'latin1'), Buffer.from('pa', 'utf16le')])
+    await expect(read(bytes)).rejects.toThrow('neither UTF-8');
 });

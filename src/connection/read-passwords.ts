@@ -5,7 +5,7 @@ import { Failure } from '../model/failure.ts';
 import { fileProblem } from '../model/file-problem.ts';
 import type { Host, PasswordSource } from '../model/host.ts';
 import { Secret } from '../model/secret.ts';
-import { decodeText } from '../model/text.ts';
+import { decodeText, saveAsUtf8 } from '../model/text.ts';
 
 export interface PasswordInput {
   readonly environment: Readonly<Record<string, string | undefined>>;
@@ -65,8 +65,8 @@ async function fromFile(path: string, warn: (message: string) => void): Promise<
   } catch (error) {
     throw new Failure('PASSWORD_MISSING', `the password file ${path} ${fileProblem(error)}`, { cause: error, remedy: `ls -l ${path}` });
   }
-  if (text.includes('\uFFFD'))
-    throw new Failure('PASSWORD_MISSING', `the password file ${path} is neither UTF-8 nor UTF-16`, { remedy: 'save it as UTF-8' });
+  if (/[\uFFFD\0]/.test(text))
+    throw new Failure('PASSWORD_MISSING', `the password file ${path} is neither UTF-8 nor UTF-16`, { remedy: saveAsUtf8 });
   return oneLine(text.replace(/[\r\n]+$/, ''), `the password file ${path}`);
 }
 

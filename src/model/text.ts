@@ -17,13 +17,15 @@ export function lastLine(text: string): string {
   return text.trim().split('\n').at(-1)?.trim() ?? '';
 }
 
-/** Decodes a file that a person has saved: UTF-8, or UTF-16, as PowerShell writes it. A lone CR becomes LF. */
+/** Decodes a file that a person has saved: UTF-8, or UTF-16 with its byte order mark, as PowerShell writes it. A lone CR becomes LF. */
 export function decodeText(bytes: Uint8Array): string {
   return new TextDecoder(encodingOf(bytes)).decode(bytes).replaceAll(/\r(?!\n)/g, '\n');
 }
 
 /** The first line, from 1, with bytes that are neither UTF-8 nor UTF-16 outside a comment of YAML. 0: none. */
 export function garbledLine(bytes: Buffer): number {
+  // UTF-16 without its mark.
+  if (decodeText(bytes).includes('\0')) return 1;
   if (bytes.includes('\ufffd')) return 0;
   const isComment = (line: string): boolean =>
     /^[^\ufffd]*?(^|\s)#/.test(line.replaceAll(/"[^"]*"|'[^']*'/g, (quoted) => quoted.replaceAll('#', '')));
@@ -31,12 +33,21 @@ export function garbledLine(bytes: Buffer): number {
   return lines.findIndex((line) => line.includes('\ufffd') && !isComment(line)) + 1;
 }
 
-export const saveAsUtf8 = 'save it as UTF-8, for example with iconv -f GBK -t UTF-8';
+/** Encodes `text` as `like` is encoded. undefined: a part of `like` is lost in decodeText(), such as a comment in GBK. */
+export function encodeLike(like: Buffer, text: string): Buffer | undefined {
+  const encoding = encodingOf(like);
+  const marked = (one: string) => (new TextDecoder(encoding, { ignoreBOM: true }).decode(like).startsWith('\ufeff') ? `\ufeff${one}` : one);
+  const encode = (one: string) => {
+    const bytes = Buffer.from(marked(one), encoding === 'utf-8' ? 'utf8' : 'utf16le');
+    return encoding === 'utf-16be' ? bytes.swap16() : bytes;
+  };
+  return encode(new TextDecoder(encoding).decode(like)).equals(like) ? encode(text) : undefined;
+}
 
-export function encodingOf(bytes: Uint8Array): 'utf-8' | 'utf-16le' | 'utf-16be' {
-  // A byte order mark, or a first character of ASCII.
-  const starts = (low = 0, high?: number): boolean => (low === 0xff && high === 0xfe) || (low > 0 && high === 0 && bytes.length % 2 === 0);
-  return starts(bytes[0], bytes[1]) ? 'utf-16le' : starts(bytes[1], bytes[0]) ? 'utf-16be' : 'utf-8';
+export const saveAsUtf8 = 'save it as UTF-8, for example with iconv -f GBK -t UTF-8; UTF-16 needs a byte order mark';
+
+function encodingOf([first, second]: Uint8Array): 'utf-8' | 'utf-16le' | 'utf-16be' {
+  return first === 0xff && second === 0xfe ? 'utf-16le' : first === 0xfe && second === 0xff ? 'utf-16be' : 'utf-8';
 }
 
 /** `a, b and 3 more` */

@@ -1,6 +1,5 @@
 /** The kubeconfig file that kubectl uses on this computer. */
 
-import { isUtf8 } from 'node:buffer';
 import { existsSync } from 'node:fs';
 import { open, readFile, realpath, rm, stat } from 'node:fs/promises';
 import { homedir } from 'node:os';
@@ -9,7 +8,7 @@ import { makeDirectory } from '../../local/directories.ts';
 import { keepOutOfGit } from '../../local/keep-out-of-git.ts';
 import { replaceFile } from '../../local/replace-file.ts';
 import { Failure, messageOf } from '../../model/failure.ts';
-import { decodeText, encodingOf, saveAsUtf8 } from '../../model/text.ts';
+import { decodeText, encodeLike, saveAsUtf8 } from '../../model/text.ts';
 
 /** As kubectl chooses it: the first file of $KUBECONFIG that exists, else its last, else ~/.kube/config. */
 export function kubeconfigPath(environment: Readonly<Record<string, string | undefined>>): string {
@@ -56,7 +55,7 @@ async function replace(path: string, change: (text: string) => string | Promise<
   try {
     const bytes = existsSync(file) ? await readFile(file) : Buffer.of();
     // Writing it back would destroy those characters, also in a comment.
-    if (encodingOf(bytes) === 'utf-8' && !isUtf8(bytes))
+    if (encodeLike(bytes, '') === undefined)
       throw new Failure('KUBECONFIG', `${path} is neither UTF-8 nor UTF-16`, { remedy: `${saveAsUtf8}; or ${anotherFile}` });
     const text = decodeText(bytes);
     const changed = await change(text);

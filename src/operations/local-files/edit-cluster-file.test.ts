@@ -75,10 +75,9 @@ test('clusterFileOf: none if the cluster is given by flags', () => {
 });
 
 test.each<[string, (content: string) => Buffer]>([
-  ['GBK', (content) => Buffer.from(`# \xc9\xfa\xb2\xfa\n${content}# \xb2\xe2\xca\xd4\n`, 'latin1')],
   ['UTF-8 with a BOM', (content) => Buffer.from(`\ufeff# 生产 💡\n${content}`)],
   ['UTF-16LE', (content) => Buffer.from(`\ufeff# 生产\n${content}`, 'utf16le')],
-  ['UTF-16BE without a BOM', (content) => Buffer.from(content, 'utf16le').swap16()],
+  ['UTF-16BE', (content) => Buffer.from(`\ufeff${content}`, 'utf16le').swap16()],
 ])('writeFileChange: keeps %s, and a draft beside the file', async (_, saved) => {
   writeFileSync(path, saved(text));
   writeFileSync(`${path}.new`, 'draft');
@@ -88,11 +87,20 @@ test.each<[string, (content: string) => Buffer]>([
   expect(readFileSync(`${path}.new`, 'utf8')).toBe('draft');
 });
 
-test('writeFileChange: keeps line ends that are a lone CR', async () => {
+test('writeFileChange: leaves a file with a comment in GBK as it is, and names the lines to change', async () => {
+  const saved = Buffer.from(`# \xc9\xfa\xb2\xfa\n${text}`, 'latin1');
+  writeFileSync(path, saved);
+  const change = await planFileChange(path, 'without m3', (before) => withoutHosts(before, ['m3']));
+  expect(change?.unwritable?.findings).toEqual([expect.stringMatching(/^delete: .*name: m3/)]);
+  expect(change && (await writeFileChange(change))).toBe(false);
+  expect(readFileSync(path)).toEqual(saved);
+});
+
+test('writeFileChange: changes a file whose line ends are a lone CR', async () => {
   writeFileSync(path, text.replaceAll('\n', '\r'));
   const change = await planFileChange(path, 'without m3', (before) => withoutHosts(before, ['m3']));
   expect(change && (await writeFileChange(change))).toBe(true);
-  expect(readFileSync(path, 'utf8')).toBe(text.replace(/.*name: m3.*\n/, '').replaceAll('\n', '\r'));
+  expect(readFileSync(path, 'utf8')).toBe(text.replace(/.*name: m3.*\n/, ''));
 });
 
 test('in a directory without write access, a command that needs the change names the directory, and others go on', async () => {

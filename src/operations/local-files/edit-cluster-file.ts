@@ -2,9 +2,9 @@
 
 import { access, constants, readFile, realpath, stat } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
-import { editableText } from '../../local/editable-text.ts';
 import { replaceFile } from '../../local/replace-file.ts';
 import { Failure, messageOf } from '../../model/failure.ts';
+import { decodeText, encodeLike, saveAsUtf8 } from '../../model/text.ts';
 import { parseClusterFile } from '../../spec/parse-cluster-file.ts';
 import { formatProblem } from '../../spec/problem.ts';
 
@@ -29,14 +29,17 @@ export async function planFileChange(
   remedy = `change ${path} first, and apply it with trivet up`,
 ): Promise<FileChange | undefined> {
   const absolute = resolve(path);
-  const before = editableText(await readFile(absolute)).text;
+  const bytes = await readFile(absolute);
+  const before = decodeText(bytes);
   const after = edit(before);
   if (after === undefined) return undefined;
   const result = parseClusterFile(after, { path, directory: dirname(absolute), allowEven: true });
   if (result.kind === 'ok') {
     const directory = dirname(await realpath(absolute));
-    const unwritable =
-      after === before ? undefined : await access(directory, constants.W_OK).catch((cause: unknown) => notWritten(path, directory, cause));
+    if (after === before) return { path, before, after };
+    const unwritable = encodeLike(bytes, after)
+      ? await access(directory, constants.W_OK).catch((cause: unknown) => notWritten(path, directory, cause))
+      : notEncoded({ path, before, after });
     return { path, before, after, ...(unwritable && { unwritable }) };
   }
   throw new Failure('CLUSTER_FILE', `${what}, ${path} would not describe a valid cluster; nothing was changed`, {
@@ -80,13 +83,26 @@ async function write({ path, before, after }: FileChange): Promise<Failure | und
   let target = resolve(path);
   try {
     target = await realpath(path);
-    const { text, encode } = editableText(await readFile(target));
-    if (text !== before) return new Failure('CLUSTER_FILE', `${path} has changed meanwhile`, { remedy: 'run the same command again' });
-    if (after !== before) await replaceFile(target, encode(after), (await stat(target)).mode & 0o777);
+    const bytes = await readFile(target);
+    if (decodeText(bytes) !== before)
+      return new Failure('CLUSTER_FILE', `${path} has changed meanwhile`, { remedy: 'run the same command again' });
+    if (after === before) return undefined;
+    const encoded = encodeLike(bytes, after);
+    if (encoded === undefined) return notEncoded({ path, before, after });
+    await replaceFile(target, encoded, (await stat(target)).mode & 0o777);
     return undefined;
   } catch (cause) {
     return notWritten(path, dirname(target), cause);
   }
+}
+
+function notEncoded({ path, before, after }: FileChange): Failure {
+  const only = (verb: string, text: string, other: string) =>
+    text.split(/\r?\n/).flatMap((line) => (other.split(/\r?\n/).includes(line) ? [] : `${verb}: ${line}`));
+  return new Failure('CLUSTER_FILE', `${path} must be changed, but that would destroy its comments that are neither UTF-8 nor UTF-16`, {
+    findings: [...only('delete', before, after), ...only('add', after, before)],
+    remedy: `change these lines yourself; or ${saveAsUtf8}`,
+  });
 }
 
 function notWritten(path: string, directory: string, cause: unknown): Failure {
