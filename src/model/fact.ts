@@ -48,10 +48,10 @@ export const endOfPart = '\n==end of part\n';
 export type ReadFact = <T>(host: Host, fact: Fact<T>) => Promise<T>;
 
 /** Wraps a parser that takes milliseconds: many phases and hosts read the same result, which is then parsed only once. */
-export function parseOnce<T>(parse: (result: RunResult) => T): (result: RunResult) => T {
+export function parseOnce<T>(parse: Fact<T>['parse']): Fact<T>['parse'] {
   const values = new WeakMap<RunResult, { readonly value: T }>();
-  return (result) => {
-    const known = values.get(result) ?? { value: parse(result) };
+  return (result, host) => {
+    const known = values.get(result) ?? { value: parse(result, host) };
     values.set(result, known);
     return known.value;
   };

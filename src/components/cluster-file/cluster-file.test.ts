@@ -3,6 +3,7 @@ import { bind, clusterFile as fileOf, specOf } from '../../../test/fake-host/reh
 import type { ReadFact } from '../../model/fact.ts';
 import { completedMarker } from '../../model/receipt.ts';
 import { clusterFile } from './cluster-file.ts';
+import { keptSpec } from './former-file.ts';
 
 const cluster = bind(specOf(fileOf({ masters: 3, workers: 1 })), undefined);
 const read: ReadFact = async (_, fact) => fact.parse({ code: 0, stdout: completedMarker, stderr: '' });
@@ -31,4 +32,9 @@ test('clusterFile: every control-plane node has the file, and the cluster one Se
 test('clusterFile: nothing to do for a run that keeps no file', async () => {
   const [host] = cluster.hosts;
   if (host !== undefined) expect(await clusterFile.plan({ cluster, host, read })).toEqual([]);
+});
+
+test('keptSpec: names the line of a damaged copy, and not its text', () => {
+  const damaged = { code: 0, stdout: 'spec:\n  name: a\n hook: "s3cr3t', stderr: '' };
+  expect(() => keptSpec.parse(damaged, cluster.hosts[0])).toThrow(/cluster.yaml is damaged \(line 3 is not YAML\)$/);
 });

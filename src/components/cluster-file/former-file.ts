@@ -1,12 +1,12 @@
 /** The cluster file of the last complete run. It tells what was applied to objects that earlier releases have left without a record. */
 
-import { parse } from 'yaml';
+import { parse, parseDocument } from 'yaml';
 import type { Addon } from '../../model/addon.ts';
 import type { FieldChange } from '../../model/change.ts';
 import type { Cluster, DnsOptions } from '../../model/cluster.ts';
 import { masters, reachableHosts } from '../../model/cluster.ts';
 import { type Fact, parseOnce, type ReadFact } from '../../model/fact.ts';
-import { unlessUnreadable } from '../../model/failure.ts';
+import { Failure, unlessUnreadable } from '../../model/failure.ts';
 import type { Host } from '../../model/host.ts';
 import { isObject } from '../../model/json.ts';
 import { refuseNewerClusterFile } from '../../model/stored-format.ts';
@@ -51,9 +51,15 @@ export const keptSpec: Fact<KeptSpec | undefined> = {
   lasting: true,
   argv: ['cat', clusterFilePath],
   secret: true,
-  parse: parseOnce(({ code, stdout }) => {
+  parse: parseOnce(({ code, stdout }, host) => {
     refuseNewerClusterFile(stdout);
-    return code === 0 ? parse(stdout)?.spec : undefined;
+    const document = parseDocument(code === 0 ? stdout : '');
+    const [error] = document.errors;
+    if (error === undefined) return document.toJS()?.spec;
+    throw new Failure('DAMAGED_RECORD', `${clusterFilePath} is damaged (line ${error.linePos?.[0].line} is not YAML)`, {
+      remedy: 'delete it on that host; trivet up writes it again',
+      ...(host && { host: host.name }),
+    });
   }),
 };
 

@@ -2,11 +2,11 @@
 
 import { parse } from 'yaml';
 import { masters } from '../../model/cluster.ts';
-import type { Fact } from '../../model/fact.ts';
 import type { Host } from '../../model/host.ts';
 import { fieldsOf, recordsOf } from '../../model/json.ts';
 import type { Phase } from '../../model/phase.ts';
-import { clusterFilePath, clusterSecret } from '../cluster-file/cluster-file.ts';
+import { clusterSecret } from '../cluster-file/cluster-file.ts';
+import { keptSpec } from '../cluster-file/former-file.ts';
 import { type Api, list, nodeNamed } from '../drain/cluster-objects.ts';
 import { barStep } from '../fencing/worker-fencing.ts';
 import { completedMaster } from '../kubeadm/joining.ts';
@@ -24,8 +24,9 @@ export const removedWorkers: Phase = {
   plan: async ({ cluster, host, read }) => {
     if (!(await read(host, recordFiles)).has(operationPath({ kind: 'restored' })) || host !== (await completedMaster(cluster, read)))
       return [];
-    const [restored, last] = await Promise.all([hostsInSecret({ master: host, read }), read(host, hostsOfLastRun)]);
-    const listed = [...last, ...[...cluster.hosts, ...(cluster.leaving ?? []).map((one) => one.host)].map(({ name }) => name)];
+    const [restored, kept] = await Promise.all([hostsInSecret({ master: host, read }), read(host, keptSpec)]);
+    const last = kept?.hosts ?? [];
+    const listed = [...last, ...cluster.hosts, ...(cluster.leaving ?? []).map((one) => one.host)].map(({ name }) => name);
     const removed = last.length === 0 ? [] : restored.filter((name) => !listed.includes(name));
     const nodes = await Promise.all(removed.map((name) => nodeNamed({ master: host, read }, name)));
     return removed.flatMap((name, index) => (nodes[index] === undefined ? [] : steps(host, name)));
@@ -35,12 +36,6 @@ export const removedWorkers: Phase = {
 const steps = (master: Host, name: string) => [barStep(master, name), deleteNodeStep(master, name, { isDead: true, record: '' })];
 
 const hostNames = (file: string) => recordsOf(fieldsOf(fieldsOf(parse(file)).spec).hosts).map(({ name }) => String(name));
-
-const hostsOfLastRun: Fact<readonly string[]> = {
-  name: 'hosts-of-last-run',
-  argv: ['cat', clusterFilePath],
-  parse: ({ stdout }) => hostNames(stdout),
-};
 
 async function hostsInSecret(api: Api): Promise<readonly string[]> {
   const path = `/api/v1/namespaces/kube-system/secrets?fieldSelector=metadata.name%3D${clusterSecret}`;
