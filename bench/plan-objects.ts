@@ -62,7 +62,7 @@ function manifestsOf(count: number, release: string): string {
     const template = { metadata: { labels: { name } }, spec: { containers: [{ name: 'hello', image: 'trivet.dev/hello:v1' }] } };
     return [
       { apiVersion: 'v1', kind: 'ConfigMap', metadata, data },
-      { apiVersion: 'v1', kind: 'Secret', metadata, stringData: data },
+      { apiVersion: 'v1', kind: 'Secret', metadata, stringData: { password: `${release}-password-${index}` } },
       { apiVersion: 'v1', kind: 'ServiceAccount', metadata },
       { apiVersion: 'apps/v1', kind: 'Deployment', metadata, spec: { replicas: 0, selector: { matchLabels: { name } }, template } },
     ];

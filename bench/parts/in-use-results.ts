@@ -14,7 +14,11 @@ export const guardSchema = z.object({
 export function guardTable({ on, commands }: z.infer<typeof guardSchema>): string {
   const rows = commands.map(({ command, without, guarded }) => {
     const added = median(guarded) - median(without);
-    return [`\`${command}\``, ...[median(without), median(guarded), added].map((value) => seconds(value, 2)), goal(added, 1, ' s')];
+    return [
+      `\`${command}\``,
+      ...[median(without), median(guarded), added].map((value) => seconds(value, 2)),
+      goal(added, command.startsWith('remove') ? 0.5 : 1, ' s'),
+    ];
   });
   return `${markdownTable(['decision of', 'without the guard', 'with it', 'added', 'goal'], rows)}\n\n${describeEnvironment(on)}`;
 }
