@@ -106,7 +106,8 @@ export function contentOf({ apiVersion: _, kind, status: __, metadata, ...rest }
 }
 
 /** Kubernetes' own kinds that ignore the namespace of objectsIn(). */
-const clusterWide = /^(Cluster.+|Namespace|PersistentVolume|APIService|CSIDriver|FlowSchema|.+(Class|Definition|Configuration|AdmissionPolicy.*))$/;
+const clusterWide =
+  /^(Cluster.+|Namespace|PersistentVolume|APIService|CSIDriver|FlowSchema|.+(Class|Definition|Configuration|AdmissionPolicy.*))$/;
 
 /** `Deployment shop/web` */
 export function titleOf(object: KubeObject): string {

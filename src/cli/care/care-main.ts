@@ -33,7 +33,7 @@ async function execute(request: CareRequest): Promise<number> {
       return 0;
     }
     case 'print-unit': {
-      const { careUnit } = await import('../../components/trivet-care/care-unit.ts');
+      const { careUnit } = await import('../../schemes/local-care/care-unit.ts');
       const { settings, arguments: words } = request;
       process.stdout.write(
         careUnit({ backend: settings.dataplane, arguments: words, program: programPath(), writes: extraDirectories(settings) }),
@@ -50,7 +50,7 @@ async function execute(request: CareRequest): Promise<number> {
 }
 
 function printStaticPod(settings: CareSettings, words: readonly string[]): Promise<number> {
-  return import('../../components/trivet-care/care-static-pod.ts').then(({ careStaticPod }) => {
+  return import('../../schemes/local-care/care-static-pod.ts').then(({ careStaticPod }) => {
     const { check, discovery, trackFile } = settings;
     const caFile = check.kind === 'https' && !check.skipVerify ? check.caFile : undefined;
     process.stdout.write(

@@ -6,7 +6,6 @@ import { apiserverPatchPath, bindAddressPatch } from '../../components/kubeadm/k
 import { fileStep, serviceStep } from '../../components/steps.ts';
 import { careConfig, careConfigPath, careProgram, careUnitName } from '../../components/trivet-care/care-config.ts';
 import { undoCare } from '../../components/trivet-care/care-undo.ts';
-import { careUnit } from '../../components/trivet-care/care-unit.ts';
 import { type CareBackend, type JsonObject, nodes } from '../../model/cluster.ts';
 import { Failure } from '../../model/failure.ts';
 import type { Host } from '../../model/host.ts';
@@ -14,6 +13,7 @@ import type { PlanInput } from '../../model/phase.ts';
 import type { SurvivableFault } from '../../model/scheme.ts';
 import type { Step } from '../../model/step.ts';
 import { defineScheme, type SchemeParts } from '../scheme-definition.ts';
+import { careUnit } from './care-unit.ts';
 
 const backends = ['nft', 'ipvs', 'proxy'] as const;
 

@@ -5,9 +5,9 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { careHelp, careReference } from '../../../src/cli/care/help-text.ts';
-import { careStaticPod } from '../../../src/components/trivet-care/care-static-pod.ts';
-import { careUnit } from '../../../src/components/trivet-care/care-unit.ts';
 import { packageRoot } from '../../../src/local/package-root.ts';
+import { careStaticPod } from '../../../src/schemes/local-care/care-static-pod.ts';
+import { careUnit } from '../../../src/schemes/local-care/care-unit.ts';
 import { expectGolden } from '../../contract/golden-file.ts';
 
 const flags = ['--vs=10.103.97.2:6443', '--rs=192.168.0.2:6443', '--rs=192.168.0.3:6443'];
