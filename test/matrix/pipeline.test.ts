@@ -226,6 +226,9 @@ test('a patch release, only by a plan and only alone', { timeout: 40 * 60_000 },
 
 test('one host for another in one plan: the new one joins first', async () => {
   commit((document) => [set('hosts.4', w2)(document), set('hosts.3.state', 'absent')(document)]);
+  // The other replica went with the volume of w2.
+  expect((await job('plan', '--discard-volumes')).stderr).toContain('the disruption budget shop/db does not allow');
+  await kubectl('-n shop delete pdb db');
   expect(await plan('--discard-volumes')).toMatch(/join first.*create the host w2.*remove the host w1/s);
   await expectingLosses(name, { removed: ['w1'], reinstalled: ['w1'] }, apply);
   expect(await get('nodes -l kubernetes.io/os', '{.items[*].metadata.name}')).toBe('m1 m2 m3 w2');

@@ -171,7 +171,7 @@ const onEveryHost = clusterChecks.map(
 
 function complete(cluster: ClusterSpec, { bundles }: UpgradeOptions): UpgradePart {
   return {
-    title: 'replace CoreDNS, and store the version',
+    title: 'replace CoreDNS if its version changes, and store the new version',
     stages: [
       parallel(upgradeDns),
       parallel(publishUpgrade, unpinImages(bundles)),
