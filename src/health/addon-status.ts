@@ -13,6 +13,7 @@ import type { Check, CheckInput, Problem } from '../model/check.ts';
 import { masters, nodes } from '../model/cluster.ts';
 import type { Fact } from '../model/fact.ts';
 import { fieldsOf, recordsOf } from '../model/json.ts';
+import { podCounts } from '../model/readiness.ts';
 import { serves } from '../model/serves.ts';
 import { clusterFacts, valueOrReason } from './cluster-facts.ts';
 import { healthOf } from './cluster-judges.ts';
@@ -99,13 +100,9 @@ export async function addonStates(input: CheckInput): Promise<readonly AddonStat
 type Item = Readonly<Record<string, unknown>>;
 
 /** Of a Deployment, StatefulSet or DaemonSet; undefined: it is ready. */
-export function lackOf({ spec, status }: Item): string | undefined {
-  const { desiredNumberScheduled, numberAvailable, availableReplicas } = fieldsOf(status);
-  const [ready, wanted] = [
-    Number(numberAvailable ?? availableReplicas ?? 0),
-    Number(desiredNumberScheduled ?? fieldsOf(spec).replicas ?? 0),
-  ];
-  return ready < wanted ? `has ${ready} of ${wanted} ready` : undefined;
+export function lackOf(workload: Item): string | undefined {
+  const { available, wanted } = podCounts(workload);
+  return available < wanted ? `has ${available} of ${wanted} ready` : undefined;
 }
 
 function problemsOf({ name, namespace, state, inFile, details }: AddonState, unreachable: readonly string[]): readonly Problem[] {

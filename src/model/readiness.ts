@@ -27,6 +27,15 @@ export function readyCondition(object: unknown): Readonly<Record<string, unknown
   return conditions.find(({ type }) => type === 'Ready') ?? conditions.find(({ type }) => type === 'Available');
 }
 
+/** The pods of a Deployment, StatefulSet or DaemonSet. */
+export function podCounts(workload: unknown): { readonly available: number; readonly wanted: number } {
+  const [spec, status] = [fieldsOf(fieldsOf(workload).spec), fieldsOf(fieldsOf(workload).status)];
+  return {
+    available: Number(status.availableReplicas ?? status.numberAvailable ?? 0),
+    wanted: Number(spec.replicas ?? status.desiredNumberScheduled ?? 0),
+  };
+}
+
 /** Of a Service of the type LoadBalancer. */
 export function balancerAddresses(service: unknown): readonly string[] {
   return recordsOf(fieldsOf(fieldsOf(fieldsOf(service).status).loadBalancer).ingress).map(({ ip, hostname }) => String(ip ?? hostname));
@@ -34,12 +43,12 @@ export function balancerAddresses(service: unknown): readonly string[] {
 
 /** undefined: its status shows that it works. That never holds for kinds without one. */
 export function whyUnready(object: Readonly<Record<string, unknown>>): string | undefined {
-  const [spec, status, condition] = [fieldsOf(object.spec), fieldsOf(object.status), readyCondition(object)];
+  const [status, condition] = [fieldsOf(object.status), readyCondition(object)];
   const type = `${object.apiVersion} ${object.kind}`;
   if (type.startsWith('apps/v1 ') && status.observedGeneration !== undefined) {
-    const [ready, wanted] = [status.readyReplicas ?? status.numberReady ?? 0, spec.replicas ?? status.desiredNumberScheduled];
+    const { available, wanted } = podCounts(object);
     const refusal = recordsOf(status.conditions).find((one) => one.type === 'ReplicaFailure');
-    return Number(ready) >= Number(wanted) ? undefined : `${ready} of ${wanted} pods are ready${refusal ? ` (${explained(refusal)})` : ''}`;
+    return available >= wanted ? undefined : `${available} of ${wanted} pods are ready${refusal ? ` (${explained(refusal)})` : ''}`;
   }
   if (type === 'v1 Service') return balancerAddresses(object).length > 0 ? undefined : 'it has no address of a load balancer';
   if (condition?.status === 'True') return undefined;

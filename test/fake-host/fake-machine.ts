@@ -133,7 +133,7 @@ function answerOf(machine: FakeMachine, answers: readonly Answer[], argv: readon
 /** Other fakes know nodes, pods and volumes in more detail than that of api-list: their facts run their own commands. */
 function shortList(machine: FakeMachine, answers: readonly Answer[], path: string, address = ''): string {
   const argv = ['sh', '-c', '', 'api-list', path.replace(/.limit=100$/, ''), address];
-  const asked = /\/(nodes|pods|leases|persistentvolume\w+|\w+configurations)\?/.test(path) ? [] : answers;
+  const asked = /\/(nodes|pods|leases|persistentvolume\w+|\w+webhookconfigurations)\?/.test(path) ? [] : answers;
   const list = parseList(asked.reduce<ReturnType<Answer>>((found, answer) => found ?? answer(argv, machine, ''), undefined)?.stdout ?? '');
   return `${list.kind === 'listed' ? `${JSON.stringify({ metadata: {}, items: list.items })}\n200 1 0` : ''}${endOfPart}`;
 }

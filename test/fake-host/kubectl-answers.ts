@@ -14,7 +14,7 @@ export function kubectlAnswers(cluster: FakeCluster): Answer {
     const [shell, flags, script = '', name, ...args] = argv;
     const inScript = shell === 'sh' && flags === '-c';
     // The fake hosts have a name server.
-    if (inScript && name === 'corefile') return {};
+    if (inScript && name === 'has-name-server') return { stdout: 'nameserver 192.0.2.53\n' };
     if (inScript && name === 'dns-serves') return { code: serves(cluster) && readyNodes(cluster).length > 0 ? 0 : 1 };
     // The Secret with the cluster file: applied, or compared by its digest.
     if (name === 'cluster-file') {

@@ -15,8 +15,8 @@ import { addonAnswers } from './addon-answers.ts';
 import { admissionAnswers } from './admission-answers.ts';
 import { backupAnswers } from './backup-answers.ts';
 import { balancerAnswers } from './balancer-answers.ts';
-import { drainAnswers } from './drain-answers.ts';
 import { etcdAnswers } from './etcd-answers.ts';
+import { fakeApiserver } from './fake-apiserver.ts';
 import { fakeRelease, imagesOf, versionOfArchive } from './fake-bundle.ts';
 import { addressesOf, endpointAnswers, type FakeCluster } from './fake-cluster.ts';
 import { type Answer, type FakeMachine, fakeMachine } from './fake-machine.ts';
@@ -58,7 +58,7 @@ export function kubernetesMachine({
       ...answers,
       backupAnswers(cluster),
       securityAnswers(cluster),
-      drainAnswers(cluster),
+      fakeApiserver(cluster),
       admissionAnswers(cluster),
       moveAnswers(cluster),
       upgradeAnswers(cluster),

@@ -62,12 +62,6 @@ export function moveAnswers(cluster: FakeCluster): Answer {
       case 'pods-reach':
       case 'own-apiserver':
         return {};
-      case 'configmap-server': {
-        const map = cluster.workloads.get(`configmap/${value('map')}`) ?? { server: value('from') };
-        if (isCheck) return exit(map.server === value('to'));
-        cluster.workloads.set(`configmap/${value('map')}`, { server: value('to') });
-        return {};
-      }
       case 'move-kubelet':
         if (!isCheck && usesAny()) connect(machine);
         return exit(!usesAny());
@@ -77,8 +71,17 @@ export function moveAnswers(cluster: FakeCluster): Answer {
   };
 }
 
+/** The ConfigMaps that name the endpoint. */
+export function serverMaps(server: string) {
+  return ['cluster-info', 'kube-proxy'].map((name) => ({
+    metadata: { name },
+    data: { kubeconfig: `server: https://${server}\nname: x\n` },
+  }));
+}
+
 /** Gives the machines of a new cluster what kubeadm writes and the other fakes leave out: servers in kubeconfigs, and the apiservers' patch. */
 export function completeKubeconfigs(cluster: FakeCluster, server: string): void {
+  cluster.objects.set('configmaps', serverMaps(server));
   for (const machine of cluster.machines.values()) {
     const isMaster = machine.host.roles.includes('master');
     const own = isMaster ? `${machine.host.internalAddress}:6443` : server;

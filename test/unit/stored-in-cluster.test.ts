@@ -1,6 +1,5 @@
 /** The ConfigMaps that a release has left in a cluster open whole, and those of a later one are named as such. */
 
-import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
@@ -32,18 +31,19 @@ function inputWith(record: object, podNetworkManifest = appliedManifest) {
 
 test('a kept node is registered as it was recorded, with room for its static pods', async () => {
   const [step] = await restoreLabels.plan(inputWith(keptNode));
-  if (step?.action.kind !== 'command') return expect.fail('nothing restores the node');
-  const kubectl = `admin_kubectl() { case "$*" in *'/${keptNode.metadata.name} -o jsonpath={.data.node}') printenv KEPT ;; *' create '*) cat ;; *--subresource=status*) for last do :; done; echo "$last" ;; esac; }`;
-  const args = step.action.argv.slice(1).map((word) => word.replace(/^admin_kubectl\(\).*/m, kubectl));
-  const created = execFileSync('sh', args, {
-    env: { ...process.env, KEPT: keptNode.data.node },
-    encoding: 'utf8',
-    input: String(step.action.stdin),
-  });
-  const [node, patch] = created
-    .trim()
-    .split('\n')
-    .map((line) => JSON.parse(line));
+  if (step?.action.kind !== 'request') return expect.fail('nothing restores the node');
+  const writes: string[][] = [];
+  const read = async (_: Host, { name, argv, stdin }: Fact<unknown>) => {
+    if (name.startsWith('api-write')) return void writes.push([argv.slice(-2).join(' '), String(stdin)]);
+    return { kind: 'listed', items: name.includes('/configmaps') ? [keptNode] : [] };
+  };
+  expect(await step.action.lacks(read as PlanInput['read'], true)).toBeUndefined();
+  expect(writes.map(([request]) => request)).toEqual([
+    'POST /api/v1/nodes',
+    'PATCH /api/v1/nodes/w1/status',
+    'DELETE /api/v1/namespaces/kube-system/configmaps/trivet-node-w1',
+  ]);
+  const [node, patch] = writes.map(([, body = '']) => JSON.parse(body));
   expect(node).toEqual(JSON.parse(keptNode.data.node));
   expect(patch.status.allocatable).toEqual({ cpu: '4', memory: '2048', 'ephemeral-storage': '99', pods: '110' });
 });

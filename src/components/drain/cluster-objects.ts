@@ -7,6 +7,7 @@ import { Failure, isUnreachable } from '../../model/failure.ts';
 import type { Host } from '../../model/host.ts';
 import { fieldsOf, parseJson, recordsOf } from '../../model/json.ts';
 import type { PlanInput } from '../../model/phase.ts';
+import type { RequestAction } from '../../model/step.ts';
 import { lastLine } from '../../model/text.ts';
 import { ownApiCurl, ownApiserver } from '../kubeadm/api-curl.ts';
 import { type ApiList, apiListFunction, itemsOf, listSeconds, parseList } from '../kubeadm/api-list.ts';
@@ -27,7 +28,7 @@ export async function apiFor({ cluster, host, read }: PlanInput): Promise<Api> {
   for (const master of [...others.filter((one) => one !== host), ...last]) {
     const list = await read(
       master,
-      objects(master, nodePath(host.name), (node) => node),
+      objects(master, onlyNamed('/api/v1/nodes', host.name), (node) => node),
     ).catch((error: unknown) => {
       if (!isUnreachable(error)) throw error;
     });
@@ -52,13 +53,26 @@ export function list<Item>(api: Api, path: string): Promise<readonly Item[]> {
 }
 
 /** undefined: the cluster has no such node. */
-export async function nodeNamed(api: Api, name: string): Promise<KubeNode | undefined> {
-  return (await list<KubeNode>(api, nodePath(name)))[0];
+export function nodeNamed(api: Api, name: string): Promise<KubeNode | undefined> {
+  return objectNamed(api, '/api/v1/nodes', name);
 }
 
-/** A merge patch, or a new object. Returns the reason of a refusal, or of no answer; undefined if the apiserver has accepted it. */
-export function write({ master, read }: Api, method: 'PATCH' | 'POST', path: string, body: object): Promise<string | undefined> {
-  const type = method === 'PATCH' ? 'merge-patch+json' : 'json';
+/** `path`: of its kind, without a query. */
+export async function objectNamed<Item>(api: Api, path: string, name: string): Promise<Item | undefined> {
+  return (await list<Item>(api, onlyNamed(path, name)))[0];
+}
+
+/** As in RequestAction. */
+export type Lacks = (api: Api, acts: boolean) => Promise<string | undefined>;
+
+/** A change through the apiserver on `master`. */
+export function requestAction(master: Host, lacks: Lacks, deadlineSeconds: number, hint: string): RequestAction {
+  return { kind: 'request', lacks: (read, acts) => lacks({ master, read }, acts), changes: true, deadlineSeconds, hint };
+}
+
+/** A list is a JSON patch. Returns the reason of a refusal, or of no answer; undefined if the apiserver has accepted it. */
+export function write({ master, read }: Api, method: 'PATCH' | 'POST' | 'DELETE', path: string, body: object): Promise<string | undefined> {
+  const type = method === 'PATCH' ? `${Array.isArray(body) ? 'json' : 'merge'}-patch+json` : 'json';
   const script = `${ownApiCurl} -S --max-time 10 -X "$2" -H 'Content-Type: application/${type}' --data-binary @- -w '\\n%{http_code}' "${ownApiserver}$3"`;
   const stdin = JSON.stringify(body);
   return read(master, {
@@ -74,8 +88,8 @@ export function write({ master, read }: Api, method: 'PATCH' | 'POST', path: str
   });
 }
 
-function nodePath(name: string): string {
-  return `/api/v1/nodes?fieldSelector=metadata.name%3D${name}`;
+function onlyNamed(path: string, name: string): string {
+  return `${path}?fieldSelector=metadata.name%3D${name}`;
 }
 
 /** Each page is compressed on the host: 30,000 pods are some hundred megabytes of JSON. */

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { fakePod, listAnswer, resourceOf } from '../../../test/fake-host/drain-answers.ts';
+import { fakePod, listAnswer, resourceOf } from '../../../test/fake-host/fake-apiserver.ts';
 import { bind, clusterFile, specOf } from '../../../test/fake-host/rehearsal.ts';
 import type { Problem } from '../../model/check.ts';
 import { type LeavingHost, workers } from '../../model/cluster.ts';

@@ -3,9 +3,9 @@
 import type { Cluster } from '../../model/cluster.ts';
 import type { Host } from '../../model/host.ts';
 import type { Phase, PlanInput, Watch } from '../../model/phase.ts';
-import type { RequestAction, Step } from '../../model/step.ts';
+import type { Step } from '../../model/step.ts';
 import { plural } from '../../model/text.ts';
-import { type Api, apiFor, nodeNamed } from './cluster-objects.ts';
+import { type Api, apiFor, nodeNamed, requestAction } from './cluster-objects.ts';
 import { evicted } from './evictions.ts';
 import { lastAttempts } from './interruptions.ts';
 import { cordoned, type Goal, noted } from './node-goals.ts';
@@ -66,10 +66,9 @@ export function nodePhase(
       const { host, read, delegate: master = host } = input;
       const api = { master, read };
       const node = await nodeNamed(api, host.name);
-      const request = ({ id, title, goal, acts, seconds: deadlineSeconds, hint }: Request): Step => {
-        const lacks: RequestAction['lacks'] = (fresh, now) => goal({ api: { master, read: fresh }, name: host.name, mark, acts: now });
-        const action = { kind: 'request', lacks, changes: acts === true, deadlineSeconds, hint } as const;
-        return { id: `${about.name}/${host.name}${id}`, host: master.name, title, action };
+      const request = ({ id, title, goal, acts, seconds, hint }: Request): Step => {
+        const action = requestAction(master, (fresh, now) => goal({ api: fresh, name: host.name, mark, acts: now }), seconds, hint);
+        return { id: `${about.name}/${host.name}${id}`, host: master.name, title, action: { ...action, changes: acts === true } };
       };
       return node === undefined ? [] : plan({ ...input, api, node, request });
     },

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { fakePod, listAnswer, resourceOf } from '../../../test/fake-host/drain-answers.ts';
+import { fakePod, listAnswer, resourceOf } from '../../../test/fake-host/fake-apiserver.ts';
 import { fakeHost } from '../../../test/fake-host/fake-machine.ts';
 import type { ReadFact } from '../../model/fact.ts';
 import { evicted } from './evictions.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { fakePod, listAnswer, resourceOf } from '../../../test/fake-host/drain-answers.ts';
+import { fakePod, listAnswer, resourceOf } from '../../../test/fake-host/fake-apiserver.ts';
 import { bind, clusterFile, specOf } from '../../../test/fake-host/rehearsal.ts';
 import { chosenHost } from '../../model/chosen-hosts.ts';
 import type { Api } from './cluster-objects.ts';

@@ -4,11 +4,13 @@ import { type Cluster, type JsonObject, masters, nodes } from '../../model/clust
 import type { Host } from '../../model/host.ts';
 import type { Phase, PlanInput } from '../../model/phase.ts';
 import type { Step } from '../../model/step.ts';
+import { requestAction } from '../drain/cluster-objects.ts';
 import { clusterTraces } from '../host/cluster-traces.ts';
 import { hostsBlock } from '../host/host.ts';
 import { hostsSteps } from '../host/hosts-steps.ts';
 import { completedMaster } from '../kubeadm/joining.ts';
 import { addonWorkloads } from '../kubeadm-addons/addon-workloads.ts';
+import { rewritten } from '../kubeadm-addons/config-maps.ts';
 import { restartSteps } from '../kubeadm-addons/restart-kube-proxy.ts';
 import { type ShellParameters, shellProgram } from '../shell-program.ts';
 import { between, type EndpointMove, nameIn, portsLeft } from './endpoint-move.ts';
@@ -224,20 +226,11 @@ function serverStep(host: Host, id: string, title: string, parameters: ShellPara
   };
 }
 
-function configMapStep(servers: EndpointMove['servers'], host: Host, namespace: string, map: string, title: string): Step {
-  const argv = program('configmap-server.sh', { ...servers, namespace, map });
-  return {
-    id: `kube-proxy-endpoint/${map}`,
-    host: host.name,
-    title,
-    action: {
-      kind: 'command',
-      argv,
-      check: [...argv, '--check'],
-      timeoutSeconds: 90,
-      hint: `kubectl -n ${namespace} get configmap ${map} -o yaml`,
-    },
-  };
+function configMapStep({ from, to }: EndpointMove['servers'], host: Host, namespace: string, map: string, title: string): Step {
+  const edit = (text: string) => text.replaceAll(`server: https://${from}\n`, `server: https://${to}\n`);
+  const hint = `kubectl -n ${namespace} get configmap ${map} -o yaml`;
+  const action = requestAction(host, (api, acts) => rewritten(api, acts, namespace, map, edit), 90, hint);
+  return { id: `kube-proxy-endpoint/${map}`, host: host.name, title, action };
 }
 
 /** For a rolling stage. The kubelets keep running: only their connections are closed. */

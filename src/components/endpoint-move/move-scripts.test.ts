@@ -144,27 +144,6 @@ describe('watch-clients.sh', () => {
   });
 });
 
-describe('configmap-server.sh', () => {
-  const parameters = { ...servers, namespace: 'kube-system', map: 'kube-proxy' };
-  const kubectl = `case $* in *' get '*) cat "$HERE/map" ;; *' replace '*) cat > "$HERE/new" && mv "$HERE/new" "$HERE/map" ;; esac`;
-
-  test('changes the server inside the JSON of the ConfigMap', () => {
-    const map = (server: string) =>
-      `{"data":{"kubeconfig.conf":"clusters:\\n- cluster:\\n    server: https://${server}\\n  name: default\\n"}}\n`;
-    writeFileSync(at('map'), map('api.example:8443'));
-    expect(run('configmap-server.sh', parameters, { kubectl }, '--check').status).toBe(1);
-    expect(run('configmap-server.sh', parameters, { kubectl })).toEqual({ status: 0, stdout: '', stderr: '' });
-    expect(readFileSync(at('map'), 'utf8')).toBe(map('api.example:6443'));
-    expect(run('configmap-server.sh', parameters, { kubectl }, '--check').status).toBe(0);
-  });
-
-  test('has nothing to do without the ConfigMap, but is not done without an answer', () => {
-    writeFileSync(at('map'), '');
-    expect(run('configmap-server.sh', parameters, { kubectl }, '--check').status).toBe(0);
-    expect(run('configmap-server.sh', parameters, { kubectl: 'exit 1' }, '--check').status).toBe(1);
-  });
-});
-
 describe('endpoint-clients.sh', () => {
   const parameters = { address: '192.0.2.100', ports: '8443 6443', table: 'trivet-clients', quiet: 90 };
   /** Of nft 1.0. */

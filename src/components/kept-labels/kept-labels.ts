@@ -1,6 +1,5 @@
 /** Phases: a node that leaves and joins again under its name keeps its labels, taints and annotations, whoever has set them. */
 
-import { createHash } from 'node:crypto';
 import { type Cluster, type JsonObject, type LeavingHost, masters, nodes, reachableHosts } from '../../model/cluster.ts';
 import type { ReadFact } from '../../model/fact.ts';
 import { Failure } from '../../model/failure.ts';
@@ -8,21 +7,20 @@ import type { Host } from '../../model/host.ts';
 import type { Phase } from '../../model/phase.ts';
 import type { Step } from '../../model/step.ts';
 import { refuseNewerFormat } from '../../model/stored-format.ts';
+import { type Lacks, requestAction } from '../drain/cluster-objects.ts';
 import { cordonMark } from '../drain/drain-phases.ts';
 import { type HostCapacity, hostCapacity } from '../host/capacity.ts';
 import { maintenanceMark } from '../host/maintenance-record.ts';
 import { apiList, itemsOf } from '../kubeadm/api-list.ts';
 import { completedMaster } from '../kubeadm/joining.ts';
 import { kubernetesState } from '../kubeadm/kubernetes-state.ts';
+import type { ConfigMap } from '../kubeadm-addons/config-maps.ts';
 import { workerLabel } from '../kubeadm-addons/dns.ts';
 import { controlPlaneLabel } from '../nodes/cluster-members.ts';
 import { type ClusterNode, nodesAt } from '../nodes/cluster-nodes.ts';
 import { answeringCluster } from '../nodes/living-cluster.ts';
 import { masterTaint, taintText } from '../nodes/node-labels.ts';
-import { shellProgram } from '../shell-program.ts';
-
-/** On the ConfigMaps in kube-system that hold a node between its deletion and its return, also if the run is interrupted. */
-const recordLabel = 'trivet.dev/kept-node';
+import { allRecords, recorded, recordName, registered } from './node-record.ts';
 
 export const keepLabels: Phase = {
   name: 'keep-labels',
@@ -58,15 +56,8 @@ function keepSteps(master: Host, returning: readonly Host[], known: readonly Clu
   return returning.flatMap((one) => {
     const node = known.find(({ name }) => name === one.name);
     if (node === undefined || !hasOwn(node, one)) return [];
-    const metadata = { name: `trivet-node-${one.name}`, namespace: 'kube-system', labels: { [recordLabel]: '' } };
-    const record = { apiVersion: 'v1', kind: 'ConfigMap', metadata, data: { node: JSON.stringify(successor(node, one)) } };
-    return [step(master, 'keep', one.name, `record the labels and taints of ${one.name}`, record)];
+    return [step(master, 'keep', one.name, `record the labels and taints of ${one.name}`, recorded(one.name, successor(node, one)))];
   });
-}
-
-interface NodeRecord {
-  readonly metadata: { readonly name: string };
-  readonly data?: { readonly formatVersion?: string };
 }
 
 /** Before the join: a kubelet takes over the node that it finds, so no pod can land on it without its taints. */
@@ -82,13 +73,14 @@ export const restoreLabels: Phase = {
     const states = await Promise.all(hosts.map((one) => read(one, kubernetesState)));
     const joining = hosts.filter((_, index) => !states[index]?.completed);
     if (joining.length === 0) return [];
-    const path = `/api/v1/namespaces/kube-system/configmaps?labelSelector=${recordLabel}`;
-    const records = itemsOf(await read(host, apiList<NodeRecord>(path)), 'the recorded nodes');
+    const records = itemsOf(await read(host, apiList<ConfigMap>(allRecords)), 'the recorded nodes');
     for (const { metadata, data } of records) refuseNewerFormat(`the ConfigMap ${metadata.name}`, Number(data?.formatVersion));
-    const recorded = joining.filter(({ name }) => records.some(({ metadata }) => metadata.name === `trivet-node-${name}`));
-    const restore = async (one: Host) =>
-      step(host, 'restore', one.name, `register ${one.name} with its former labels and taints`, firstStatus(await read(one, hostCapacity)));
-    return Promise.all(recorded.map(restore));
+    const kept = joining.filter(({ name }) => records.some(({ metadata }) => metadata.name === recordName(name)));
+    const restore = async (one: Host) => {
+      const status = firstStatus(await read(one, hostCapacity));
+      return step(host, 'restore', one.name, `register ${one.name} with its former labels and taints`, registered(one.name, status));
+    };
+    return Promise.all(kept.map(restore));
   },
 };
 
@@ -173,16 +165,7 @@ function successor(node: ClusterNode, host: Host): JsonObject {
   };
 }
 
-function step(on: Host, verb: 'keep' | 'restore', node: string, title: string, input: JsonObject): Step {
-  const stdin = JSON.stringify(input);
-  const digest = createHash('sha256').update(stdin).digest('hex');
-  const program = shellProgram('components/kept-labels/kept-labels.sh', { node, digest, server: `https://${on.internalAddress}:6443` });
-  const run = (word: string) => ['sh', '-c', program, 'kept-labels', word];
-  const hint = `kubectl -n kube-system get configmap trivet-node-${node} -o yaml`;
-  return {
-    id: `${verb}-labels/${node}`,
-    host: on.name,
-    title,
-    action: { kind: 'command', argv: run(verb), check: run(`is-${verb}`), stdin, timeoutSeconds: 90, hint },
-  };
+function step(on: Host, verb: 'keep' | 'restore', node: string, title: string, lacks: Lacks): Step {
+  const hint = `kubectl -n kube-system get configmap ${recordName(node)} -o yaml`;
+  return { id: `${verb}-labels/${node}`, host: on.name, title, action: requestAction(on, lacks, 90, hint) };
 }

@@ -3,6 +3,7 @@
 import type { Json, JsonObject } from '../../model/cluster.ts';
 import type { Fact } from '../../model/fact.ts';
 import { Failure } from '../../model/failure.ts';
+import { podCounts } from '../../model/readiness.ts';
 import { apiFunction, wholeLines } from '../kubeadm/api-curl.ts';
 
 export interface AddonWorkload {
@@ -54,7 +55,7 @@ export function parseWorkloads(stdout: string): AddonWorkloads {
     return {
       spec: object.spec,
       annotations: object.metadata?.annotations ?? {},
-      available: object.status?.availableReplicas ?? object.status?.numberAvailable ?? 0,
+      available: podCounts(object).available,
     };
   };
   return {
@@ -67,7 +68,6 @@ export function parseWorkloads(stdout: string): AddonWorkloads {
 interface Workload {
   readonly metadata?: { readonly name?: string; readonly annotations?: Readonly<Record<string, string>> };
   readonly spec?: { readonly [key: string]: Json };
-  readonly status?: { readonly availableReplicas?: number; readonly numberAvailable?: number };
 }
 
 interface WorkloadList {

@@ -7,13 +7,12 @@ import type { Phase, PlanInput } from '../../model/phase.ts';
 import type { Step } from '../../model/step.ts';
 import { readRecord } from '../../model/stored-format.ts';
 import { formerFile } from '../cluster-file/former-file.ts';
-import { resolvConfPath } from '../host/name-servers.ts';
 import { founder } from '../kubeadm/first-master.ts';
 import { completedMaster } from '../kubeadm/joining.ts';
 import { clientGoTimeouts } from '../kubelet/client-go-timeouts.ts';
-import { shellProgram } from '../shell-program.ts';
 import { applyStep, availableStep, createStep, deleteStep, type Kind, patchStep, scaleDownStep } from './addon-steps.ts';
 import { addonWorkloads } from './addon-workloads.ts';
+import { corefileStep } from './corefile.ts';
 import {
   type DnsSettings,
   dnsChange,
@@ -73,26 +72,6 @@ function schemeSteps({ scheme: { name, manifests = [] } }: Cluster, host: Host):
   return manifests.length === 0
     ? []
     : [applyStep(host, 'addons/scheme', `create the objects that ${name} needs in the cluster`, manifests)];
-}
-
-/** Offline clusters often have no name server. kubeadm's Corefile forwards to one, and CoreDNS would not start. */
-function corefileStep({ kubernetes: { kubeadm } }: Cluster, host: Host): Step {
-  const { resolvConf } = kubeadm.kubelet;
-  const program = shellProgram('components/kubeadm-addons/corefile.sh', {
-    resolv_conf: resolvConfPath(typeof resolvConf === 'string' ? resolvConf : ''),
-  });
-  return {
-    id: 'addons/corefile',
-    host: host.name,
-    title: 'let DNS run without a name server',
-    action: {
-      kind: 'command',
-      argv: ['sh', '-c', program, 'corefile'],
-      check: ['sh', '-c', program, 'corefile', 'check'],
-      timeoutSeconds: 60,
-      hint: 'kubectl -n kube-system get configmap coredns -o yaml',
-    },
-  };
 }
 
 type DnsWorkloads = Pick<ReturnType<typeof addonWorkloads.parse>, 'dnsDeployment' | 'dnsDaemonSet'>;

@@ -1,18 +1,18 @@
 /** Phase: with `nodeFailover: fast`, only the pods that a ReplicaSet recreates leave a dead node early. */
 
+import pLimit from 'p-limit';
 import { type JsonObject, masters } from '../../model/cluster.ts';
 import type { Host } from '../../model/host.ts';
 import type { Phase } from '../../model/phase.ts';
 import type { Step } from '../../model/step.ts';
 import { plural } from '../../model/text.ts';
-import { listPicked } from '../drain/cluster-objects.ts';
+import { type Api, listPicked, requestAction, write } from '../drain/cluster-objects.ts';
 import type { Metadata } from '../drain/objects.ts';
 import { apiList, itemsOf } from '../kubeadm/api-list.ts';
 import { mutatingPolicies, tolerationSeconds } from '../kubeadm/failover-settings.ts';
 import { founder } from '../kubeadm/first-master.ts';
 import { completedMaster } from '../kubeadm/joining.ts';
 import { applyStep, deleteStep } from '../kubeadm-addons/addon-steps.ts';
-import { shellProgram } from '../shell-program.ts';
 
 const name = 'trivet-node-failover';
 const kinds = ['MutatingAdmissionPolicy', 'MutatingAdmissionPolicyBinding'] as const;
@@ -64,7 +64,7 @@ interface Retimed {
   readonly namespace: string;
   readonly name: string;
   readonly seconds: number;
-  readonly patch: string;
+  readonly patch: readonly JsonObject[];
 }
 
 /**
@@ -78,29 +78,30 @@ export function retimed({ metadata, spec: { tolerations = [] }, status }: PodObj
     taints.includes(key) && has === wrong ? [{ op: 'replace', path: `/spec/tolerations/${index}/tolerationSeconds`, value: seconds }] : [],
   );
   if (changes.length === 0 || status?.phase === 'Succeeded' || status?.phase === 'Failed') return [];
-  return [{ namespace: metadata.namespace ?? '', name: metadata.name, seconds, patch: JSON.stringify(changes) }];
+  return [{ namespace: metadata.namespace ?? '', name: metadata.name, seconds, patch: changes }];
 }
 
-/** Few enough for one command line. */
-const podsInStep = 200;
+/** Fewer than the sessions that sshd allows on a connection. */
+const atOnce = pLimit(4);
 
 function retimeSteps(host: Host, all: readonly Retimed[]): readonly Step[] {
-  const program = shellProgram('components/node-failover/retime-pods.sh', { address: host.internalAddress });
-  const groups = Map.groupBy(all, ({ seconds }, index) => `${seconds}-${Math.floor(index / podsInStep)}`);
-  return [...groups].map(([id, pods]) => {
-    const words = pods.flatMap((pod) => [`${pod.namespace}/pods/${pod.name}`, pod.patch]);
+  return [...Map.groupBy(all, ({ seconds }) => seconds)].map(([seconds, pods]) => {
+    const lacks = async (api: Api, acts: boolean) => {
+      const left = (await listPicked(api, '/api/v1/pods', retimed)).flat().filter((pod) => pod.seconds === seconds);
+      if (!acts) return left[0]?.name;
+      const refusals = await atOnce.map(left, (pod) =>
+        write(api, 'PATCH', `/api/v1/namespaces/${pod.namespace}/pods/${pod.name}`, pod.patch),
+      );
+      return refusals.find(Boolean);
+    };
     const names = pods.slice(0, 3).map((pod) => `${pod.namespace}/${pod.name}`);
+    const hint = 'let the policy that refuses it accept this change of the pod, or delete the pod; then run trivet up again';
     return {
-      id: `replaceable-pods/pods-${id}`,
+      id: `replaceable-pods/pods-${seconds}`,
       host: host.name,
-      title: `let ${plural(pods.length, 'pod')} stay on a dead node for ${pods[0]?.seconds} s: ${names.join(', ')}${pods.length > 3 ? ', …' : ''}`,
-      action: {
-        kind: 'command',
-        argv: ['sh', '-c', program, 'retime-pods', 'set', ...words],
-        check: ['sh', '-c', program, 'retime-pods', 'is-set', ...words],
-        timeoutSeconds: 300,
-        hint: 'let the policy that refuses it accept this change of the pod, or delete the pod; then run trivet up again',
-      },
+      title: `let ${plural(pods.length, 'pod')} stay on a dead node for ${seconds} s: ${names.join(', ')}${pods.length > 3 ? ', …' : ''}`,
+      // A pod that ends meanwhile refuses its patch. So there is time for another pass, which has only what is left.
+      action: requestAction(host, lacks, 20 + Math.ceil(pods.length / 5), hint),
     };
   });
 }

@@ -4,7 +4,7 @@ import { parse } from 'yaml';
 import { jsonLines, ownApiCurl, ownApiserver } from '../../components/kubeadm/api-curl.ts';
 import type { Fact } from '../../model/fact.ts';
 import { fieldsOf, recordsOf, textOf } from '../../model/json.ts';
-import { whyUnready } from '../../model/readiness.ts';
+import { podCounts, whyUnready } from '../../model/readiness.ts';
 
 export interface Workload {
   readonly name: string;
@@ -93,13 +93,7 @@ export function parseObjects(stdout: string): ClusterObjects {
 }
 
 function workload(item: unknown): Workload {
-  const { metadata, spec, status } = fieldsOf(item);
-  const { desiredNumberScheduled, numberAvailable, availableReplicas } = fieldsOf(status);
-  return {
-    name: String(fieldsOf(metadata).name),
-    wanted: Number(desiredNumberScheduled ?? fieldsOf(spec).replicas ?? 0),
-    available: Number(numberAvailable ?? availableReplicas ?? 0),
-  };
+  return { name: String(fieldsOf(fieldsOf(item).metadata).name), ...podCounts(item) };
 }
 
 function serverIn(kubeconfig: unknown): string | undefined {

@@ -9,6 +9,7 @@ import { up } from '../../../src/operations/up/stages.ts';
 import { versionsToBuild } from '../../../src/versions/versions.ts';
 import { fakeBundle } from '../../fake-host/fake-bundle.ts';
 import { livingCluster } from '../../fake-host/living-cluster.ts';
+import { serverMaps } from '../../fake-host/move-answers.ts';
 import { bind, clusterFile, specOf } from '../../fake-host/rehearsal.ts';
 import { certificate } from '../../fake-host/survey-answers.ts';
 import { runningVersions } from '../../fake-host/upgrade-answers.ts';
@@ -56,9 +57,9 @@ test('up stores the endpoint while a node is off, but none of the settings that 
 
 test('up leads kube-proxy and cluster-info back to the port of the endpoint', async () => {
   const { converge, stored, fake } = await restored((text) => text.replaceAll('cluster.local:6443', 'cluster.local:16443'));
+  fake.objects.set('configmaps', serverMaps('apiserver.cluster.local:16443'));
   await converge();
-  const server = { server: 'apiserver.cluster.local:6443' };
-  expect(['cluster-info', 'kube-proxy'].map((name) => fake.workloads.get(`configmap/${name}`))).toEqual([server, server]);
+  expect(fake.objects.get('configmaps')).toEqual(serverMaps('apiserver.cluster.local:6443'));
   expect(JSON.stringify(fake.workloads.get('daemonset/kube-proxy'))).toContain('"trivet.dev/endpoint":"192.0.2.100:6443"');
   expect(stored()).not.toContain('16443');
 });

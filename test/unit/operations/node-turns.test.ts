@@ -14,7 +14,7 @@ import type { Connection } from '../../../src/model/connection.ts';
 import type { ReadFact } from '../../../src/model/fact.ts';
 import { up } from '../../../src/operations/up/stages.ts';
 import { drainsOf } from '../../../src/operations/upgrade/drains.ts';
-import { fakePod, listAnswer, resourceOf } from '../../fake-host/drain-answers.ts';
+import { fakePod, listAnswer, resourceOf } from '../../fake-host/fake-apiserver.ts';
 import { fakeBundle } from '../../fake-host/fake-bundle.ts';
 import { connectTo } from '../../fake-host/fake-machine.ts';
 import { livingCluster } from '../../fake-host/living-cluster.ts';

@@ -11,7 +11,7 @@ import { replace } from '../../../src/operations/members/stages.ts';
 import { renumberedHosts } from '../../../src/operations/renumber/renumbered-hosts.ts';
 import { up } from '../../../src/operations/up/stages.ts';
 import { crashing } from '../../fake-host/crash.ts';
-import { fakePod } from '../../fake-host/drain-answers.ts';
+import { fakePod } from '../../fake-host/fake-apiserver.ts';
 import { fakeBundle } from '../../fake-host/fake-bundle.ts';
 import { livingCluster } from '../../fake-host/living-cluster.ts';
 import { clusterFile } from '../../fake-host/rehearsal.ts';

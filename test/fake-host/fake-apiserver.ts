@@ -1,4 +1,4 @@
-/** Simulates an apiserver for drains: lists, patches of nodes, and evictions. Every node has one pod, besides the objects that a test adds. */
+/** Simulates an apiserver that lists and stores objects, and evicts pods. Every node has one pod, besides the objects that a test adds. */
 
 import { gzipSync } from 'node:zlib';
 import type { KubeNode } from '../../src/components/drain/objects.ts';
@@ -9,13 +9,13 @@ import type { Answer } from './fake-machine.ts';
 
 const unschedulable = 'node.kubernetes.io/unschedulable:NoSchedule';
 
-export function drainAnswers(cluster: FakeCluster): Answer {
+export function fakeApiserver(cluster: FakeCluster): Answer {
   return ([, , , name, first = '', ...words], machine, stdin) => {
     if (words.some((word) => word.startsWith('namespaces,persistentvolumeclaims'))) return {};
     if (name !== 'cluster-objects' && name !== 'api-write') return undefined;
     const answers = machine.files.has('/etc/kubernetes/admin.conf') && serves(cluster);
     if (name === 'api-write')
-      return answers ? write(cluster, words[1] ?? '', JSON.parse(stdin)) : { code: 7, stderr: 'connection refused\n' };
+      return answers ? write(cluster, words[0] ?? '', words[1] ?? '', JSON.parse(stdin)) : { code: 7, stderr: 'connection refused\n' };
     return { stdout: answers ? listAnswer(first, objectsOf(cluster, first)) : '' };
   };
 }
@@ -92,13 +92,38 @@ function nodeOf(cluster: FakeCluster, name: string, ready: ReadonlySet<string> =
 interface Body {
   readonly metadata: { readonly name?: string; readonly annotations?: Readonly<Record<string, string | null>> };
   readonly spec?: { readonly unschedulable?: boolean | null };
+  readonly data?: object;
 }
 
-function write(cluster: FakeCluster, path: string, { metadata, spec }: Body): Partial<RunResult> {
-  const refusal = path.endsWith('/eviction')
-    ? evict(cluster, metadata.name)
-    : patchNode(cluster, resourceOf(path), { metadata, ...(spec && { spec }) });
+function write(cluster: FakeCluster, method: string, path: string, body: Body): Partial<RunResult> {
+  const refusal = path.endsWith('/eviction') ? evict(cluster, body.metadata.name) : undefined;
+  if (path === '/api/v1/nodes') createNode(cluster, body);
+  else if (/\/nodes\/[^/]+$/.test(path)) patchNode(cluster, resourceOf(path), body);
+  else if (!/\/(eviction|status)$/.test(path)) store(cluster, method, path, body);
   return { stdout: refusal ? `${JSON.stringify({ message: refusal })}\n429` : '{}\n200' };
+}
+
+/** A patch replaces only data. */
+function store({ objects }: FakeCluster, method: string, path: string, body: Body): void {
+  const [resource = '', name] = method === 'POST' ? [resourceOf(path)] : path.split('/').slice(-2);
+  const changed = (objects.get(resource) ?? []).flatMap((one: Partial<Body>) => {
+    if (name === undefined || one.metadata?.name !== name) return [one];
+    return method === 'DELETE' ? [] : [{ ...one, data: { ...one.data, ...body.data } }];
+  });
+  objects.set(resource, method === 'POST' ? [...changed, body] : changed);
+}
+
+function createNode(cluster: FakeCluster, node: object): void {
+  const { metadata, spec } = node as KubeNode;
+  const machine = cluster.machines.get(metadata.name);
+  cluster.nodes.set(metadata.name, {
+    podCidr: `10.244.${cluster.nodes.size}.0/24`,
+    labels: { ...metadata.labels },
+    annotations: { ...metadata.annotations },
+    taints: (spec?.taints ?? []).map(({ key, value, effect }) => `${key}${value ? `=${value}` : ''}:${effect}`),
+    address: machine?.host.internalAddress ?? '',
+    machineId: machine?.files.get('/etc/machine-id')?.content.trim() ?? '',
+  });
 }
 
 /** One eviction ends all pods of a node. */
