@@ -48,9 +48,11 @@ pass_vip() {
 
 stop_serving() {
   stop_unit kubelet || return
+  # It serves the others for some more seconds, in which they end.
+  end kube-apiserver &
   end kube-controller-manager kube-scheduler
   release_lease
-  end kube-apiserver
+  wait $!
 }
 
 # step_aside SUCCESSOR: no client and no leadership stays here. The member of etcd keeps its vote.
@@ -83,9 +85,11 @@ cri() {
 
 # Prints the containers outside kube-system and DaemonSets. They stop first, as they may need the network and storage until their end.
 applications() {
-  for pod in $(cri pods -q --state ready); do
-    cri inspectp "$pod" | grep -qE '"pod-template-generation"|"io.kubernetes.pod.namespace": "kube-system"' || cri ps -q --pod "$pod"
+  system=$(cri pods -q --namespace '^kube-system$')
+  for pod in $(cri pods -q --state ready | grep -vxF -e "$system"); do
+    { cri inspectp "$pod" | grep -q '"pod-template-generation"' || cri ps -q --pod "$pod"; } &
   done
+  wait
 }
 
 # stop_containers LISTING...: all at once, each within its grace period, or ten minutes. Standard input defines their preStop hooks.
