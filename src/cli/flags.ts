@@ -21,7 +21,7 @@ export const flags = {
   /** Of `plan` and `up`. */
   applies: (command: Command): Command =>
     command
-      .option('--revert-edits', 'take back what was changed by hand in add-ons and in the kubelets')
+      .option('--revert-edits', 'take back what was changed by hand in add-ons, kubelets, labels and taints')
       .option('--discard-volumes', 'let an absent host leave although it has the only copy of a volume')
       .option('--drain-timeout <seconds>', 'how long evicting the pods of a host may take; 0 does not evict them (default: 300)', seconds),
   storage: (command: Command): Command =>

@@ -78,7 +78,9 @@ test('planText: a command that does not know its effects denies none, and a new 
 
 test('planText: nothing to do, unless something was edited by hand', () => {
   expect(planText(plan([], { effects: {} }))).toBe('Nothing to do: the hosts match the cluster file.\n');
-  expect(planText(plan([], { effects: {}, edits: effects.changes }))).toMatch(/^Nothing to apply.*--revert-edits:\n {2}change kubelet\n/s);
+  expect(planText(plan([], { effects: {}, edits: effects.changes }))).toMatch(
+    /^Nothing to apply.*--revert-edits would:\n {2}change kubelet\n/s,
+  );
 });
 
 test('briefPlanText sums up a long plan by phase', () => {

@@ -102,7 +102,7 @@ function summary(plan: Plan): readonly Section[] {
     ],
     ['This interrupts', or('nobody', interrupts)],
     ['This destroys', or('nothing', destroys)],
-    ['Changed by hand, and stays; with --revert-edits', edits.flatMap(changeLines)],
+    ['Edits by hand stay; --revert-edits would', edits.flatMap(changeLines)],
   ];
 }
 

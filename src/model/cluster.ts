@@ -287,6 +287,8 @@ type Transition = { readonly kind: 'move' } | { readonly kind: 'upgrade'; readon
 interface Run {
   /** Secrets get trivet's keys, whatever the level is. */
   readonly encrypts?: true | undefined;
+  /** The labels and taints of the cluster file that were changed by hand are set again. */
+  readonly revertsLabels?: boolean;
   /** Absent: this run applies and removes no add-on. */
   readonly addonSteps?: AddonSteps;
   /** Unreachable hosts that this run does not change. They remain members: the others keep them as peers. Absent: none. */

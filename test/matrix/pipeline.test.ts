@@ -68,7 +68,7 @@ endLabAfterAll(name, file);
 test('a label; plans that are cut, of another cluster or of another trivet', async () => {
   await expectQuiet();
   commit(set('hosts.3.labels', { disk: 'ssd' }));
-  expect(await plan()).toMatch(/spec.hosts\[w1\].labels.disk: \(none\) → ssd.*restarts\s+```text\snothing/s);
+  expect(await plan()).toMatch(/spec.hosts\[w1\].labels.disk: \(none\) → ssd.*labels\[disk]: \(none\) → ssd.*restarts\s+```text\snothing/s);
   const text = readFileSync(saved, 'utf8');
   const others = {
     'cut off': text.slice(0, -40),
@@ -135,7 +135,9 @@ test('edits by hand are found, and taken back only when told to; an autoscaler i
   await kubectl(`-n web patch configmap web -p '{"data":{"mode":"test"}}'`);
   await kubectl(`-n web patch service web --type json -p '[{"op":"remove","path":"/spec/selector"}]'`);
   await outputOf(name, 'w1', "sed -i 's/^maxPods: .*/maxPods: 90\\nserializeImagePulls: false/' /var/lib/kubelet/config.yaml");
+  await kubectl('label --overwrite node w1 disk=hdd');
   const edits = [
+    'labels[disk]: hdd → ssd',
     'hello:v1 → trivet.dev/hello:v2',
     'env[DEBUG]',
     'data.mode: test → live',
@@ -156,6 +158,7 @@ test('edits by hand are found, and taken back only when told to; an autoscaler i
   await plan('--revert-edits');
   await apply();
   await expectQuiet();
+  expect(await get('node w1', '{.metadata.labels.disk}')).toBe('ssd');
   expect(await get('-n web deployment web', '{.spec.replicas} {..env}')).toBe('2');
   expect(await outputOf(name, 'w1', 'grep -E "maxPods|serialize" /var/lib/kubelet/config.yaml')).toMatch(/^maxPods: 150\s*$/);
 });

@@ -3,7 +3,7 @@
  * stay, and so does what the user has changed since.
  */
 
-import { nodes, reachableHosts } from '../../model/cluster.ts';
+import { type Cluster, nodes, reachableHosts } from '../../model/cluster.ts';
 import type { Host } from '../../model/host.ts';
 import type { PlanInput } from '../../model/phase.ts';
 import type { Step } from '../../model/step.ts';
@@ -18,17 +18,10 @@ import { labelled, labelSteps, masterTaint, taintStep, taintSteps, taintText } f
 const annotations = { labels: 'trivet.dev/labels', taints: 'trivet.dev/taints', applied: 'trivet.dev/applied' };
 
 /** `known`: the nodes as the API has them; empty in a dry run of a new cluster. Commands run on the input's host. */
-export async function labelsAndTaints({ cluster, host: on, read }: PlanInput, known: readonly ClusterNode[]): Promise<readonly Step[]> {
-  const byName = new Map(known.map((node) => [node.name, node]));
-  const all = reachableHosts(cluster, nodes(cluster)).map((host) => ({ host, node: byName.get(host.name) }));
-  const isUnclear = all.some(({ host, node }) => node !== undefined && !(annotations.applied in node.annotations) && differs(host, node));
-  const former = new Map(((isUnclear ? await formerFile(cluster, on, read) : undefined)?.hosts ?? []).map((host) => [host.name, host]));
-  const settled = all.flatMap(({ host, node }) => {
-    if (node === undefined) return [];
-    // It has joined again in this run, with the taint of kubeadm.
-    const isNew = cluster.leaving?.some((one) => one.host.name === host.name) === true;
-    return [isNew ? node : asApplied(host, node, appliedTo(node, former.get(host.name)))];
-  });
+export async function labelsAndTaints(input: PlanInput, known: readonly ClusterNode[]): Promise<readonly Step[]> {
+  const { cluster, host: on } = input;
+  const all = withNodes(cluster, known);
+  const settled = cluster.revertsLabels ? known : await settledNodes(input, known);
   return [
     // Before the role labels, by which appliedTo knows that the taints were set.
     ...taintSteps(on, cluster, settled),
@@ -38,6 +31,24 @@ export async function labelsAndTaints({ cluster, host: on, read }: PlanInput, kn
       ...(node !== undefined && isAsAdopted(host, node) ? [] : recordSteps(on, host, node)),
     ]),
   ];
+}
+
+/** The nodes of the cluster file, without the edits by hand of what trivet has applied. */
+export async function settledNodes({ cluster, host: on, read }: PlanInput, known: readonly ClusterNode[]): Promise<readonly ClusterNode[]> {
+  const all = withNodes(cluster, known);
+  const isUnclear = all.some(({ host, node }) => node !== undefined && !(annotations.applied in node.annotations) && differs(host, node));
+  const former = new Map(((isUnclear ? await formerFile(cluster, on, read) : undefined)?.hosts ?? []).map((host) => [host.name, host]));
+  return all.flatMap(({ host, node }) => {
+    if (node === undefined) return [];
+    // It has joined again in this run, with the taint of kubeadm.
+    const isNew = cluster.leaving?.some((one) => one.host.name === host.name) === true;
+    return [isNew ? node : asApplied(host, node, appliedTo(node, former.get(host.name)))];
+  });
+}
+
+function withNodes(cluster: Cluster, known: readonly ClusterNode[]): readonly { host: Host; node: ClusterNode | undefined }[] {
+  const byName = new Map(known.map((node) => [node.name, node]));
+  return reachableHosts(cluster, nodes(cluster)).map((host) => ({ host, node: byName.get(host.name) }));
 }
 
 /** Labels as key=value, taints, and the roles of a control-plane node, which decide on kubeadm's taint. */
@@ -139,11 +150,11 @@ function recordSteps(on: Host, host: Host, node: ClusterNode | undefined): reado
 
 const annotated = `have=$(${kubectl} get node "$1" -o 'jsonpath={.metadata.annotations.trivet\\.dev/labels} {.metadata.annotations.trivet\\.dev/taints} {.metadata.annotations.trivet\\.dev/applied}') && test "$have" = "$2"`;
 
-function recorded(node: ClusterNode, kind: keyof typeof annotations): readonly string[] {
+export function recorded(node: ClusterNode, kind: keyof typeof annotations): readonly string[] {
   return (node.annotations[annotations[kind]] ?? '').split(',').filter((text) => text !== '');
 }
 
 /** key=value:Effect → key:Effect. */
-function withoutValue(taint: string): string {
+export function withoutValue(taint: string): string {
   return taint.replace(/=[^:]*/, '');
 }

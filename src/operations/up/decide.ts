@@ -1,5 +1,6 @@
 /** Decides what `trivet up` does: apply the cluster file, remove hosts or let them join again, or move the endpoint. */
 
+import { type LabelChanges, labelChanges } from '../../components/nodes/label-changes.ts';
 import { kubeletEdits, revertKubelets } from '../../components/settings/kubelet-edits.ts';
 import { batchingFactReader } from '../../engine/fact-reader.ts';
 import { combineFailures } from '../../engine/failures.ts';
@@ -8,7 +9,7 @@ import { joinedServe } from '../../health/checks.ts';
 import { requestSurvey } from '../../health/preflight/gather-survey.ts';
 import { dormantPolicies } from '../../health/security/network-policies.ts';
 import { hasAddon } from '../../model/addon.ts';
-import type { Change } from '../../model/change.ts';
+import { type Change, joinEffects } from '../../model/change.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import type { ReadFact } from '../../model/fact.ts';
 import { Failure, isUnreachable } from '../../model/failure.ts';
@@ -40,7 +41,7 @@ export interface UpRequest {
   readonly joining?: readonly string[] | undefined;
   /** Absent: the add-ons of a running cluster stay as they are, so that none of them can hold up a repair. */
   readonly addons?: AddonRequest | undefined;
-  /** Also applies `state: absent` and spec.access, and compares the kubelets. Default: these stay as they are. */
+  /** Also applies `state: absent` and spec.access, and compares the kubelets and the labels. Default: these stay as they are. */
   readonly wholeFile?: boolean | undefined;
 }
 
@@ -60,11 +61,13 @@ export const decideUp: (site: Site, request: UpRequest) => Promise<Decision<Outc
     if (outcome.kind === 'move') return proposal;
     const run = { ...proposal, outcome, next: undefined, ...(await hostEffects(proposal.cluster, outcome, read)) };
     if (outcome.later.length > 0) return { ...run, next: (then) => renumberNext(then, request, outcome.later.length) };
-    const [applying, edits] = await Promise.all([
+    const [applying, edits, labels] = await Promise.all([
       withAddons(site, run, request.addons, read),
       request.wholeFile ? kubeletEdits(run.cluster, read) : [],
+      request.wholeFile ? labelChanges(run.cluster, read) : { changes: [], edits: [] },
     ]);
-    const edited = withKubeletEdits(applying, edits, request.addons?.revertEdits === true);
+    const reverts = request.addons?.revertEdits === true;
+    const edited = withLabels(withKubeletEdits(applying, edits, reverts), labels, reverts);
     const whole = request.wholeFile ? await withAccess(site, edited, read) : edited;
     return outcome.absent?.leaveNext ? { ...whole, next: (then) => decideUp(then, request) } : whole;
   },
@@ -102,6 +105,16 @@ function withKubeletEdits(proposal: Guarded<UpOutcome>, found: readonly Change[]
   if (!reverts || operation === undefined || found.length === 0) return { ...proposal, edits: [...edits, ...found] };
   const hosts = cluster.hosts.filter(({ name }) => found.some((one) => one.hosts?.includes(name)));
   return { ...proposal, operation: { ...operation, stages: [...operation.stages, rolling([revertKubelets(hosts)], joinedServe)] } };
+}
+
+function withLabels(proposal: Guarded<UpOutcome>, found: LabelChanges, reverts: boolean): Guarded<UpOutcome> {
+  const { cluster, effects, edits = [] } = proposal;
+  return {
+    ...proposal,
+    cluster: { ...cluster, revertsLabels: reverts },
+    effects: joinEffects(effects, { changes: [...found.changes, ...(reverts ? found.edits : [])] }),
+    edits: [...edits, ...(reverts ? [] : found.edits)],
+  };
 }
 
 export async function proposeUp(given: Site, request: UpRequest, read: ReadFact): Promise<Guarded<UpOutcome | MoveOutcome>> {

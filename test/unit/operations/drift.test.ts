@@ -5,14 +5,20 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { patchedObject } from '../../../src/components/kubeadm-addons/strategic-patch.ts';
+import { labelChanges } from '../../../src/components/nodes/label-changes.ts';
+import { masterTaint } from '../../../src/components/nodes/node-labels.ts';
+import { batchingFactReader } from '../../../src/engine/fact-reader.ts';
 import type { Bundle } from '../../../src/model/bundle.ts';
+import { type Change, fieldLines } from '../../../src/model/change.ts';
 import type { Cluster, JsonObject } from '../../../src/model/cluster.ts';
 import { up } from '../../../src/operations/up/stages.ts';
 import { portableClusterFile } from '../../../src/spec/portable-cluster-file.ts';
 import { fakeBundle } from '../../fake-host/fake-bundle.ts';
 import { appliedManifest, copyCluster, type FakeCluster, fakeCluster } from '../../fake-host/fake-cluster.ts';
+import { connectTo } from '../../fake-host/fake-machine.ts';
 import { kubernetesMachine } from '../../fake-host/kubernetes-answers.ts';
 import { bind, clusterFile, rehearse, specOf } from '../../fake-host/rehearsal.ts';
+import { siteOf } from '../../fake-host/site.ts';
 
 const file = clusterFile({ masters: 3, workers: 1 })
   .replace('roles: [worker]', 'roles: [worker], labels: { disk: ssd }, taints: [{ key: gpu, effect: NoSchedule }]')
@@ -73,6 +79,19 @@ describe.each(['this', 'an earlier'])('a cluster of %s release', (release) => {
     await run(fake, clusterOf(file));
     expect(state()).toEqual(before);
     expect(await run(fake, clusterOf(file))).toEqual([]);
+  });
+
+  test('a plan tells the labels and taints of the file from those that were edited, which only a revert sets again', async () => {
+    const { fake, state } = inUse();
+    const [before, read] = [state(), () => batchingFactReader(siteOf(clusterOf(file), connectTo(...fake.machines.values())))];
+    const lines = (changes: readonly Change[]) => changes.flatMap(({ hosts, fields = [] }) => `${hosts} ${fields.flatMap(fieldLines)}`);
+    Object.assign(fake.nodes.get('w1')?.labels ?? {}, { disk: 'hdd' });
+    fake.nodes.get('m2')?.taints.splice(0);
+    const { changes, edits } = await labelChanges(clusterOf(file.replace('key: gpu', 'key: fpga, value: a')), read());
+    expect(lines(changes)).toEqual(['w1 taints[fpga:NoSchedule]: (none) → a,taints[gpu:NoSchedule]: (set) → (none)']);
+    expect(lines(edits)).toEqual([`m2 taints[${masterTaint}]: (none) → (set)`, 'w1 labels[disk]: hdd → ssd']);
+    await run(fake, clusterOf(file, { revertsLabels: true }), ['finish']);
+    expect([state(), await labelChanges(clusterOf(file), read())]).toEqual([before, { changes: [], edits: [] }]);
   });
 
   test.each([
