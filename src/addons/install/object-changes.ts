@@ -3,7 +3,7 @@
 import { type Difference, differences, pathText } from '../../components/differences.ts';
 import { fieldChange, secretsIn } from '../../components/field-change.ts';
 import { type Change, type Effects, type FieldChange, joinEffects } from '../../model/change.ts';
-import { fieldsOf } from '../../model/json.ts';
+import { fieldsOf, recordsOf } from '../../model/json.ts';
 import type { AddonInput } from '../named-addon.ts';
 import { contentOf, findSame, isCustom, isWorkload, type KubeObject, titleOf } from '../objects.ts';
 import { editsOf } from './edits.ts';
@@ -38,7 +38,7 @@ export async function manifestChanges(
   const results = await onceApplied(input, touched);
   return joinEffects(
     ...pairs.map(([object, now]) => {
-      if (now === undefined) return created(object);
+      if (now === undefined) return created(object, secrets);
       if (!touched.includes(object)) return undefined;
       const result = findSame(results, object);
       const found = differences(contentOf(now), contentOf(result ?? object)).filter(({ to }) => result !== undefined || to !== undefined);
@@ -53,9 +53,9 @@ export function chartChanges({ objects, live, secrets }: Applying, released: rea
     ...objects.map((object, index) => {
       const twin = findSame(again, object);
       if (twin === undefined && again[index] !== undefined)
-        return created({ ...object, metadata: { ...object.metadata, name: '(a random name)' } });
+        return created({ ...object, metadata: { ...object.metadata, name: '(a random name)' } }, secrets);
       const now = findSame(live, object);
-      if (now === undefined) return created(object);
+      if (now === undefined) return created(object, secrets);
       const former = findSame(released, object) ?? now;
       const random = new Set(differences(contentOf(object), contentOf(twin ?? object)).map(({ path }) => pathText(path)));
       const own = differences(contentOf(former), contentOf(object)).filter(({ to }) => former !== now || to !== undefined);
@@ -70,9 +70,61 @@ export function chartChanges({ objects, live, secrets }: Applying, released: rea
   );
 }
 
-export function created(object: KubeObject): Effects {
-  return { changes: [{ verb: 'create', object: titleOf(object), hosts: [] }] };
+/** With the fields that tell what will run, and who reaches it or gets rights. */
+export function created(object: KubeObject, secrets: readonly string[]): Effects {
+  const spec = fieldsOf(object.spec);
+  const namesIn = (list: unknown, key: string) => recordsOf(list).flatMap((one) => (one[key] === undefined ? [] : String(one[key])));
+  const shown = {
+    replicas: spec.replicas,
+    images: namesIn(containersOf(object), 'image'),
+    type: object.kind === 'Service' ? spec.type : undefined,
+    ports: namesIn(spec.ports, 'port'),
+    hosts: namesIn(spec.rules, 'host'),
+    storage: fieldsOf(fieldsOf(spec.resources).requests).storage,
+    role: fieldsOf(object.roleRef).name,
+  };
+  const fields = Object.entries(shown).flatMap(([name, value]) => {
+    const to = [value ?? []].flat().join(', ');
+    return to === '' ? [] : fieldChange({ path: [name], from: undefined, to }, { values: secrets });
+  });
+  return { changes: [{ verb: 'create', object: titleOf(object), ...(fields.length > 0 && { fields }), hosts: [] }] };
 }
+
+/** Of a pod, or of its template. */
+function podSpecOf(object: KubeObject): Readonly<Record<string, unknown>> {
+  const inner = (spec: Readonly<Record<string, unknown>>): typeof spec => {
+    const template = spec.jobTemplate ?? spec.template;
+    return template === undefined ? spec : inner(fieldsOf(fieldsOf(template).spec));
+  };
+  return inner(fieldsOf(object.spec));
+}
+
+function containersOf(object: KubeObject): readonly Readonly<Record<string, unknown>>[] {
+  const { initContainers, containers } = podSpecOf(object);
+  return [...recordsOf(initContainers), ...recordsOf(containers)];
+}
+
+/** Kubernetes restarts no pod for a new value of its variables. */
+export function outdatedVariables(live: readonly KubeObject[], { changes = [], restarts = [] }: Effects): readonly string[] {
+  const changed = changes.filter(({ fields }) => fields?.some(({ path }) => /^data\b/.test(path))).map(({ object }) => object);
+  const staying = live.filter((one) => isWorkload(one) && !restarts.some(({ what }) => `${what},`.startsWith(`${podsOf(one)},`)));
+  return staying.flatMap((workload) => {
+    const { name, namespace } = workload.metadata;
+    const sources = containersOf(workload).flatMap(({ env, envFrom }) => [
+      ...recordsOf(envFrom),
+      ...recordsOf(env).map(({ valueFrom }) => fieldsOf(valueFrom)),
+    ]);
+    const titles = sources.flatMap(({ secretRef, secretKeyRef, configMapRef, configMapKeyRef }) => [
+      `Secret ${namespace}/${fieldsOf(secretRef ?? secretKeyRef).name}`,
+      `ConfigMap ${namespace}/${fieldsOf(configMapRef ?? configMapKeyRef).name}`,
+    ]);
+    const used = changed.filter((title) => titles.includes(title));
+    const command = `kubectl -n ${namespace} rollout restart ${workload.kind.toLowerCase()}/${name}`;
+    return used.length === 0 ? [] : `${podsOf(workload)} keep their variables from the former ${used.join(' and ')} until: ${command}`;
+  });
+}
+
+const podsOf = (workload: KubeObject): string => `the pods of the ${titleOf(workload)}`;
 
 const mostFields = 40;
 
@@ -91,15 +143,26 @@ export function changeOf(live: KubeObject, found: readonly Difference[], secrets
 export function changed(live: KubeObject, found: readonly Difference[], secrets: readonly string[], random?: Set<string>): Effects {
   const title = titleOf(live);
   const has = (pattern: RegExp) => found.some(({ path }) => pattern.test(pathText(path)));
-  const { strategy, updateStrategy = strategy, replicas } = fieldsOf(live.spec);
-  const { type } = fieldsOf(updateStrategy);
-  const restarts = isWorkload(live) && has(/^spec\.template/) && type !== 'OnDelete';
-  const stops = restarts && (type === 'Recreate' || (live.kind === 'StatefulSet' && replicas === 1));
+  const parts = found.flatMap(({ path, from, to }) => differences(from, to, path));
+  const after = (...path: readonly string[]): unknown => {
+    const part = parts.find((one) => pathText(one.path) === pathText(path));
+    return part ? part.to : path.reduce<unknown>((value, key) => fieldsOf(value)[key], live);
+  };
+  const strategy = live.kind === 'Deployment' ? 'strategy' : 'updateStrategy';
+  const [type, atOnce] = [after('spec', strategy, 'type'), after('spec', strategy, 'rollingUpdate', 'maxUnavailable')];
+  const replicas = Number(after('spec', 'replicas') ?? 1);
+  const ends = isWorkload(live) && replicas === 0 && fieldsOf(live.spec).replicas !== 0;
+  const restarts = isWorkload(live) && has(/^spec\.template/) && type !== 'OnDelete' && replicas > 0;
+  const allAtOnce = type === 'Recreate' || atOnce === '100%' || (live.kind === 'Deployment' && Number(atOnce) >= replicas);
+  const stops = restarts && (allAtOnce || (live.kind === 'StatefulSet' && replicas === 1));
+  const scratch = recordsOf(podSpecOf(live).volumes).flatMap(({ name, emptyDir }) => (emptyDir ? String(name) : []));
+  const losing = scratch.length === 0 ? '' : `, without their emptyDir data (${scratch.join(', ')})`;
   const moves = live.kind === 'Service' && has(/^spec\.(type|ports|selector|loadBalancer|externalIPs)|loadBalancerIPs$|address-pool$/);
   return {
     changes: [changeOf(live, found, secrets, random)],
-    restarts: restarts ? [{ what: `the pods of the ${title}`, hosts: [] }] : [],
+    restarts: restarts ? [{ what: `${podsOf(live)}${losing}`, hosts: [] }] : [],
     interrupts: [
+      ...(ends ? [`the clients of the ${title}, which keeps no pod`] : []),
       ...(stops ? [`the clients of the ${title}, until its new pods are ready`] : []),
       ...(moves ? [`the clients of the ${title}, whose address, ports or pods change`] : []),
     ],

@@ -22,7 +22,7 @@ import { deletedByHooks, goesWith, isKeptByHelm } from './held-data.ts';
 import { bundledImages, imageProblems } from './image-problems.ts';
 import { outdatedClasses, outdatedDefinitions, revokedKeys } from './left-behind.ts';
 import { belongsTo, liveObjects, nextActions, releasedObjects, releasedValues, servedApis } from './live-objects.ts';
-import { changed, changeOf, chartChanges, created, knownSecrets, manifestChanges } from './object-changes.ts';
+import { changed, changeOf, chartChanges, created, knownSecrets, manifestChanges, outdatedVariables } from './object-changes.ts';
 import { ownerProblems, refusals } from './object-problems.ts';
 import { findDrift, keepingReplicas, lostValues } from './plan-repair.ts';
 import { type Installation, isHook } from './steps.ts';
@@ -155,8 +155,9 @@ export async function planChange(plan: InstallPlan, input: PlanningInput, { addo
     ...(reverts ? added.map((one) => changed(one.live, one.edits, secrets)) : []),
     ...definitions.map((object) => other('change', titleOf(object))),
     ...[...repeated, ...deleted].map((object) => other('remove', titleOf(object))),
-    ...repeated.map(created),
+    ...repeated.map((object) => created(object, secrets)),
   );
+  plan.problems.push(...outdatedVariables(live, effects).map((message) => addonProblem('warning', name, message, '')));
   plan.installations.push({
     record,
     digest,

@@ -85,7 +85,7 @@ export async function planRepair(input: AddonInput, { record, objects: all, live
     ...{ record, former: record, digest: record.applied ?? '', objects, live, seconds, reverted: undone, chart: undefined },
     ...{ deleted: [], repeated: [], stuck: [], revoked: [], definitions: [], apis: [] },
     summary: listed(summary, 6),
-    effects: joinEffects(...missing.map(created), ...undone.map((one) => changed(one.live, one.edits, secrets))),
+    effects: joinEffects(...missing.map((one) => created(one, secrets)), ...undone.map((one) => changed(one.live, one.edits, secrets))),
   };
   return { installation, problems, destroys: lostValues(undone), edits };
 }

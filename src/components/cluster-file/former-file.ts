@@ -1,9 +1,10 @@
 /** The cluster file of the last complete run. It tells what was applied to objects that earlier releases have left without a record. */
 
+import { basename } from 'node:path';
 import { parse, parseDocument } from 'yaml';
 import type { Addon } from '../../model/addon.ts';
 import type { FieldChange } from '../../model/change.ts';
-import type { Cluster, DnsOptions } from '../../model/cluster.ts';
+import type { Cluster, DnsOptions, JsonObject } from '../../model/cluster.ts';
 import { masters, reachableHosts } from '../../model/cluster.ts';
 import { type Fact, parseOnce, type ReadFact } from '../../model/fact.ts';
 import { Failure, unlessUnreadable } from '../../model/failure.ts';
@@ -73,7 +74,20 @@ export async function fileChanges(cluster: Cluster, read: ReadFact): Promise<rea
   const absent = Object.entries({ hosts: hosts.map(({ host }) => host.name), addons, access }).flatMap(([list, names]) =>
     names.map((name) => `spec.${list}[${name}]`),
   );
-  return differences(former, parse(cluster.keptFile).spec, ['spec'])
+  // It has the name of a file instead of an add-on's values.
+  const asWritten = (spec: KeptSpec): JsonObject => {
+    const kept = spec.addons?.map(({ valuesFiles = [], ...addon }) => {
+      const named = cluster.addons?.find(({ name }) => name === addon.name)?.valuesFiles?.map((path) => basename(path));
+      const files = valuesFiles.filter((file) => file !== `${addon.name}-values.yaml` || named?.includes(file));
+      return {
+        ...addon,
+        valuesFiles: files.length > 0 ? files : undefined,
+        values: files.length < valuesFiles.length ? '(not shown)' : undefined,
+      };
+    });
+    return JSON.parse(JSON.stringify({ ...spec, addons: kept }));
+  };
+  return differences(asWritten(former), asWritten(parse(cluster.keptFile).spec), ['spec'])
     .map((one) => fieldChange(one))
     .map((one) => (absent.includes(one.path) ? { path: `${one.path}.state`, from: 'present', to: 'absent' } : one));
 }

@@ -27,12 +27,10 @@ const demandsValues = /execution error|executing "|specifications of the schema/
 /** Throws CLUSTER_FILE with all problems. */
 export async function validateFiles(spec: ClusterSpec): Promise<Validation> {
   const [problems, warnings, unchecked]: readonly [string[], string[], string[]] = [[], [], []];
-  const noting =
-    (about: string, lines = problems) =>
-    (error: unknown) => {
-      if (!(error instanceof Failure) || error.code === 'INTERNAL') throw error;
-      lines.push([`${about}${error.message}`, ...error.findings, ...(error.remedy ? [`Remedy: ${error.remedy}`] : [])].join('\n  '));
-    };
+  const noting = (about: string) => (error: unknown) => {
+    if (!(error instanceof Failure) || error.code === 'INTERNAL') throw error;
+    problems.push([`${about}${error.message}`, ...error.findings, ...(error.remedy ? [`Remedy: ${error.remedy}`] : [])].join('\n  '));
+  };
   const isHere = (path: string) => {
     if (!existsSync(path)) unchecked.push(`${path} is not on this computer`);
     return existsSync(path);
@@ -57,7 +55,9 @@ export async function validateFiles(spec: ClusterSpec): Promise<Validation> {
     const open = await openAddon(addon, helm).catch(noting(about));
     const rendered = await open
       ?.render(spec.kubernetes.version, apis)
-      .catch((error: unknown) => noting(about, isExcused(error) ? unchecked : problems)(error));
+      .catch((error: unknown) =>
+        isExcused(error) ? void unchecked.push(`${about}without those values, ${messageOf(error)}`) : noting(about)(error),
+      );
     if (rendered === undefined) continue;
     for (const object of rendered.objects) owners.set(object, addon.name);
     const known = [...owners.keys()];
