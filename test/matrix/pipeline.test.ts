@@ -155,7 +155,7 @@ test('edits by hand are found, and taken back only when told to; an autoscaler i
   const left = await nightly();
   expect(left).toMatchObject({ code: 2, stdout: expect.stringContaining('Nothing to apply') });
   for (const part of edits) expect(left.stdout).toContain(part);
-  await plan('--revert-edits');
+  expect(await plan('--revert-edits')).toMatch(/destroys.*by hand for labels\[disk] on w1: hdd/s);
   await apply();
   await expectQuiet();
   expect(await get('node w1', '{.metadata.labels.disk}')).toBe('ssd');

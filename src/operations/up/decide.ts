@@ -108,9 +108,13 @@ function withKubeletEdits(proposal: Guarded<UpOutcome>, found: readonly Change[]
 }
 
 function withLabels(proposal: Guarded<UpOutcome>, found: LabelChanges, reverts: boolean): Guarded<UpOutcome> {
-  const { cluster, effects, edits = [] } = proposal;
+  const { cluster, effects, edits = [], destroys = [] } = proposal;
+  const lost = (reverts ? found.edits : []).flatMap(({ fields = [], hosts }) =>
+    fields.flatMap(({ path, from }) => (from === undefined ? [] : `what was set by hand for ${path} on ${hosts}: ${from}`)),
+  );
   return {
     ...proposal,
+    destroys: [...destroys, ...lost],
     cluster: { ...cluster, revertsLabels: reverts },
     effects: joinEffects(effects, { changes: [...found.changes, ...(reverts ? found.edits : [])] }),
     edits: [...edits, ...(reverts ? [] : found.edits)],
