@@ -37,14 +37,14 @@ test('pods that restart lose their emptyDir data, and the others keep their vari
   expect(restarting.restarts?.[0]?.what).toBe('the pods of the Deployment shop/shop, without their emptyDir data (cache)');
   expect([outdatedVariables(live, restarting), outdatedVariables(live, effectsOf(deployment({ replicas: 3 })))]).toEqual([[], []]);
   expect(outdatedVariables(live, effectsOf(deployment(), secret('second')))).toEqual([
-    'the pods of the Deployment shop/shop keep their variables from the former Secret shop/shop until: kubectl -n shop rollout restart deployment/shop',
+    'the pods of the Deployment shop/shop keep the old values of the Secret shop/shop until they restart: kubectl -n shop rollout restart deployment/shop',
   ]);
 });
 
 test('a new object tells what will run, but no secret', () => {
-  expect(created(deployment({}, 'private.example/shop'), ['private.example']).changes?.[0]?.fields).toEqual([
+  expect(created(deployment({}, 'private.example/shop:v1'), ['private.example']).changes?.[0]?.fields).toEqual([
     { path: 'replicas', to: '2' },
-    { path: 'images', to: '«secret»/shop' },
+    { path: 'images', to: '«secret»/shop:v1' },
   ]);
   expect(created(secret('first'), []).changes).toEqual([{ verb: 'create', object: 'Secret shop/shop', hosts: [] }]);
 });

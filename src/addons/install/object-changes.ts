@@ -5,7 +5,7 @@ import { fieldChange, secretsIn } from '../../components/field-change.ts';
 import { type Change, type Effects, type FieldChange, joinEffects } from '../../model/change.ts';
 import { fieldsOf, recordsOf } from '../../model/json.ts';
 import type { AddonInput } from '../named-addon.ts';
-import { contentOf, findSame, isCustom, isWorkload, type KubeObject, titleOf } from '../objects.ts';
+import { contentOf, findSame, imagesIn, isCustom, isWorkload, type KubeObject, titleOf } from '../objects.ts';
 import { editsOf } from './edits.ts';
 import { onceApplied } from './live-objects.ts';
 
@@ -76,7 +76,7 @@ export function created(object: KubeObject, secrets: readonly string[]): Effects
   const namesIn = (list: unknown, key: string) => recordsOf(list).flatMap((one) => (one[key] === undefined ? [] : String(one[key])));
   const shown = {
     replicas: spec.replicas,
-    images: namesIn(containersOf(object), 'image'),
+    images: imagesIn(object).map(({ image }) => image),
     type: object.kind === 'Service' ? spec.type : undefined,
     ports: namesIn(spec.ports, 'port'),
     hosts: namesIn(spec.rules, 'host'),
@@ -90,18 +90,8 @@ export function created(object: KubeObject, secrets: readonly string[]): Effects
   return { changes: [{ verb: 'create', object: titleOf(object), ...(fields.length > 0 && { fields }), hosts: [] }] };
 }
 
-/** Of a pod, or of its template. */
-function podSpecOf(object: KubeObject): Readonly<Record<string, unknown>> {
-  const inner = (spec: Readonly<Record<string, unknown>>): typeof spec => {
-    const template = spec.jobTemplate ?? spec.template;
-    return template === undefined ? spec : inner(fieldsOf(fieldsOf(template).spec));
-  };
-  return inner(fieldsOf(object.spec));
-}
-
-function containersOf(object: KubeObject): readonly Readonly<Record<string, unknown>>[] {
-  const { initContainers, containers } = podSpecOf(object);
-  return [...recordsOf(initContainers), ...recordsOf(containers)];
+function podSpecOf(workload: KubeObject): Readonly<Record<string, unknown>> {
+  return fieldsOf(fieldsOf(fieldsOf(workload.spec).template).spec);
 }
 
 /** Kubernetes restarts no pod for a new value of its variables. */
@@ -110,17 +100,17 @@ export function outdatedVariables(live: readonly KubeObject[], { changes = [], r
   const staying = live.filter((one) => isWorkload(one) && !restarts.some(({ what }) => `${what},`.startsWith(`${podsOf(one)},`)));
   return staying.flatMap((workload) => {
     const { name, namespace } = workload.metadata;
-    const sources = containersOf(workload).flatMap(({ env, envFrom }) => [
-      ...recordsOf(envFrom),
-      ...recordsOf(env).map(({ valueFrom }) => fieldsOf(valueFrom)),
-    ]);
+    const { initContainers, containers } = podSpecOf(workload);
+    const sources = [initContainers, containers]
+      .flatMap(recordsOf)
+      .flatMap(({ env, envFrom }) => [...recordsOf(envFrom), ...recordsOf(env).map(({ valueFrom }) => fieldsOf(valueFrom))]);
     const titles = sources.flatMap(({ secretRef, secretKeyRef, configMapRef, configMapKeyRef }) => [
       `Secret ${namespace}/${fieldsOf(secretRef ?? secretKeyRef).name}`,
       `ConfigMap ${namespace}/${fieldsOf(configMapRef ?? configMapKeyRef).name}`,
     ]);
     const used = changed.filter((title) => titles.includes(title));
     const command = `kubectl -n ${namespace} rollout restart ${workload.kind.toLowerCase()}/${name}`;
-    return used.length === 0 ? [] : `${podsOf(workload)} keep their variables from the former ${used.join(' and ')} until: ${command}`;
+    return used.length === 0 ? [] : `${podsOf(workload)} keep the old values of the ${used.join(' and ')} until they restart: ${command}`;
   });
 }
 

@@ -74,7 +74,7 @@ export async function fileChanges(cluster: Cluster, read: ReadFact): Promise<rea
   const absent = Object.entries({ hosts: hosts.map(({ host }) => host.name), addons, access }).flatMap(([list, names]) =>
     names.map((name) => `spec.${list}[${name}]`),
   );
-  // It has the name of a file instead of an add-on's values.
+  // In the kept file, NAME-values.yaml stands for an add-on's inline values.
   const asWritten = (spec: KeptSpec): JsonObject => {
     const kept = spec.addons?.map(({ valuesFiles = [], ...addon }) => {
       const named = cluster.addons?.find(({ name }) => name === addon.name)?.valuesFiles?.map((path) => basename(path));

@@ -48,7 +48,7 @@ pass_vip() {
 
 stop_serving() {
   stop_unit kubelet || return
-  # It serves the others for some more seconds, in which they end.
+  # It goes on serving for five seconds, and the controllers end meanwhile.
   end kube-apiserver &
   end kube-controller-manager kube-scheduler
   release_lease
@@ -85,7 +85,7 @@ cri() {
 
 # Prints the containers outside kube-system and DaemonSets. They stop first, as they may need the network and storage until their end.
 applications() {
-  system=$(cri pods -q --namespace '^kube-system$')
+  system=$(cri pods -q --namespace '^kube-system$') || return
   for pod in $(cri pods -q --state ready | grep -vxF -e "$system"); do
     { cri inspectp "$pod" | grep -q '"pod-template-generation"' || cri ps -q --pod "$pod"; } &
   done

@@ -26,7 +26,7 @@ export async function labelChanges(cluster: Cluster, read: ReadFact): Promise<La
   const [liveNodes, appliedNodes] = [living?.nodes ?? [], settled].map((all) => new Map(all.map((node) => [node.name, node])));
   const each = reachableHosts(cluster, nodes(cluster)).map(({ name, labels, taints }) => {
     const [node, applied] = [liveNodes?.get(name), appliedNodes?.get(name)];
-    const [live, assumed, wanted] = [fieldsOf(node), fieldsOf(applied), fieldsOf({ labels, taints: taints.map(taintText) })];
+    const [live, assumed, wanted] = [byPath(node), byPath(applied), byPath({ labels, taints: taints.map(taintText) })];
     const former =
       node === undefined ? [] : (['labels', 'taints'] as const).flatMap((kind) => recorded(node, kind).map((key) => `${kind}[${key}]`));
     const change = (paths: readonly string[], to: ReadonlyMap<string, string>): readonly Change[] => {
@@ -48,7 +48,7 @@ export async function labelChanges(cluster: Cluster, read: ReadFact): Promise<La
   return { changes: each.flatMap(({ changes }) => changes), edits: each.flatMap(({ edits }) => edits) };
 }
 
-function fieldsOf({ labels, taints }: Marks = { labels: {}, taints: [] }): ReadonlyMap<string, string> {
+function byPath({ labels, taints }: Marks = { labels: {}, taints: [] }): ReadonlyMap<string, string> {
   return new Map([
     ...Object.entries(labels).map(([key, value]) => [`labels[${key}]`, value || '""'] as const),
     ...taints.map((taint) => [`taints[${withoutValue(taint)}]`, /=([^:]+)/.exec(taint)?.[1] ?? '(set)'] as const),

@@ -109,14 +109,15 @@ function withKubeletEdits(proposal: Guarded<UpOutcome>, found: readonly Change[]
 
 function withLabels(proposal: Guarded<UpOutcome>, found: LabelChanges, reverts: boolean): Guarded<UpOutcome> {
   const { cluster, effects, edits = [], destroys = [] } = proposal;
-  const lost = (reverts ? found.edits : []).flatMap(({ fields = [], hosts }) =>
+  const reverted = reverts ? found.edits : [];
+  const lost = reverted.flatMap(({ fields = [], hosts }) =>
     fields.flatMap(({ path, from }) => (from === undefined ? [] : `what was set by hand for ${path} on ${hosts}: ${from}`)),
   );
   return {
     ...proposal,
     destroys: [...destroys, ...lost],
-    cluster: { ...cluster, revertsLabels: reverts },
-    effects: joinEffects(effects, { changes: [...found.changes, ...(reverts ? found.edits : [])] }),
+    cluster: { ...cluster, revertsLabels: reverted.length > 0 },
+    effects: joinEffects(effects, { changes: [...found.changes, ...reverted] }),
     edits: [...edits, ...(reverts ? [] : found.edits)],
   };
 }

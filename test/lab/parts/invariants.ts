@@ -110,7 +110,8 @@ function isAccepted({ kind, name, host = '', change }: Difference, outcome: Outc
   if (outcome.deleted?.includes(name)) return true;
   if (outcome.discarded && /^[A-Z]|label|taint|replicas/.test(kind)) return true;
   if (change === 'unknown') return dead.includes(host);
-  if (kind === 'label' || kind === 'taint') return removed.includes(host) || printed.includes(`${kind}s[${name}] on ${host}`);
+  if (kind === 'label' || kind === 'taint')
+    return removed.includes(host) || printed.includes(`set by hand for ${kind}s[${name}] on ${host}`);
   if (kind === 'Pod' || kind === 'emptyDir') return dead.includes(host) || reinstalled.includes(host) || printed.includes(name);
   return reinstalled.includes(host);
 }
