@@ -3,19 +3,17 @@
  * minutes. TRIVET_RENUMBER: the scheme, local-care, external-pair or vip-on-masters (default).
  */
 
-import { execFile } from 'node:child_process';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { Variant } from '../../bench/parts/variant.ts';
 import { labDirectories } from '../../src/lab/lab-directories.ts';
 import { type Lab, requireHost, requireLab } from '../../src/lab/lab-file.ts';
-import { labHostId, namespacePath } from '../../src/lab/lab-names.ts';
 import { healthyStatus, outputOf, trivet, trivetOk } from '../lab/on-lab.ts';
 import { hostDiagnostics } from '../lab/parts/host-state.ts';
 import { fill, harmingNothing } from '../lab/parts/in-use.ts';
 import { runKilledAfter } from '../lab/parts/kill-often.ts';
+import { addAddress, inNetworkOf, secondOf } from '../lab/parts/second-address.ts';
 import { lostWrites, outages, type SteadyClients, startSteadyClients } from '../lab/parts/steady-clients.ts';
 import { storyLab } from '../lab/parts/story-lab.ts';
 
@@ -62,21 +60,14 @@ function step(what: string, work: () => Promise<unknown>): void {
 }
 
 const formerOf = (machine: string) => requireHost(lab, machine).address;
-/** 192.0.2.12 → 192.0.2.112 */
-const newOf = (machine: string) => formerOf(machine).replace(/\d+$/, '1$&');
-
-/** Runs ip(8) in the network of a host, which works whatever addresses it has. */
-async function ip(machine: string, ...args: readonly string[]): Promise<void> {
-  await promisify(execFile)('nsenter', [`--net=${namespacePath(labHostId(name, machine))}`, '--', 'ip', ...args]);
-}
-
-const addNew = (machine: string) => ip(machine, 'address', 'replace', `${newOf(machine)}/24`, 'dev', 'eth0');
+const newOf = (machine: string) => secondOf(formerOf(machine));
+const addNew = (machine: string) => addAddress(name, machine, newOf(machine));
 
 /** Without the sysctl, the kernel would remove the new address together with the former one, as it was added later. */
 async function removeFormer(machine: string): Promise<void> {
   const promote = 'echo 1 > /proc/sys/net/ipv4/conf/eth0/promote_secondaries';
-  await promisify(execFile)('nsenter', [`--net=${namespacePath(labHostId(name, machine))}`, '--', 'sh', '-c', promote]);
-  await ip(machine, 'address', 'del', `${formerOf(machine)}/24`, 'dev', 'eth0');
+  await inNetworkOf(name, machine, 'sh', '-c', promote);
+  await inNetworkOf(name, machine, 'ip', 'address', 'del', `${formerOf(machine)}/24`, 'dev', 'eth0');
 }
 
 /** Asks m3, which keeps its former address until the end. */

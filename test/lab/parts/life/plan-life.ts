@@ -65,6 +65,7 @@ const choices: Readonly<Record<string, Choice>> = {
   remove: { kind: 'command', when: also(({ hasW2 }) => hasW2), leaves: () => ({ hasW2: false }) },
   replace: { kind: 'command', hosts: () => masters },
   'clean and join': { kind: 'command', hosts: (state) => anyHost(state).filter((host) => host !== 'w1') },
+  'renumber and back': { kind: 'command', hosts: (state) => anyHost(state).filter((host) => host !== 'w1') },
   'move to a VIP': { kind: 'command', when: also(({ hasVip }) => !hasVip), leaves: () => ({ hasVip: true }), back: 'endpoint rollback' },
   'move to local-care': {
     kind: 'command',
@@ -88,6 +89,7 @@ const choices: Readonly<Record<string, Choice>> = {
   'reload a firewall': { kind: 'fault', hosts: anyHost },
   'lose the data of etcd': { kind: 'fault', hosts: () => masters },
   'create objects': { kind: 'user' },
+  'delete and bring back': { kind: 'user' },
   'grant and revoke': { kind: 'user' },
   'deny traffic': { kind: 'user', leaves: () => ({ hasBackup: false }) },
 };

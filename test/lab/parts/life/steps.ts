@@ -5,15 +5,17 @@ import { dirname, join } from 'node:path';
 import { expect } from 'vitest';
 import { compareLabel } from '../../../../src/lab/fill/inventory.ts';
 import { openLabCluster } from '../../../../src/lab/fill/lab-cluster.ts';
-import { requireLab } from '../../../../src/lab/lab-file.ts';
+import { requireHost, requireLab } from '../../../../src/lab/lab-file.ts';
 import { powerOff, powerOn } from '../../../../src/lab/power.ts';
 import { defaultKubernetesVersion } from '../../../../src/versions/versions.ts';
 import { emit, healthyStatus, onHost, outputOf, trivet, trivetOk, until } from '../../on-lab.ts';
 import { addonLab } from '../addon-lab.ts';
 import { drillFlags, expectDrill } from '../expect-drill.ts';
 import { forbidden, type Losses } from '../invariants.ts';
+import { archivedNow, archiveOnWorker } from '../past-suite.ts';
 import { pauseApiserver } from '../pause-apiserver.ts';
 import { reinstall } from '../returning-host.ts';
+import { addAddress, secondOf } from '../second-address.ts';
 
 type Arguments = readonly string[];
 
@@ -88,6 +90,15 @@ export function lifeSteps(name: string): Readonly<Record<string, Doing>> {
       losses: (host) => ({ dead: [host], reinstalled: [host] }),
     },
     'clean and join': { run: (host) => ['replace', host] },
+    // A host of a lab boots with its first address only.
+    'renumber and back': {
+      run: async (host) => {
+        const { address } = requireHost(await requireLab(name), host);
+        await addAddress(name, host, secondOf(address));
+        await run('renumber', host, secondOf(address));
+        return ['renumber', host, address];
+      },
+    },
     'move to a VIP': command('endpoint', 'move', '--to', 'vip-on-masters', '--vip', '192.0.2.100', '--unused-for', '10'),
     'move to local-care': command('endpoint', 'move', '--to', 'local-care', '--unused-for', '10'),
     'endpoint rollback': command('endpoint', 'rollback', '--unused-for', '10'),
@@ -152,6 +163,19 @@ export function lifeSteps(name: string): Readonly<Record<string, Doing>> {
           data: { step: btoa(`${index}`) },
         }));
         await kubectl('apply -f -', { apiVersion: 'v1', kind: 'List', items });
+      },
+    },
+    // The first one begins the archive, which the rest of the life keeps.
+    'delete and bring back': {
+      run: async (_, index) => {
+        await archiveOnWorker(name);
+        await run('up');
+        const secret = `past-${index}-${Date.now()}`;
+        await kubectl(`-n shop create secret generic ${secret} --from-literal=step=${index}`);
+        const at = await archivedNow(file);
+        await kubectl(`-n shop delete secret ${secret}`);
+        await run('past', 'restore', '-n', 'shop', `secret/${secret}`, '--at', at);
+        expect(await kubectl(`-n shop get secret ${secret} -o jsonpath={.data.step}`)).toBe(btoa(`${index}`));
       },
     },
     'grant and revoke': {
