@@ -3,7 +3,8 @@
 import { maintenanceMark } from '../components/host/maintenance-record.ts';
 import { briefListFunction, listSeconds, parseList } from '../components/kubeadm/api-list.ts';
 import { shortLists } from '../components/kubeadm/short-lists.ts';
-import { type ClusterNode, type NodeObject, nodeOf } from '../components/nodes/cluster-nodes.ts';
+import { type ClusterNode, nodeOf } from '../components/nodes/cluster-nodes.ts';
+import type { KubeNode } from '../model/api-objects.ts';
 import type { Fact } from '../model/fact.ts';
 import { type LeaderLease, parseLeases } from './leader-leases.ts';
 
@@ -47,7 +48,7 @@ export function apiserverView(address: string): Fact<ApiserverView> {
     shared: shortLists(address, ['/api/v1/nodes', `/${leases}`], true),
     parse: ({ stdout }) => {
       const now = stdout.split('\n', 1)[0] ?? '';
-      const nodes = parseList<NodeObject & NodeDetails>(stdout);
+      const nodes = parseList<KubeNode>(stdout);
       const held = parseList(stdout, 1);
       return {
         nodes: nodes.kind === 'listed' ? nodes.items.map(detailOf) : [],
@@ -58,8 +59,8 @@ export function apiserverView(address: string): Fact<ApiserverView> {
   };
 }
 
-function detailOf(node: NodeObject & NodeDetails): NodeDetail {
-  const { metadata, spec, status }: NodeDetails = node;
+function detailOf(node: KubeNode): NodeDetail {
+  const { metadata, spec, status } = node;
   return {
     ...nodeOf(node),
     kubeletVersion: status?.nodeInfo?.kubeletVersion ?? '',
@@ -69,19 +70,5 @@ function detailOf(node: NodeObject & NodeDetails): NodeDetail {
     cordoned: spec?.unschedulable ?? false,
     ...(spec?.unschedulable && metadata?.annotations?.[maintenanceMark] !== undefined && { maintenance: true }),
     pressures: (status?.conditions ?? []).filter(({ type, status }) => type !== 'Ready' && status === 'True').map(({ type }) => type),
-  };
-}
-
-interface NodeDetails {
-  readonly metadata?: { readonly annotations?: Readonly<Record<string, string>> };
-  readonly spec?: { readonly unschedulable?: boolean };
-  readonly status?: {
-    readonly conditions?: readonly { readonly type: string; readonly status: string }[];
-    readonly nodeInfo?: {
-      readonly kubeletVersion?: string;
-      readonly containerRuntimeVersion?: string;
-      readonly osImage?: string;
-      readonly kernelVersion?: string;
-    };
   };
 }

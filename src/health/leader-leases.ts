@@ -1,5 +1,7 @@
 /** The leaders among the controller managers and schedulers, from their leases. */
 
+import type { Lease } from '../model/api-objects.ts';
+
 export interface LeaderLease {
   readonly of: 'kube-controller-manager' | 'kube-scheduler';
   /** The node's name: the lease's holder without its random suffix; undefined without a holder. */
@@ -23,7 +25,7 @@ export function parseLeases(stdout: string): readonly LeaderLease[] {
   const end = stdout.indexOf('\n');
   const now = Number(stdout.slice(0, end)) * 1000;
   const json = stdout.slice(end + 1).trim();
-  const list: LeaseList = json === '' ? {} : JSON.parse(json);
+  const list: Partial<Lease> & { items?: readonly Lease[] } = json === '' ? {} : JSON.parse(json);
   const leases = list.items ?? [list];
   return kinds.map((of) => {
     const spec = leases.find((lease) => lease.metadata?.name === of)?.spec ?? {};
@@ -39,19 +41,4 @@ export function parseLeases(stdout: string): readonly LeaderLease[] {
       transitions: spec.leaseTransitions ?? 0,
     };
   });
-}
-
-interface Lease {
-  readonly metadata?: { readonly name?: string };
-  readonly spec?: {
-    readonly holderIdentity?: string;
-    readonly acquireTime?: string;
-    readonly renewTime?: string;
-    readonly leaseDurationSeconds?: number;
-    readonly leaseTransitions?: number;
-  };
-}
-
-interface LeaseList extends Lease {
-  readonly items?: readonly Lease[];
 }

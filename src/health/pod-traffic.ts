@@ -6,16 +6,13 @@ import { type Reach, reachable } from '../components/host/reachable.ts';
 import { apiList } from '../components/kubeadm/api-list.ts';
 import { onVmware, tunnelDevice, tunnelPeers, tunnelPort } from '../components/pod-network/tunnel.ts';
 import { shellProgram } from '../components/shell-program.ts';
+import type { EndpointSlice } from '../model/api-objects.ts';
 import type { Check, CheckInput, Problem } from '../model/check.ts';
 import { isAdopted, masters, nodes } from '../model/cluster.ts';
 import type { Fact, ReadFact } from '../model/fact.ts';
 import type { Host } from '../model/host.ts';
 import { lastLine } from '../model/text.ts';
 import { valueOrReason } from './cluster-facts.ts';
-
-interface Slice {
-  readonly endpoints?: readonly { addresses: readonly string[]; nodeName?: string; conditions?: { ready?: boolean } }[] | null;
-}
 
 interface DnsPod {
   readonly address: string;
@@ -76,7 +73,9 @@ async function dnsOf({ cluster, hosts, read }: CheckInput): Promise<{ pods: read
     return typeof found === 'object' && found.kind === 'listed' ? found.items : [];
   };
   const [slices, services, policies] = await Promise.all([
-    list<Slice>('/apis/discovery.k8s.io/v1/namespaces/kube-system/endpointslices?labelSelector=kubernetes.io/service-name%3Dkube-dns'),
+    list<EndpointSlice>(
+      '/apis/discovery.k8s.io/v1/namespaces/kube-system/endpointslices?labelSelector=kubernetes.io/service-name%3Dkube-dns',
+    ),
     list<{ spec: { clusterIP: string } }>('/api/v1/namespaces/kube-system/services?fieldSelector=metadata.name%3Dkube-dns'),
     cluster.addons?.some(isTurnedOff) ? [] : list('/apis/networking.k8s.io/v1/namespaces/kube-system/networkpolicies'),
   ]);

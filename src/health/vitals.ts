@@ -5,6 +5,7 @@ import { backupSuffix, snapshotDirectory, timeOf } from '../components/backup/ba
 import { isRecent } from '../components/backup/recent-backup.ts';
 import { apiList, itemsOf } from '../components/kubeadm/api-list.ts';
 import { hasAddon } from '../model/addon.ts';
+import type { Named } from '../model/api-objects.ts';
 import type { CheckInput } from '../model/check.ts';
 import type { Fact } from '../model/fact.ts';
 import { unlessUnreadable } from '../model/failure.ts';
@@ -102,9 +103,7 @@ export async function readVitals(input: CheckInput, before: Vitals | undefined):
 
 async function unreadyWorkloads(input: CheckInput): Promise<Vitals['unready']> {
   const lists = ['Deployment', 'StatefulSet', 'DaemonSet'].map(async (kind) => {
-    const { name, argv, parse } = apiList<{ readonly metadata: { readonly name: string; readonly namespace: string } }>(
-      `/apis/apps/v1/${kind.toLowerCase()}s`,
-    );
+    const { name, argv, parse } = apiList<Named>(`/apis/apps/v1/${kind.toLowerCase()}s`);
     const items = await fromApi(input, { name, argv, secret: true, parse: (result) => itemsOf(parse(result), kind) });
     return items?.filter(lackOf).map((item) => `${kind} ${item.metadata.namespace}/${item.metadata.name} ${lackOf(item)}`);
   });

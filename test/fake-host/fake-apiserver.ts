@@ -1,8 +1,7 @@
 /** Simulates an apiserver that lists and stores objects, and evicts pods. Every node has one pod, besides the objects that a test adds. */
 
 import { gzipSync } from 'node:zlib';
-import type { KubeNode } from '../../src/components/drain/objects.ts';
-import type { PodObject } from '../../src/components/drain/pods.ts';
+import type { KubeNode, PodObject } from '../../src/model/api-objects.ts';
 import type { RunResult } from '../../src/model/connection.ts';
 import { type FakeCluster, readyNodes, serves } from './fake-cluster.ts';
 import type { Answer } from './fake-machine.ts';
@@ -23,7 +22,7 @@ export function fakeApiserver(cluster: FakeCluster): Answer {
 /** What the fact cluster-objects prints. `all`: the objects of the path's resource. */
 export function listAnswer(path: string, all: readonly object[]): string {
   const [, field, value] = /fieldSelector=(.*)%3D(.*)/.exec(path) ?? [];
-  const fieldOf = ({ metadata, spec }: Partial<PodObject & KubeNode>) =>
+  const fieldOf = ({ metadata, spec }: { metadata?: { name: string }; spec?: { nodeName?: string; unschedulable?: boolean } }) =>
     field === 'metadata.name' ? metadata?.name : field === 'spec.unschedulable' ? `${spec?.unschedulable}` : (spec?.nodeName ?? '');
   const [, namespace] = /namespaces\/([^/]+)\/pods/.exec(path) ?? [];
   const items = all.filter(
@@ -47,7 +46,7 @@ export function fakePod(
   const ownerReferences = [{ apiVersion: 'apps/v1', kind: 'ReplicaSet', name: app, uid: app, controller: true }];
   return {
     metadata: { name, namespace: 'shop', uid: `uid-${name}`, labels: { app }, ownerReferences, ...metadata },
-    spec: { nodeName, containers: [{}], ...spec },
+    spec: { nodeName, containers: [{ name: app }], ...spec },
     status: { phase: 'Running', conditions: [{ type: 'Ready', status: 'True' }], ...status },
   };
 }
@@ -83,7 +82,7 @@ function nodeOf(cluster: FakeCluster, name: string, ready: ReadonlySet<string> =
     },
     spec: { unschedulable: cluster.cordoned.has(name) || taints.includes(unschedulable) },
     status: {
-      ...{ capacity, allocatable: capacity, nodeInfo: { bootID, kubeletVersion: cluster.kubelets.get(name) ?? 'v1.34.4' } },
+      ...{ capacity, allocatable: capacity, nodeInfo: { bootID, kubeletVersion: cluster.kubelets.get(name) ?? 'v1.34.4' } as never },
       conditions: [{ type: 'Ready', status: ready.has(name) ? 'True' : 'Unknown' }],
     },
   };

@@ -7,6 +7,7 @@ import { completedMaster } from '../../components/kubeadm/joining.ts';
 import { kubectl, kubectlArgv } from '../../components/kubeadm/kubectl.ts';
 import { shellProgram } from '../../components/shell-program.ts';
 import { hasAddon } from '../../model/addon.ts';
+import type { Named } from '../../model/api-objects.ts';
 import { masters, nodes, reachableHosts, workers } from '../../model/cluster.ts';
 import type { Host } from '../../model/host.ts';
 import type { Phase, PlanInput } from '../../model/phase.ts';
@@ -20,7 +21,7 @@ const label = 'trivet.dev/monitoring';
 const configuration = '/etc/trivet/monitoring';
 export const dataDirectory = '/var/lib/trivet-monitoring';
 
-const labelled = apiList<{ readonly metadata: { readonly name: string } }>(`/api/v1/nodes?labelSelector=${label}%3Dtrue`);
+const labelled = apiList<Named>(`/api/v1/nodes?labelSelector=${label}%3Dtrue`);
 const secret = {
   ...apiList<{ readonly data: Readonly<Record<string, string>> }>(
     '/api/v1/namespaces/trivet-monitoring/secrets?fieldSelector=metadata.name%3Dkeys',

@@ -1,5 +1,6 @@
 /** The bindings that name personal certificates, whoever has made them. */
 
+import type { Binding, Subject } from '../../model/api-objects.ts';
 import type { Fact } from '../../model/fact.ts';
 import type { Host } from '../../model/host.ts';
 import { quote } from '../../model/quote.ts';
@@ -8,17 +9,6 @@ import { type ApiList, apiList } from '../kubeadm/api-list.ts';
 import { kubectlAt } from '../kubeadm/kubectl.ts';
 
 export const rbacApi = '/apis/rbac.authorization.k8s.io/v1';
-
-export interface Subject {
-  readonly kind?: string;
-  readonly name: string;
-  readonly namespace?: string;
-}
-
-export interface Binding {
-  readonly metadata: { readonly name: string; readonly uid: string; readonly namespace?: string };
-  readonly subjects?: readonly Subject[];
-}
 
 /** Of the objects that trivet makes for a certificate. */
 export const accessName = (id: string): string => `trivet-access-${id}`;

@@ -1,5 +1,6 @@
 /** Whoever may create pods in a namespace may take over its nodes, unless Pod Security is enforced there. */
 
+import type { Named } from '../../model/api-objects.ts';
 import type { RunResult } from '../../model/connection.ts';
 import type { ReadFact } from '../../model/fact.ts';
 import { Failure } from '../../model/failure.ts';
@@ -31,7 +32,7 @@ export async function confinementOf(host: Host, namespace: string, read: ReadFac
     '--dry-run=server',
   );
   const path = `/api/v1/namespaces?fieldSelector=metadata.name%3D${namespace}`;
-  const [list, tried] = await Promise.all([read(host, apiList<Namespace>(path, host.internalAddress)), ask('trial-pod', trial)]);
+  const [list, tried] = await Promise.all([read(host, apiList<Named>(path, host.internalAddress)), ask('trial-pod', trial)]);
   const [found] = itemsOf(list, 'the namespaces');
   if (found === undefined) return { kind: 'missing' };
   const label = found.metadata.labels?.[enforceLabel];
@@ -61,10 +62,6 @@ export async function confinementOf(host: Host, namespace: string, read: ReadFac
   };
   const refused = dryRun.stderr.includes('existing pods') ? await namedPods(host, namespace, dryRun.stderr, 'baseline', read) : undefined;
   return { kind: 'open', step, label, refused };
-}
-
-interface Namespace {
-  readonly metadata: { readonly labels?: Readonly<Record<string, string>> };
 }
 
 function untried({ stderr }: RunResult): Failure {

@@ -1,6 +1,7 @@
 /** Personal access: a binding for each certificate, and on the hosts a list of the revoked ones, which no restore changes. */
 
 import type { Grant } from '../../model/access.ts';
+import type { Binding } from '../../model/api-objects.ts';
 import { type Cluster, masters, reachableHosts, workers } from '../../model/cluster.ts';
 import type { Fact, ReadFact } from '../../model/fact.ts';
 import { unlessUnreadable } from '../../model/failure.ts';
@@ -10,7 +11,7 @@ import type { Phase, PlanInput } from '../../model/phase.ts';
 import type { Step } from '../../model/step.ts';
 import { itemsOf } from '../kubeadm/api-list.ts';
 import { lastingFile } from '../steps.ts';
-import { type Binding, bindingLists, unbindStep } from './bindings.ts';
+import { bindingLists, unbindStep } from './bindings.ts';
 
 /** Its value is the id. The annotations are this with -name and -until. */
 export const grantLabel = 'trivet.dev/access';

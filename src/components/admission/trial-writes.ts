@@ -1,5 +1,6 @@
 /** Tries writes as dry runs, and names what would refuse them. */
 
+import type { Webhooks } from '../../model/api-objects.ts';
 import type { Problem } from '../../model/check.ts';
 import type { Fact, ReadFact } from '../../model/fact.ts';
 import { Failure } from '../../model/failure.ts';
@@ -128,15 +129,10 @@ function nodeOf({ path }: Write): string {
   return path.slice(path.lastIndexOf('/') + 1);
 }
 
-interface Configuration {
-  readonly metadata: { readonly name: string };
-  readonly webhooks?: readonly { readonly name: string }[];
-}
-
 /** KIND/NAME, for kubectl. */
 async function configurationOf(webhook: string, master: Host, read: ReadFact): Promise<string> {
   for (const kind of ['validatingwebhookconfiguration', 'mutatingwebhookconfiguration']) {
-    const list = await read(master, apiList<Configuration>(`/apis/admissionregistration.k8s.io/v1/${kind}s`, master.internalAddress));
+    const list = await read(master, apiList<Webhooks>(`/apis/admissionregistration.k8s.io/v1/${kind}s`, master.internalAddress));
     const found =
       list.kind === 'listed' ? list.items.find(({ webhooks = [] }) => webhooks.some(({ name }) => name === webhook)) : undefined;
     if (found !== undefined) return `${kind}/${found.metadata.name}`;

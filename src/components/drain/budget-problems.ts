@@ -1,22 +1,11 @@
 /** Disruption budgets that will stop a drain, by the rules of the apiserver's eviction subresource. */
 
+import type { Budget } from '../../model/api-objects.ts';
 import type { Problem } from '../../model/check.ts';
 import { plural } from '../../model/text.ts';
-import { type Condition, type Metadata, type Selector, selects } from './objects.ts';
+import { selects } from './objects.ts';
 import { ignoresCordon } from './placement.ts';
 import type { Pod } from './pods.ts';
-
-export interface Budget {
-  readonly metadata: Metadata;
-  readonly spec: { readonly selector?: Selector; readonly minAvailable?: number | string; readonly unhealthyPodEvictionPolicy?: string };
-  readonly status: {
-    readonly observedGeneration?: number;
-    readonly expectedPods: number;
-    readonly currentHealthy: number;
-    readonly desiredHealthy: number;
-    readonly conditions?: readonly Condition[];
-  };
-}
 
 export interface Evictions {
   /** Of nodes that are drained together. */

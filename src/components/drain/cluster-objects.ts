@@ -1,6 +1,7 @@
 /** Reads and changes Kubernetes objects through one control-plane node. */
 
 import { gunzipSync } from 'node:zlib';
+import type { KubeNode } from '../../model/api-objects.ts';
 import { masters, reachableHosts } from '../../model/cluster.ts';
 import type { Fact, ReadFact } from '../../model/fact.ts';
 import { Failure, isUnreachable } from '../../model/failure.ts';
@@ -12,7 +13,6 @@ import { lastLine } from '../../model/text.ts';
 import { ownApiCurl, ownApiserver } from '../kubeadm/api-curl.ts';
 import { type ApiList, apiListFunction, itemsOf, listSeconds, parseList } from '../kubeadm/api-list.ts';
 import { shortLists } from '../kubeadm/short-lists.ts';
-import type { KubeNode } from './objects.ts';
 
 /** A control-plane node whose own apiserver answers. */
 export interface Api {

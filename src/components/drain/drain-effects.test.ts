@@ -33,7 +33,7 @@ const volume = (name: string, on: string) => ({
 const claiming = (claimName: string) => ({ volumes: [{ name: 'data', persistentVolumeClaim: { claimName } }] });
 const bare = { metadata: { ownerReferences: [] } };
 const cache = { spec: { volumes: [{ name: 'cache', emptyDir: {} }] } };
-const tolerant = { tolerations: [{ operator: 'Exists' }] };
+const tolerant = { tolerations: [{ operator: 'Exists' as const }] };
 
 type Objects = Readonly<Record<string, readonly object[]>>;
 
@@ -157,7 +157,9 @@ describe('what blocks a drain', () => {
 
   test('no budget blocks pods that are not evicted, are pending, or are unready and free to go', async () => {
     const pods = [
-      fakePod('web-1', 'w1', { metadata: { ownerReferences: [{ apiVersion: 'apps/v1', kind: 'DaemonSet', uid: 'd', controller: true }] } }),
+      fakePod('web-1', 'w1', {
+        metadata: { ownerReferences: [{ apiVersion: 'apps/v1', kind: 'DaemonSet', name: 'web', uid: 'd', controller: true }] },
+      }),
       fakePod('web-2', 'w1', { status: { phase: 'Pending' } }),
       fakePod('web-3', 'w1', { status: { conditions: [] } }),
     ];

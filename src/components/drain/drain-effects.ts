@@ -1,5 +1,6 @@
 /** What draining or removing nodes destroys, and what will block their drain: found before the first change. */
 
+import type { KubeNode, Volume } from '../../model/api-objects.ts';
 import type { Problem } from '../../model/check.ts';
 import { type Cluster, type LeavingHost, nodes } from '../../model/cluster.ts';
 import type { ReadFact } from '../../model/fact.ts';
@@ -9,7 +10,7 @@ import { type Api, apiFor } from './cluster-objects.ts';
 import { deletion, drainProblems, most, warning } from './drain-problems.ts';
 import { interruptions } from './interruptions.ts';
 import { hasRefuge } from './node-turns.ts';
-import { claimOf, hasCondition, type KubeNode, selectsNode, type Volume } from './objects.ts';
+import { claimOf, hasCondition, selectsNode } from './objects.ts';
 import { ignoresCordon } from './placement.ts';
 import { allPods, isEvicted, type Pod } from './pods.ts';
 import { successorProblems } from './successors.ts';

@@ -1,5 +1,6 @@
 /** The one drain: phases that a control-plane node runs on behalf of a node, whether that node leaves or returns. */
 
+import type { KubeNode } from '../../model/api-objects.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import type { Host } from '../../model/host.ts';
 import type { Phase, PlanInput, Watch } from '../../model/phase.ts';
@@ -9,7 +10,7 @@ import { type Api, apiFor, nodeNamed, requestAction } from './cluster-objects.ts
 import { evicted } from './evictions.ts';
 import { lastAttempts } from './interruptions.ts';
 import { cordoned, type Goal, noted } from './node-goals.ts';
-import { hasCondition, type KubeNode } from './objects.ts';
+import { hasCondition } from './objects.ts';
 import { isEvicted, type Pod, podsOn } from './pods.ts';
 import { interrupted, requiredWebhooks } from './webhooks.ts';
 import { noteOn, openNotes, takeNote, workloadsReturn } from './workloads.ts';

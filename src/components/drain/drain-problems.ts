@@ -1,7 +1,8 @@
 /** What will block or delay the eviction of some pods. */
 
+import type { Budget } from '../../model/api-objects.ts';
 import type { Problem } from '../../model/check.ts';
-import { type Budget, budgetProblems, covers } from './budget-problems.ts';
+import { budgetProblems, covers } from './budget-problems.ts';
 import { ignoresCordon } from './placement.ts';
 import type { Pod } from './pods.ts';
 import { once, type Survey } from './survey.ts';

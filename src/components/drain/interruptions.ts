@@ -1,23 +1,11 @@
 /** The workloads that an eviction interrupts although no budget objects: single replicas, and Jobs. */
 
+import type { Job } from '../../model/api-objects.ts';
 import type { Problem } from '../../model/check.ts';
 import { listed } from '../../model/text.ts';
 import { type Api, list } from './cluster-objects.ts';
-import type { Metadata } from './objects.ts';
 import type { Pod } from './pods.ts';
 import { serves } from './workloads.ts';
-
-interface Job {
-  readonly metadata: Metadata;
-  readonly spec?: {
-    readonly backoffLimit?: number;
-    readonly backoffLimitPerIndex?: number;
-    readonly podFailurePolicy?: {
-      readonly rules: readonly { readonly action: string; readonly onPodConditions?: readonly { readonly type: string }[] }[];
-    };
-  };
-  readonly status?: { readonly failed?: number };
-}
 
 const isOfJob = ({ workload }: Pod): boolean => workload.startsWith('Job ');
 
@@ -25,13 +13,13 @@ const isOfJob = ({ workload }: Pod): boolean => workload.startsWith('Job ');
 export async function lastAttempts(api: Api, evicted: readonly Pod[]): Promise<readonly Pod[]> {
   const each = [...Map.groupBy(evicted.filter(isOfJob), ({ workload }) => workload)].map(async ([name, pods]) => {
     const jobs = await list<Job>(api, `/apis/batch/v1/namespaces/${pods[0]?.namespace}/jobs`);
-    const { spec = {}, status = {} } = jobs.find(({ metadata }) => name.endsWith(`/${metadata.name}`)) ?? {};
-    const rule = spec.podFailurePolicy?.rules.find(({ onPodConditions }) =>
+    const { spec, status = {} } = jobs.find(({ metadata }) => name.endsWith(`/${metadata.name}`)) ?? {};
+    const rule = spec?.podFailurePolicy?.rules.find(({ onPodConditions }) =>
       onPodConditions?.some(({ type }) => type === 'DisruptionTarget'),
     );
     const isSpent =
-      pods.some(({ failures }) => failures >= (spec.backoffLimitPerIndex ?? Number.POSITIVE_INFINITY)) ||
-      (status.failed ?? 0) + pods.length > (spec.backoffLimit ?? 6);
+      pods.some(({ failures }) => failures >= (spec?.backoffLimitPerIndex ?? Number.POSITIVE_INFINITY)) ||
+      (status.failed ?? 0) + pods.length > (spec?.backoffLimit ?? 6);
     // One that has not started may never end.
     return rule?.action !== 'Ignore' && (isSpent || rule?.action.startsWith('Fail')) ? pods.filter(({ running }) => running) : [];
   });

@@ -1,10 +1,11 @@
 /** A watch for a kubelet that restarts under its pods: it admits them anew, and ends those that its new settings exclude. */
 
+import type { KubeNode } from '../../model/api-objects.ts';
 import type { Problem } from '../../model/check.ts';
 import { Failure } from '../../model/failure.ts';
 import type { PlanInput, Watch } from '../../model/phase.ts';
 import { type Api, apiFor, nodeNamed } from './cluster-objects.ts';
-import { hasCondition, type KubeNode } from './objects.ts';
+import { hasCondition } from './objects.ts';
 import { type Pod, podsOn } from './pods.ts';
 
 interface NodeState {

@@ -54,7 +54,7 @@ test('uncordoned opens only what trivet has cordoned, and only with the new kube
 
 test('detached waits only for the given volumes, and returned for the boot and the pods', async () => {
   expect([(await ask(detached(['csi/x^a']))).lacks, (await ask(detached(['csi/x^b']))).lacks]).toEqual(['csi/x^a is attached', undefined]);
-  const pods = [fakePod('agent', 'w1', { status: { containerStatuses: [{ state: { running: { startedAt: '2027-01-02' } } }] } })];
+  const pods = [fakePod('agent', 'w1', { status: { containerStatuses: [{ state: { running: { startedAt: '2027-01-02' } } } as never] } })];
   const lacks = async (boot: string, since: string) => (await ask(returned(boot, since, ['uid-agent']), { pods })).lacks;
   expect([await lacks('old', ''), await lacks('new', '2027-01-03'), await lacks('new', '2027-01-01')]).toEqual([
     'w1 is not Ready',

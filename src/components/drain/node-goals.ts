@@ -1,8 +1,9 @@
 /** What a drain wants of a node. Each goal looks at the cluster once, and returns what is lacking. */
 
+import type { KubeNode } from '../../model/api-objects.ts';
 import { Failure } from '../../model/failure.ts';
 import { type Api, nodeNamed, write } from './cluster-objects.ts';
-import { hasCondition, type KubeNode } from './objects.ts';
+import { hasCondition } from './objects.ts';
 import { podsOn } from './pods.ts';
 import { noteKey } from './workloads.ts';
 

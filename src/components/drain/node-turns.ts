@@ -1,5 +1,6 @@
 /** A node's turn: it is cordoned, drained and changed, and accepts pods again once it is ready. */
 
+import type { KubeNode } from '../../model/api-objects.ts';
 import type { Check } from '../../model/check.ts';
 import { type Cluster, masters } from '../../model/cluster.ts';
 import type { Host } from '../../model/host.ts';
@@ -9,7 +10,7 @@ import { afterUncordon, beforeDrain } from '../hooks/hooks.ts';
 import { apiFor, list, nodeNamed } from './cluster-objects.ts';
 import { cordonMark, cordonPhase, type DrainRules, drainPhase, nodePhase, workloadsPhase } from './drain-phases.ts';
 import { uncordoned } from './node-goals.ts';
-import { hasCondition, type KubeNode } from './objects.ts';
+import { hasCondition } from './objects.ts';
 import { noteOn } from './workloads.ts';
 
 export interface NodeTurns {

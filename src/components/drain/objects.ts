@@ -1,69 +1,10 @@
-/** The fields of Kubernetes objects that decide a drain, and their selectors and quantities. */
+/** The conditions, selectors and quantities of Kubernetes objects. */
 
-export type Strings = Readonly<Record<string, string>>;
+import type { KubeNode, NodeSelector, PodObject, Selector, Volume } from '../../model/api-objects.ts';
 
-export interface Metadata {
-  readonly name: string;
-  readonly namespace?: string;
-  readonly labels?: Strings;
-  readonly annotations?: Strings;
-}
+type Strings = Readonly<Record<string, string>>;
 
-export interface Condition {
-  readonly type: string;
-  readonly status: string;
-  readonly reason?: string;
-  readonly message?: string;
-}
-
-export interface Taint {
-  readonly key?: string;
-  readonly value?: string | undefined;
-  readonly effect?: string;
-}
-
-export interface KubeNode {
-  readonly metadata: Metadata;
-  readonly spec?: { readonly unschedulable?: boolean; readonly taints?: readonly Taint[] };
-  readonly status?: {
-    readonly conditions?: readonly Condition[];
-    readonly capacity?: Strings;
-    readonly allocatable?: Strings;
-    readonly nodeInfo?: { readonly kubeletVersion?: string; readonly bootID?: string };
-    readonly volumesAttached?: readonly { readonly name: string }[];
-  };
-}
-
-export interface Volume {
-  readonly metadata: Metadata;
-  readonly spec: {
-    readonly claimRef?: { readonly namespace: string; readonly name: string };
-    readonly local?: { readonly path: string };
-    readonly hostPath?: { readonly path: string };
-    readonly csi?: { readonly driver: string; readonly volumeHandle: string };
-    readonly nodeAffinity?: { readonly required?: NodeSelector };
-  };
-}
-
-interface Requirement {
-  readonly key: string;
-  readonly operator: string;
-  readonly values?: readonly string[];
-}
-
-export interface Selector {
-  readonly matchLabels?: Strings;
-  readonly matchExpressions?: readonly Requirement[];
-}
-
-export interface NodeSelector {
-  readonly nodeSelectorTerms: readonly {
-    readonly matchExpressions?: readonly Requirement[];
-    readonly matchFields?: readonly Requirement[];
-  }[];
-}
-
-export function hasCondition(object: Pick<KubeNode, 'status'> | undefined, type: string): boolean {
+export function hasCondition(object: Pick<KubeNode | PodObject, 'status'> | undefined, type: string): boolean {
   return object?.status?.conditions?.some((one) => one.type === type && one.status === 'True') === true;
 }
 
@@ -87,7 +28,7 @@ export function selectsNode(selector: NodeSelector | undefined, { metadata: { na
   );
 }
 
-function holds({ key, operator, values = [] }: Requirement, labels: Strings): boolean {
+function holds({ key, operator, values = [] }: NonNullable<Selector['matchExpressions']>[number], labels: Strings): boolean {
   const value = Object.hasOwn(labels, key) ? labels[key] : undefined;
   if (value === undefined) return operator === 'NotIn' || operator === 'DoesNotExist';
   if (operator === 'In' || operator === 'NotIn') return values.includes(value) === (operator === 'In');

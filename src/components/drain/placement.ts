@@ -1,6 +1,7 @@
 /** Whether the scheduler will find another node for an evicted pod. Rules that are not known here count as met. */
 
-import { claimOf, hasCondition, type KubeNode, milli, selects, selectsNode, type Taint, type Volume } from './objects.ts';
+import type { KubeNode, Taint, Volume } from '../../model/api-objects.ts';
+import { claimOf, hasCondition, milli, selects, selectsNode } from './objects.ts';
 import { type Pod, requested } from './pods.ts';
 
 export interface Room {

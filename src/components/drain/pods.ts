@@ -1,17 +1,9 @@
 /** The cluster's pods, and the rules that say which of them a drain evicts. The checks before a drain use the same rules. */
 
+import type { PodObject } from '../../model/api-objects.ts';
 import { podTrouble } from '../../model/readiness.ts';
 import { type Api, listPicked } from './cluster-objects.ts';
-import {
-  type Condition,
-  hasCondition,
-  type Metadata,
-  milli,
-  type NodeSelector,
-  type Selector,
-  type Strings,
-  type Taint,
-} from './objects.ts';
+import { hasCondition, milli } from './objects.ts';
 
 export type Pod = ReturnType<typeof podOf>;
 
@@ -44,62 +36,6 @@ export function podsIn(api: Api, namespace: string): Promise<readonly Pod[]> {
 /** The sum of the requests of the pods that hold resources, in thousandths. Each pod requests one of `pods`. */
 export function requested(pods: readonly Pod[], resource: string): number {
   return pods.reduce((sum, { ended, requests }) => sum + (ended ? 0 : (requests[resource] ?? 0)), 0);
-}
-
-interface Container {
-  readonly restartPolicy?: string;
-  readonly resources?: { readonly requests?: Strings };
-  readonly ports?: readonly { readonly hostPort?: number; readonly protocol?: string }[];
-}
-
-interface Repulsion {
-  readonly topologyKey: string;
-  readonly labelSelector?: Selector;
-  readonly namespaces?: readonly string[];
-}
-
-export interface PodObject {
-  readonly metadata: Metadata & {
-    readonly uid: string;
-    readonly creationTimestamp?: string;
-    readonly deletionTimestamp?: string;
-    readonly deletionGracePeriodSeconds?: number;
-    readonly finalizers?: readonly string[];
-    readonly ownerReferences?: readonly {
-      readonly apiVersion: string;
-      readonly kind: string;
-      readonly name?: string;
-      readonly uid: string;
-      readonly controller?: boolean;
-    }[];
-  };
-  readonly spec: Pick<Container, 'resources' | 'restartPolicy'> & {
-    readonly nodeName?: string;
-    readonly nodeSelector?: Strings;
-    readonly priority?: number;
-    readonly terminationGracePeriodSeconds?: number;
-    readonly tolerations?: readonly (Taint & { readonly operator?: string })[];
-    readonly containers: readonly Container[];
-    readonly initContainers?: readonly Container[];
-    readonly overhead?: Strings;
-    readonly volumes?: readonly {
-      readonly name: string;
-      readonly emptyDir?: object;
-      readonly ephemeral?: object;
-      readonly persistentVolumeClaim?: { readonly claimName: string };
-    }[];
-    readonly affinity?: {
-      readonly nodeAffinity?: { readonly requiredDuringSchedulingIgnoredDuringExecution?: NodeSelector };
-      readonly podAntiAffinity?: { readonly requiredDuringSchedulingIgnoredDuringExecution?: readonly Repulsion[] };
-    };
-  };
-  readonly status?: {
-    readonly phase?: string;
-    readonly reason?: string;
-    readonly message?: string;
-    readonly conditions?: readonly Condition[];
-    readonly containerStatuses?: readonly { readonly state?: { readonly running?: { readonly startedAt: string } } }[];
-  };
 }
 
 function podOf({ metadata, spec, status = {} }: PodObject) {
@@ -157,7 +93,7 @@ function podOf({ metadata, spec, status = {} }: PodObject) {
 function requestsOf({ containers, initContainers = [], resources, overhead }: PodObject['spec']): Readonly<Record<string, number>> {
   const names = [{ resources }, ...containers, ...initContainers].flatMap((one) => Object.keys(one.resources?.requests ?? {}));
   const totals = [...new Set(names)].map((resource) => {
-    const of = (container: Container) => milli(container.resources?.requests?.[resource]);
+    const of = (container: Pick<PodObject['spec'], 'resources'>) => milli(container.resources?.requests?.[resource]);
     let sidecars = 0;
     let peak = 0;
     for (const container of initContainers) {

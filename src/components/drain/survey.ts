@@ -1,7 +1,6 @@
+import type { Budget, KubeNode, Named, Volume } from '../../model/api-objects.ts';
 import type { Host } from '../../model/host.ts';
-import type { Budget } from './budget-problems.ts';
 import { type Api, list } from './cluster-objects.ts';
-import type { KubeNode, Metadata, Volume } from './objects.ts';
 import { strandedIn } from './placement.ts';
 import { allPods, podsOn } from './pods.ts';
 import { requiredWebhooks } from './webhooks.ts';
@@ -27,7 +26,7 @@ export async function survey(api: Api, names: readonly string[], joining: readon
     budgets: Map.groupBy(budgets, ({ metadata }) => metadata.namespace ?? ''),
     stranded: once(async () => strandedIn({ nodes: [...new Set([...known, ...future])], pods: await everywhere(), volumes })),
     starting: once(async () => (await everywhere()).filter(({ ready, createdAt }) => !ready && Date.now() - createdAt < 120_000)),
-    namespaces: once(async () => (await list<{ readonly metadata: Metadata }>(api, '/api/v1/namespaces')).map(({ metadata }) => metadata)),
+    namespaces: once(async () => (await list<Named>(api, '/api/v1/namespaces')).map(({ metadata }) => metadata)),
   };
 }
 
@@ -38,7 +37,7 @@ export function nodesOf(hosts: readonly Host[], known: readonly KubeNode[]): rea
     ({ name, labels, taints }) =>
       byName.get(name) ?? {
         metadata: { name, labels: { 'kubernetes.io/hostname': name, 'kubernetes.io/os': 'linux', ...labels } },
-        spec: { taints },
+        spec: { taints: taints.map(({ value = '', ...taint }) => ({ ...taint, value })) },
         status: { conditions: [{ type: 'Ready', status: 'True' }] },
       },
   );

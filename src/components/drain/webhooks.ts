@@ -1,23 +1,12 @@
 /** Admission webhooks that a drain would interrupt: while one with failurePolicy Fail is down, the API refuses what it covers. */
 
+import type { EndpointSlice, Metadata, Webhooks } from '../../model/api-objects.ts';
 import type { Problem } from '../../model/check.ts';
 import { type Api, list } from './cluster-objects.ts';
-import { type Metadata, type Selector, selects } from './objects.ts';
+import { selects } from './objects.ts';
 import type { Pod } from './pods.ts';
 
-interface Hook {
-  readonly name: string;
-  readonly failurePolicy?: string;
-  readonly clientConfig: { readonly service?: { readonly namespace: string; readonly name: string } };
-  readonly rules?: readonly {
-    readonly apiGroups: readonly string[];
-    readonly operations: readonly string[];
-    readonly resources: readonly string[];
-  }[];
-  readonly namespaceSelector?: Selector;
-  readonly objectSelector?: Selector;
-  readonly matchConditions?: readonly unknown[];
-}
+type Hook = NonNullable<Webhooks['webhooks']>[number];
 
 export interface Webhook extends Hook {
   /** kubectl's name of its configuration. */
@@ -26,19 +15,10 @@ export interface Webhook extends Hook {
   readonly serving: readonly string[];
 }
 
-interface Slice {
-  readonly endpoints?:
-    | readonly { readonly conditions?: { readonly ready?: boolean }; readonly targetRef?: { readonly uid?: string } }[]
-    | null;
-}
-
 /** The webhooks that must answer. */
 async function failingHooks(api: Api): Promise<readonly Omit<Webhook, 'serving'>[]> {
   const kinds = ['validatingwebhookconfigurations', 'mutatingwebhookconfigurations'].map(async (kind) => {
-    const all = await list<{ readonly metadata: Metadata; readonly webhooks?: readonly Hook[] }>(
-      api,
-      `/apis/admissionregistration.k8s.io/v1/${kind}`,
-    );
+    const all = await list<Webhooks>(api, `/apis/admissionregistration.k8s.io/v1/${kind}`);
     return all.flatMap(({ metadata, webhooks = [] }) => webhooks.map((hook) => ({ ...hook, configuration: `${kind}/${metadata.name}` })));
   });
   return (await Promise.all(kinds)).flat().filter(({ failurePolicy }) => failurePolicy !== 'Ignore');
@@ -55,7 +35,7 @@ export async function requiredWebhooks(api: Api): Promise<readonly Webhook[]> {
     const { service } = hook.clientConfig;
     if (service === undefined) return [];
     const path = `/apis/discovery.k8s.io/v1/namespaces/${service.namespace}/endpointslices?labelSelector=kubernetes.io/service-name%3D${service.name}`;
-    const endpoints = (await list<Slice>(api, path)).flatMap((slice) => slice.endpoints ?? []);
+    const endpoints = (await list<EndpointSlice>(api, path)).flatMap((slice) => slice.endpoints ?? []);
     return [
       { ...hook, serving: endpoints.flatMap(({ conditions, targetRef }) => (conditions?.ready === false ? [] : [targetRef?.uid ?? ''])) },
     ];
@@ -101,7 +81,7 @@ export function webhookProblems(
 
 function intercepts({ rules = [] }: Hook, resource: string, ...verbs: readonly string[]): boolean {
   return rules.some(
-    ({ apiGroups, operations, resources }) =>
+    ({ apiGroups = [], operations = [], resources = [] }) =>
       apiGroups.some((group) => group === '' || group === '*') &&
       operations.some((operation) => operation === '*' || verbs.includes(operation)) &&
       resources.some((one) => [resource, '*', '*/*'].includes(one)),

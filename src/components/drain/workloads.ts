@@ -4,11 +4,11 @@
  */
 
 import * as z from 'zod';
+import type { Deployment, KubeNode } from '../../model/api-objects.ts';
 import type { Check, Problem } from '../../model/check.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import { storedValue } from '../../model/stored-format.ts';
 import { type Api, list } from './cluster-objects.ts';
-import type { Condition, KubeNode, Metadata } from './objects.ts';
 import { isEvicted, type Pod, podsIn, podsOn } from './pods.ts';
 
 export const noteKey = 'trivet.dev/workloads';
@@ -108,12 +108,6 @@ interface Count {
   readonly isEarly: boolean;
 }
 
-interface Scaled {
-  readonly metadata: Metadata;
-  readonly spec?: { readonly replicas?: number };
-  readonly status?: { readonly conditions?: readonly Condition[] };
-}
-
 async function shortfall(
   api: Api,
   { skipped = [] }: Cluster,
@@ -122,7 +116,7 @@ async function shortfall(
   if (ready >= before) return undefined;
   const { kind, namespace, object } = partsOf(name);
   const isScaled = /^(Deployment|StatefulSet|ReplicaSet)$/.test(kind);
-  const owners = isScaled ? await list<Scaled>(api, `/apis/apps/v1/namespaces/${namespace}/${kind.toLowerCase()}s`) : [];
+  const owners = isScaled ? await list<Deployment>(api, `/apis/apps/v1/namespaces/${namespace}/${kind.toLowerCase()}s`) : [];
   const owner = owners.find(({ metadata }) => metadata.name === object);
   // It may have been scaled down or deleted meanwhile.
   const least = isEarly && !isScaled && kind !== 'Pod' ? before : 0;

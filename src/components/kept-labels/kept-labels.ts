@@ -1,5 +1,6 @@
 /** Phases: a node that leaves and joins again under its name keeps its labels, taints and annotations, whoever has set them. */
 
+import type { ConfigMap } from '../../model/api-objects.ts';
 import { type Cluster, type JsonObject, type LeavingHost, masters, nodes, reachableHosts } from '../../model/cluster.ts';
 import type { ReadFact } from '../../model/fact.ts';
 import { Failure } from '../../model/failure.ts';
@@ -14,7 +15,6 @@ import { maintenanceMark } from '../host/maintenance-record.ts';
 import { apiList, itemsOf } from '../kubeadm/api-list.ts';
 import { completedMaster } from '../kubeadm/joining.ts';
 import { kubernetesState } from '../kubeadm/kubernetes-state.ts';
-import type { ConfigMap } from '../kubeadm-addons/config-maps.ts';
 import { workerLabel } from '../kubeadm-addons/dns.ts';
 import { controlPlaneLabel } from '../nodes/cluster-members.ts';
 import { type ClusterNode, nodesAt } from '../nodes/cluster-nodes.ts';

@@ -1,8 +1,8 @@
 /** The ConfigMap in kube-system that holds a node between its deletion and its return, also if the run is interrupted. */
 
+import type { ConfigMap } from '../../model/api-objects.ts';
 import type { JsonObject } from '../../model/cluster.ts';
 import { type Lacks, nodeNamed, objectNamed, write } from '../drain/cluster-objects.ts';
-import type { ConfigMap } from '../kubeadm-addons/config-maps.ts';
 
 const label = 'trivet.dev/kept-node';
 const path = '/api/v1/namespaces/kube-system/configmaps';

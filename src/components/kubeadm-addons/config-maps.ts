@@ -1,12 +1,7 @@
 /** Changes the texts in a ConfigMap. */
 
+import type { ConfigMap } from '../../model/api-objects.ts';
 import { type Api, objectNamed, write } from '../drain/cluster-objects.ts';
-import type { Strings } from '../drain/objects.ts';
-
-export interface ConfigMap {
-  readonly metadata: { readonly name: string; readonly resourceVersion?: string };
-  readonly data?: Strings;
-}
 
 /** For requestAction(): `edit` finds nothing to change in any text, or there is no such ConfigMap. */
 export async function rewritten(

@@ -14,6 +14,6 @@ test.for([
 ] as const)('retimed: a pod %s', ([, kind, annotations, has, gets]) => {
   const metadata = { name: 'one', namespace: 'shop', annotations, ownerReferences: kind ? [{ kind, controller: true }] : [] };
   const tolerations = ['example.com/other', 'node.kubernetes.io/unreachable'].map((key) => ({ key, tolerationSeconds: has }));
-  const patches = retimed({ metadata, spec: { tolerations } }).map(({ patch }) => patch);
+  const patches = retimed({ metadata, spec: { tolerations } } as never).map(({ patch }) => patch);
   expect(patches).toEqual(gets ? [[{ op: 'replace', path: '/spec/tolerations/1/tolerationSeconds', value: gets }]] : []);
 });

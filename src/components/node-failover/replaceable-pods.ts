@@ -1,13 +1,13 @@
 /** Phase: with `nodeFailover: fast`, only the pods that a ReplicaSet recreates leave a dead node early. */
 
 import pLimit from 'p-limit';
+import type { PodObject } from '../../model/api-objects.ts';
 import { type JsonObject, masters } from '../../model/cluster.ts';
 import type { Host } from '../../model/host.ts';
 import type { Phase } from '../../model/phase.ts';
 import type { Step } from '../../model/step.ts';
 import { plural } from '../../model/text.ts';
 import { type Api, listPicked, requestAction, write } from '../drain/cluster-objects.ts';
-import type { Metadata } from '../drain/objects.ts';
 import { apiList, itemsOf } from '../kubeadm/api-list.ts';
 import { mutatingPolicies, tolerationSeconds } from '../kubeadm/failover-settings.ts';
 import { founder } from '../kubeadm/first-master.ts';
@@ -52,12 +52,6 @@ export const replaceablePods: Phase = {
 /** Without the policy, all pods stay for the longer time. */
 function optional(step: Step): Step {
   return step.action.kind === 'command' ? { ...step, action: { ...step.action, optional: true } } : step;
-}
-
-interface PodObject {
-  readonly metadata: Metadata & { readonly ownerReferences?: readonly { readonly kind: string; readonly controller?: boolean }[] };
-  readonly spec: { readonly tolerations?: readonly { readonly key?: string; readonly tolerationSeconds?: number }[] };
-  readonly status?: { readonly phase?: string };
 }
 
 interface Retimed {

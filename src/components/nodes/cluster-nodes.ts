@@ -1,5 +1,6 @@
 /** The cluster's nodes, read from the API on a control-plane node. */
 
+import type { KubeNode } from '../../model/api-objects.ts';
 import { type Cluster, nodes, reachableHosts } from '../../model/cluster.ts';
 import { type Fact, oncePerReader, parseOnce, type ReadFact } from '../../model/fact.ts';
 import { Failure } from '../../model/failure.ts';
@@ -62,7 +63,7 @@ printf '%s\\n' "$have"`;
   };
 }
 
-const parseClusterNodes = parseOnce(({ stdout }) => itemsOf(parseList<NodeObject>(stdout), 'the nodes').map(nodeOf));
+const parseClusterNodes = parseOnce(({ stdout }) => itemsOf(parseList<KubeNode>(stdout), 'the nodes').map(nodeOf));
 
 /** Returns argv that exits 0 if the nodes are Ready, and names the others. For a control-plane node. */
 export function nodesReady(names: readonly string[]): readonly string[] {
@@ -114,12 +115,12 @@ export async function* nodeLists(masters: readonly Host[], read: ReadFact): Asyn
 }
 
 const parseNodesAt = parseOnce(({ stdout }) => {
-  const list = parseList<NodeObject>(stdout);
+  const list = parseList<KubeNode>(stdout);
   return list.kind === 'silent' || list.kind === 'refused' ? undefined : itemsOf(list, 'the nodes').map(nodeOf);
 });
 
 /** An item of the API's list of nodes. */
-export function nodeOf(node: NodeObject): ClusterNode {
+export function nodeOf(node: KubeNode): ClusterNode {
   return {
     name: node.metadata.name,
     internalAddress: node.status?.addresses?.find((address) => address.type === 'InternalIP')?.address,
@@ -135,32 +136,8 @@ export function nodeOf(node: NodeObject): ClusterNode {
 }
 
 /** The first status follows the registration within a minute. A kubelet that stops later makes it Unknown. */
-function wasNeverReady({ metadata, status }: NodeObject): boolean {
+function wasNeverReady({ metadata, status }: KubeNode): boolean {
   const ready = status?.conditions?.find(({ type }) => type === 'Ready');
   if (ready === undefined || ready.reason === 'NodeStatusNeverUpdated') return true;
   return ready.status === 'False' && Date.parse(ready.lastTransitionTime ?? '') - Date.parse(metadata.creationTimestamp ?? '') < 60_000;
-}
-
-export interface NodeObject {
-  readonly metadata: {
-    readonly name: string;
-    readonly creationTimestamp?: string;
-    readonly labels?: Readonly<Record<string, string>>;
-    readonly annotations?: Readonly<Record<string, string>>;
-  };
-  readonly spec?: {
-    readonly podCIDR?: string;
-    readonly providerID?: string;
-    readonly taints?: readonly { readonly key: string; readonly value?: string; readonly effect: string }[];
-  };
-  readonly status?: {
-    readonly nodeInfo?: { readonly machineID?: string };
-    readonly addresses?: readonly { readonly type: string; readonly address: string }[];
-    readonly conditions?: readonly {
-      readonly type: string;
-      readonly status: string;
-      readonly reason?: string;
-      readonly lastTransitionTime?: string;
-    }[];
-  };
 }

@@ -1,13 +1,14 @@
 /** What a control-plane node knows about its cluster: the cluster file that trivet kept, or else kubeadm's own records. */
 
 import { parse } from 'yaml';
+import type { KubeNode } from '../../model/api-objects.ts';
 import type { Fact } from '../../model/fact.ts';
 import { fieldsOf } from '../../model/json.ts';
 import { clusterFilePath, clusterSecret } from '../cluster-file/cluster-file.ts';
 import { lines, readSections, sections } from '../host/sections.ts';
 import { apiCurl, jsonLines } from '../kubeadm/api-curl.ts';
 import { briefListFunction, itemsOf, listSeconds, parseList } from '../kubeadm/api-list.ts';
-import { type ClusterNode, type NodeObject, nodeOf } from './cluster-nodes.ts';
+import { type ClusterNode, nodeOf } from './cluster-nodes.ts';
 
 export interface FoundCluster {
   /** A Kubernetes that kubeadm did not set up: k3s. undefined: none. */
@@ -65,7 +66,7 @@ printf '%s\\n' "$all"`,
     const objects = jsonLines(section('objects')).map(fieldsOf);
     const data = (name: string) => fieldsOf(objects.find(({ metadata }) => fieldsOf(metadata).name === name)?.data);
     const kept = data(clusterSecret)['cluster.yaml'];
-    const nodes = parseList<NodeObject>(section('nodes'));
+    const nodes = parseList<KubeNode>(section('nodes'));
     const configuration = data('kubeadm-config').ClusterConfiguration;
     return {
       otherKind: section('other').split('\n')[0] || undefined,

@@ -1,5 +1,6 @@
 /** Phases: hosts that leave the cluster lose their pods and volumes, and at the end their nodes. */
 
+import type { Volume } from '../../model/api-objects.ts';
 import { type LeavingHost, masters } from '../../model/cluster.ts';
 import type { Host } from '../../model/host.ts';
 import { rolling, type Stage } from '../../model/operation.ts';
@@ -9,7 +10,7 @@ import { list } from '../drain/cluster-objects.ts';
 import { cordonPhase, type DrainRules, drainPhase, nodePhase, workloadsPhase } from '../drain/drain-phases.ts';
 import { detached } from '../drain/node-goals.ts';
 import { uncordonPhase } from '../drain/node-turns.ts';
-import { claimOf, hasCondition, type Volume } from '../drain/objects.ts';
+import { claimOf, hasCondition } from '../drain/objects.ts';
 import { podsOn } from '../drain/pods.ts';
 import { beforeDrain } from '../hooks/hooks.ts';
 import { removalRecord } from '../host/removal-record.ts';

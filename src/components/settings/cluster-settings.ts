@@ -1,6 +1,7 @@
 /** The settings that the cluster has, as they were given to kubeadm. */
 
 import * as z from 'zod';
+import type { ConfigMap } from '../../model/api-objects.ts';
 import { type Cluster, type JsonObject, masters, reachableHosts } from '../../model/cluster.ts';
 import { type Fact, parseOnce, type ReadFact } from '../../model/fact.ts';
 import { Failure } from '../../model/failure.ts';
@@ -103,11 +104,6 @@ export function parseStoredSettings(stdout: string): StoredSettings {
     }),
     kubeProxy: config === undefined ? undefined : { config, given: readRecord(givenProxySettings, givenProxy || undefined) },
   };
-}
-
-interface ConfigMap {
-  readonly metadata: { readonly name: string; readonly annotations?: Readonly<Record<string, string>> };
-  readonly data?: Readonly<Record<string, string>>;
 }
 
 /** undefined on all control-plane nodes but the first. */

@@ -1,5 +1,6 @@
 /** At a new NoExecute taint, Kubernetes deletes pods all at once, whatever their disruption budgets say. So they are evicted before. */
 
+import type { KubeNode } from '../../model/api-objects.ts';
 import { type Cluster, nodes, reachableHosts } from '../../model/cluster.ts';
 import type { ReadFact } from '../../model/fact.ts';
 import { unlessUnreadable } from '../../model/failure.ts';
@@ -9,7 +10,7 @@ import { listed } from '../../model/text.ts';
 import { apiFor, list } from '../drain/cluster-objects.ts';
 import { cordonPhase, type DrainRules, drainPhase, nodePhase, workloadsPhase } from '../drain/drain-phases.ts';
 import { uncordoned } from '../drain/node-goals.ts';
-import { hasCondition, type KubeNode } from '../drain/objects.ts';
+import { hasCondition } from '../drain/objects.ts';
 import { tolerates } from '../drain/placement.ts';
 import { isEvicted, type Pod, podsOn } from '../drain/pods.ts';
 import { completedMaster } from '../kubeadm/joining.ts';

@@ -1,5 +1,6 @@
 /** Check: the running pods still fit on their nodes with a changed kubelet configuration. */
 
+import type { KubeNode } from '../../model/api-objects.ts';
 import type { Check, Problem } from '../../model/check.ts';
 import { type JsonObject, masters, nodes } from '../../model/cluster.ts';
 import type { Fact } from '../../model/fact.ts';
@@ -7,7 +8,7 @@ import { Failure } from '../../model/failure.ts';
 import type { PlanInput } from '../../model/phase.ts';
 import { asObject } from '../apply-difference.ts';
 import { apiFor, list } from '../drain/cluster-objects.ts';
-import { type KubeNode, milli } from '../drain/objects.ts';
+import { milli } from '../drain/objects.ts';
 import { type Pod, podsOn, requested } from '../drain/pods.ts';
 import { hostCapacity } from '../host/capacity.ts';
 import { completedMaster } from '../kubeadm/joining.ts';

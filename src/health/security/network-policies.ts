@@ -3,6 +3,7 @@
 import { endangeredFirewall, isTurnedOff, networkPolicy, withoutPolicies } from '../../addons/network-policy/network-policy.ts';
 import { reachable } from '../../components/host/reachable.ts';
 import { apiList } from '../../components/kubeadm/api-list.ts';
+import type { PodObject } from '../../model/api-objects.ts';
 import type { Check, CheckInput, Problem } from '../../model/check.ts';
 import { masters, nodes } from '../../model/cluster.ts';
 import { listed } from '../../model/text.ts';
@@ -49,7 +50,7 @@ export const dormantPolicies: Check = {
     const { cluster } = input;
     const policies = (await userPolicies(input)) ?? [];
     if (policies.length === 0) return [];
-    const [firewalls, isEnforced] = await Promise.all([list<OwnPod>(input, ownPods('firewall')), hasOtherEnforcer(input)]);
+    const [firewalls, isEnforced] = await Promise.all([list<PodObject>(input, ownPods('firewall')), hasOtherEnforcer(input)]);
     const isBuiltin = cluster.network.podNetwork.kind === 'builtin';
     if (firewalls === undefined || isEnforced || !(isBuiltin || (await daemonImages(input)).includes('flannel'))) return [];
     const severity = cluster.addons?.some(isTurnedOff) ? 'warning' : 'error';
@@ -57,7 +58,7 @@ export const dormantPolicies: Check = {
     const remedy = isBuiltin ? `trivet up; or ${withoutPolicies}` : `turn on flannel's netpol option; or ${withoutPolicies}`;
     if (firewalls.length === 0) return [{ severity, check, message, remedy }];
     // The kubelet writes this field, so it stays as it was on a node that is off.
-    const down = firewalls.flatMap(({ spec, status }) => (status.containerStatuses?.[0]?.ready === false ? (spec.nodeName ?? []) : []));
+    const down = firewalls.flatMap(({ spec, status }) => (status?.containerStatuses?.[0]?.ready === false ? (spec.nodeName ?? []) : []));
     return down.map((host) => ({ severity, check, host, message: `its firewall is not ready, so ${message} for new pods`, remedy: logs }));
   },
 };
@@ -68,12 +69,12 @@ export const enforcedPolicies: Check = {
   run: async (input) => {
     const { cluster, hosts, read } = input;
     if (cluster.network.podNetwork.kind !== 'builtin') return [];
-    const pods = (await list<OwnPod>(input, ownPods('target'))) ?? [];
+    const pods = (await list<PodObject>(input, ownPods('target'))) ?? [];
     const found = nodes({ ...cluster, hosts }).map(async (host): Promise<readonly Problem[]> => {
       const problem = (severity: Problem['severity'], message: string) => [
         { severity, check: 'policy-packets', host: host.name, message, remedy: logs, lasting: severity === 'error' },
       ];
-      const address = pods.find(({ spec, status }) => spec.nodeName === host.name && status.containerStatuses?.[0]?.ready)?.status.podIP;
+      const address = pods.find(({ spec, status }) => spec.nodeName === host.name && status?.containerStatuses?.[0]?.ready)?.status?.podIP;
       if (address === undefined)
         return pods.length === 0 ? [] : problem('warning', 'NetworkPolicies were not tried, as the pod for that is not ready');
       const { name, argv, parse } = reachable([8080, 8081].map((port) => ({ address, port })));
@@ -90,8 +91,3 @@ export const enforcedPolicies: Check = {
     return (await Promise.all(found)).flat();
   },
 };
-
-interface OwnPod {
-  readonly spec: { readonly nodeName?: string };
-  readonly status: { readonly podIP?: string; readonly containerStatuses?: readonly { readonly ready: boolean }[] };
-}

@@ -6,6 +6,7 @@ import { hostsFile } from '../../components/host/hosts-file.ts';
 import { lines, readSections, sections } from '../../components/host/sections.ts';
 import { apiFunction, jsonLines } from '../../components/kubeadm/api-curl.ts';
 import { completedMaster } from '../../components/kubeadm/joining.ts';
+import type { ConfigMap, EndpointSlice } from '../../model/api-objects.ts';
 import type { Problem } from '../../model/check.ts';
 import { type Cluster, masters, nodes } from '../../model/cluster.ts';
 import type { Fact, ReadFact } from '../../model/fact.ts';
@@ -126,7 +127,7 @@ api '/api/v1/namespaces/kube-system/configmaps?fieldSelector=metadata.name%3Dkub
     'recorded-servers',
   ],
   parse: ({ stdout }) => {
-    const lists: readonly ConfigMaps[] = jsonLines(stdout).map((list) => Object(list));
+    const lists: readonly { items?: readonly ConfigMap[] }[] = jsonLines(stdout).map((list) => Object(list));
     return Object.fromEntries(
       lists
         .flatMap(({ items }) => items ?? [])
@@ -137,10 +138,6 @@ api '/api/v1/namespaces/kube-system/configmaps?fieldSelector=metadata.name%3Dkub
     );
   },
 };
-
-interface ConfigMaps {
-  readonly items?: readonly { readonly metadata: { readonly name: string }; readonly data?: Readonly<Record<string, string>> }[];
-}
 
 /** A kubelet that has just started reports pods with a readiness probe as not ready, for 0.3 to 1.1 s. Other replicas serve meanwhile. */
 async function restartWarnings(cluster: Cluster, workers: readonly Host[], read: ReadFact): Promise<readonly Problem[]> {
@@ -160,7 +157,7 @@ const servicesOnOneNode: Fact<ReadonlyMap<string, readonly string[]>> = {
   name: 'services-on-one-node',
   argv: ['sh', '-c', `${apiFunction}\napi /apis/discovery.k8s.io/v1/endpointslices`, 'services-on-one-node'],
   parse: ({ stdout }) => {
-    const lists: readonly EndpointSlices[] = jsonLines(stdout).map((list) => Object(list));
+    const lists: readonly { items?: readonly EndpointSlice[] }[] = jsonLines(stdout).map((list) => Object(list));
     const nodesOf = new Map<string, Set<string>>();
     for (const { metadata, endpoints } of lists.flatMap(({ items }) => items ?? [])) {
       const service = metadata.labels?.['kubernetes.io/service-name'];
@@ -176,10 +173,3 @@ const servicesOnOneNode: Fact<ReadonlyMap<string, readonly string[]>> = {
     return byNode;
   },
 };
-
-interface EndpointSlices {
-  readonly items?: readonly {
-    readonly metadata: { readonly namespace: string; readonly labels?: Readonly<Record<string, string>> };
-    readonly endpoints?: readonly { readonly nodeName?: string; readonly conditions?: { readonly ready?: boolean } }[];
-  }[];
-}

@@ -3,6 +3,7 @@
 import { apiList, itemsOf } from '../../components/kubeadm/api-list.ts';
 import { answeringCluster } from '../../components/nodes/living-cluster.ts';
 import { batchingFactReader } from '../../engine/fact-reader.ts';
+import type { KubeNode, Lease } from '../../model/api-objects.ts';
 import type { Cluster, LeavingHost } from '../../model/cluster.ts';
 import type { ReadFact } from '../../model/fact.ts';
 import { Failure } from '../../model/failure.ts';
@@ -37,18 +38,6 @@ export async function refuseLivingNodes(site: Site, cluster: Cluster, leaving: r
   }
 }
 
-interface NodeObject {
-  readonly metadata: { readonly name: string };
-  readonly status?: {
-    readonly conditions?: readonly { readonly type: string; readonly status: string; readonly lastTransitionTime?: string }[];
-  };
-}
-
-interface Lease {
-  readonly metadata: { readonly name: string };
-  readonly spec?: { readonly renewTime?: string };
-}
-
 /**
  * By name, the last heartbeat of those nodes that Kubernetes still counts on; Ready: False is the report of a kubelet that ran. A kubelet that
  * has just returned has a heartbeat after the verdict, and sends the next one within 10 s.
@@ -56,7 +45,7 @@ interface Lease {
 async function heartbeats(master: Host, names: readonly string[], read: ReadFact, waitedMs: number): Promise<ReadonlyMap<string, string>> {
   const only = names.length === 1 ? `?fieldSelector=metadata.name%3D${names[0]}` : '';
   const [nodes, leases] = await Promise.all([
-    read(master, apiList<NodeObject>(`/api/v1/nodes${only}`, master.internalAddress)),
+    read(master, apiList<KubeNode>(`/api/v1/nodes${only}`, master.internalAddress)),
     read(master, apiList<Lease>(`/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases${only}`, master.internalAddress)),
   ]);
   const renewed = new Map(itemsOf(leases, 'the heartbeats').map(({ metadata, spec }) => [metadata.name, spec?.renewTime]));

@@ -9,6 +9,7 @@ import { apiserverVersion } from '../../components/kubeadm/running-version.ts';
 import type { Key } from '../../components/kubeadm/security/key-file.ts';
 import { askKeys } from '../../components/kubeadm/security/key-steps.ts';
 import { securityArguments, usesKeys } from '../../components/kubeadm/security/level-settings.ts';
+import type { KubeNode } from '../../model/api-objects.ts';
 import type { Problem } from '../../model/check.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import { masters } from '../../model/cluster.ts';
@@ -70,7 +71,7 @@ export async function unsignedKubelets(cluster: Cluster, master: Host | undefine
   const host = master ?? masters(cluster)[0];
   if (host && (await read(host, hasAuthorityWithoutKey)))
     return [securityError("without the CA's key, nothing signs for the kubelets", remedy, host)];
-  const found = master ? itemsOf(await read(master, apiList<AddressedNode>('/api/v1/nodes')), 'the nodes') : [];
+  const found = master ? itemsOf(await read(master, apiList<KubeNode>('/api/v1/nodes')), 'the nodes') : [];
   const byName = new Map(cluster.hosts.map((one) => [one.name, [one.name, one.address, one.internalAddress]]));
   return found.flatMap(({ metadata: { name }, status }) => {
     const others = (status?.addresses ?? []).flatMap(({ address }) => (byName.get(name)?.includes(address) ? [] : address));
@@ -78,9 +79,4 @@ export async function unsignedKubelets(cluster: Cluster, master: Host | undefine
       ? []
       : securityError(`the node ${name} would get no certificate, as the cluster file lacks ${others.join(', ')}`, remedy);
   });
-}
-
-interface AddressedNode {
-  readonly metadata: { readonly name: string };
-  readonly status?: { readonly addresses?: readonly { readonly address: string }[] };
 }

@@ -1,9 +1,10 @@
 /** Decides what trivet access revoke takes back. */
 
-import { accessName, type Binding, bindingName, holderOf, isRevoked } from '../../components/access/bindings.ts';
+import { accessName, bindingName, holderOf, isRevoked } from '../../components/access/bindings.ts';
 import { grantLabel, grantOf, keepRevoked, readBindings, revokedIds, unbindSteps } from '../../components/access/grants.ts';
 import { apiList, itemsOf } from '../../components/kubeadm/api-list.ts';
 import type { Grant } from '../../model/access.ts';
+import type { Binding } from '../../model/api-objects.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import type { ReadFact } from '../../model/fact.ts';
 import { Failure } from '../../model/failure.ts';

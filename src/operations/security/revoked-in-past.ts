@@ -2,7 +2,8 @@
 
 import type { Return, ReturnPlan } from '../../archive/past/plan-return.ts';
 import { objectName } from '../../archive/past/resources.ts';
-import { isRevoked, type Subject } from '../../components/access/bindings.ts';
+import { isRevoked } from '../../components/access/bindings.ts';
+import type { Subject } from '../../model/api-objects.ts';
 
 export function withoutRevoked(plan: ReturnPlan, ids: readonly string[]): ReturnPlan {
   const subjectsOf = ({ past, body }: Return): readonly Subject[] => (past.resource.kind === 'RoleBinding' && Object(body).subjects) || [];

@@ -10,7 +10,6 @@ import { certificateRenewal } from '../../components/certificates/certificate-re
 import { clusterFile } from '../../components/cluster-file/cluster-file.ts';
 import { unpinImages } from '../../components/containerd/pin-images.ts';
 import { nodeTurns } from '../../components/drain/node-turns.ts';
-import type { KubeNode } from '../../components/drain/objects.ts';
 import { etcdAuthority } from '../../components/etcd/etcd-phases.ts';
 import { etcdRedundancy } from '../../components/etcd/etcd-redundancy.ts';
 import { forgetUpgrade } from '../../components/kubeadm/upgrade-record.ts';
@@ -25,6 +24,7 @@ import { upgradeRights } from '../../components/upgrade/upgrade-rights.ts';
 import { upgradeSoftware } from '../../components/upgrade/upgrade-software.ts';
 import { withBundledEtcd } from '../../components/upgrade/upgraded-files.ts';
 import { clusterChecks, servingChecks } from '../../health/checks.ts';
+import type { KubeNode } from '../../model/api-objects.ts';
 import type { Bundle } from '../../model/bundle.ts';
 import type { Check } from '../../model/check.ts';
 import { type ClusterSpec, masters, workers } from '../../model/cluster.ts';

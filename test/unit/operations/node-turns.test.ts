@@ -5,9 +5,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { nodeTurns } from '../../../src/components/drain/node-turns.ts';
-import type { PodObject } from '../../../src/components/drain/pods.ts';
 import { detachVolumes } from '../../../src/components/nodes/leaving-nodes.ts';
 import { kubeletRoom, podsMemory } from '../../../src/components/settings/kubelet-room.ts';
+import type { PodObject } from '../../../src/model/api-objects.ts';
 import type { Bundle } from '../../../src/model/bundle.ts';
 import { workers } from '../../../src/model/cluster.ts';
 import type { Connection } from '../../../src/model/connection.ts';
@@ -75,7 +75,7 @@ describe('nodeTurns', () => {
 describe('kubelet settings', () => {
   const withKubelet = (settings: string) =>
     bind(specOf(file.replace('kubernetes: {', `kubernetes: { kubeadm: { kubeletConfiguration: { ${settings} } },`)), bundle);
-  const spec = { containers: [{ resources: { requests: { cpu: '100m', memory: '200Mi' } } }] };
+  const spec = { containers: [{ name: 'web', resources: { requests: { cpu: '100m', memory: '200Mi' } } }] };
   const pods = Array.from({ length: 13 }, (_, index) => fakePod(`web-${index}`, 'w2', { spec }));
 
   test.each([

@@ -1,5 +1,6 @@
 /** The pods that Pod Security would no longer admit. The apiserver judges them, in a dry run of the namespaces' label. */
 
+import type { PodObject } from '../../../model/api-objects.ts';
 import type { ReadFact } from '../../../model/fact.ts';
 import { Failure } from '../../../model/failure.ts';
 import type { Host } from '../../../model/host.ts';
@@ -30,7 +31,7 @@ export async function refusedPods(master: Host, read: ReadFact): Promise<readonl
 export async function namedPods(master: Host, namespace: string, warnings: string, level: Level, read: ReadFact): Promise<string> {
   const groups = [...warnings.matchAll(/^Warning: ([\w.-]+)(?: \(and (\d+) other pods?\))?: (.*)/gm)];
   const count = groups.reduce((sum, [, , others = 0]) => sum + 1 + Number(others), 0);
-  const pods = itemsOf(await read(master, apiList<Pod>(`/api/v1/namespaces/${namespace}/pods`)), 'the pods');
+  const pods = itemsOf(await read(master, apiList<PodObject>(`/api/v1/namespaces/${namespace}/pods`)), 'the pods');
   const plain = pods.filter(plainlyViolates[level]).map(({ metadata }) => metadata.name);
   const names = [...new Set([...groups.map(([, name = '']) => name), ...plain])].sort();
   const reasons = [...new Set(groups.flatMap(([, , , why = '']) => why.split(', ')))].join(', ');
@@ -40,12 +41,7 @@ export async function namedPods(master: Host, namespace: string, warnings: strin
 
 type Level = 'baseline' | 'restricted';
 
-interface Pod {
-  readonly metadata: { readonly name: string };
-  readonly spec: { readonly containers: readonly { readonly securityContext?: { readonly allowPrivilegeEscalation?: boolean } }[] };
-}
-
-const plainlyViolates: Readonly<Record<Level, (pod: Pod) => boolean>> = {
+const plainlyViolates: Readonly<Record<Level, (pod: PodObject) => boolean>> = {
   baseline: ({ spec }) => /"(hostPath|hostPort)":|"(hostNetwork|hostPID|hostIPC|privileged)":true/.test(JSON.stringify(spec)),
   restricted: ({ spec }) => spec.containers.some(({ securityContext }) => securityContext?.allowPrivilegeEscalation !== false),
 };
