@@ -18,7 +18,7 @@ const kubernetesVersion = z.string().regex(/^v\d+\.\d+\.\d+/);
 const common = { path, ...digest, versions: z.array(kubernetesVersion).min(1).exactOptional() };
 
 const file = z.discriminatedUnion('part', [
-  z.strictObject({ part: z.literal('binary'), ...common, names: z.array(z.string().regex(/^[a-z0-9-]+$/)).min(1) }),
+  z.strictObject({ part: z.literal('binary'), ...common, names: z.array(z.string().regex(/^[a-z0-9-]+$/)) }),
   z.strictObject({
     part: z.literal('image'),
     ...common,

@@ -86,10 +86,10 @@ export function bundleFor(bundle: Bundle | undefined, architecture: Architecture
   return partsOf(bundle).find(({ manifest }) => manifest.architecture === architecture);
 }
 
-export function isHelm({ names }: BundleFile): boolean {
-  return names?.includes('trivet-helm') === true;
+export function isHelm({ part, path }: BundleFile): boolean {
+  return part === 'binary' && path.endsWith('/helm');
 }
 
-export function isRclone({ names }: BundleFile): boolean {
-  return names?.includes('trivet-rclone') === true;
+export function isRclone({ part, path }: BundleFile): boolean {
+  return part === 'binary' && path.endsWith('/rclone.tar.gz');
 }

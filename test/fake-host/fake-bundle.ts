@@ -56,7 +56,7 @@ export async function fakeBundle(
       ? []
       : await Promise.all(runtimePrograms.map((name) => file('binary', `binaries/${runtimeFolder(runtime)}/${name}`, { names: [name] })))),
     ...(runtime?.cni === undefined ? [] : await Promise.all(plugins(runtime.cni))),
-    ...(runtime?.tools === undefined ? [] : [await file('binary', `binaries/${runtime.tools}/tools.tar.gz`, { names: ['trivet-tools'] })]),
+    ...(runtime?.tools === undefined ? [] : [await file('binary', `binaries/${runtime.tools}/tools.tar.gz`, { names: [] })]),
     await file('image', 'images/cluster.tar', { images }),
     await packageFile('containerd', ['runc']),
     await packageFile('runc', []),
