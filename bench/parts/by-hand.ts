@@ -6,7 +6,8 @@ import { join } from 'node:path';
 import { labDirectories } from '../../src/lab/lab-directories.ts';
 import { enterLab } from '../../src/lab/run-in-lab.ts';
 import { packageRoot } from '../../src/local/package-root.ts';
-import { type ClusterSpec, nodes } from '../../src/model/cluster.ts';
+import { nodes } from '../../src/model/cluster.ts';
+import type { ClusterSpec } from '../../src/model/cluster-spec.ts';
 import { readSpec } from '../../src/spec/read-spec.ts';
 import { type TimedRun, timedRun } from './timed-run.ts';
 

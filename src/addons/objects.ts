@@ -3,8 +3,8 @@
 import { isMap, LineCounter, parseAllDocuments } from 'yaml';
 import * as z from 'zod';
 import { fullImageName, imagePattern } from '../model/addon.ts';
-import type { JsonObject } from '../model/cluster.ts';
 import { Failure, messageOf } from '../model/failure.ts';
+import type { JsonObject } from '../model/json.ts';
 import { fieldsOf, isObject, listOf, recordsOf } from '../model/json.ts';
 import { asKubectlReads } from '../model/yaml-style.ts';
 

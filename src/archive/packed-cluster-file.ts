@@ -6,7 +6,7 @@ import { stringify } from 'yaml';
 import * as z from 'zod';
 import { keepOutOfGit } from '../local/keep-out-of-git.ts';
 import { withPaths } from '../model/addon.ts';
-import type { ClusterSpec } from '../model/cluster.ts';
+import type { ClusterSpec } from '../model/cluster-spec.ts';
 import { Failure } from '../model/failure.ts';
 import { withExtrasPaths } from '../model/host-extras.ts';
 import { withStoragePaths } from '../model/storage.ts';

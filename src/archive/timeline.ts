@@ -1,7 +1,7 @@
 /** Which moments the files of one cluster hold, and which files have expired. Pure; the files are sorted by their last revision. */
 
 import { timeOf } from '../components/backup/backup-paths.ts';
-import type { BackupOptions } from '../model/cluster.ts';
+import type { BackupOptions } from '../model/cluster-spec.ts';
 import { Failure } from '../model/failure.ts';
 import { utc } from './moment.ts';
 import type { SealedFile } from './storage/sealed-files.ts';

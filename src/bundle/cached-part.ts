@@ -3,7 +3,7 @@
 import { mkdir, mkdtemp, readdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { basename, join, relative } from 'node:path';
 import { shippedDirectory } from '../local/platform.ts';
-import type { Json } from '../model/cluster.ts';
+import type { Json } from '../model/json.ts';
 import { type Digest, hashFile, sha256 } from './hash-file.ts';
 import { parseDigests } from './parse-manifest.ts';
 

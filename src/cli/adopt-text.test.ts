@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { adopted, kubeadmRecords } from '../../test/fake-host/by-hand-cluster.ts';
-import type { ClusterSpec } from '../model/cluster.ts';
+import type { ClusterSpec } from '../model/cluster-spec.ts';
 import { type OwnSoftware, ownSoftware } from '../operations/adopt/own-software.ts';
 import { adoptText, endpointLine } from './adopt-text.ts';
 

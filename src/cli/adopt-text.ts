@@ -1,6 +1,7 @@
 /** Describes a cluster that is adopted: what there is, who keeps it, and what to know. */
 
-import { type ClusterSpec, masters } from '../model/cluster.ts';
+import { masters } from '../model/cluster.ts';
+import type { ClusterSpec } from '../model/cluster-spec.ts';
 import type { Surveyed } from '../operations/adopt/own-software.ts';
 import type { AdoptReport } from '../operations/adopt/survey-cluster.ts';
 

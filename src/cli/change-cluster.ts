@@ -1,6 +1,6 @@
 /** The terminal's side of the runner: shows progress and plans, asks, and prints results. */
 
-import type { ClusterSpec } from '../model/cluster.ts';
+import type { ClusterSpec } from '../model/cluster-spec.ts';
 import type { Event } from '../model/event.ts';
 import { Failure } from '../model/failure.ts';
 import type { RunWatch } from '../model/operation.ts';

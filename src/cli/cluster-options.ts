@@ -3,7 +3,7 @@
 import { homedir } from 'node:os';
 import { type Command, Option } from 'commander';
 import { sshDefaults } from '../local/ssh-defaults.ts';
-import type { ClusterSpec } from '../model/cluster.ts';
+import type { ClusterSpec } from '../model/cluster-spec.ts';
 import { Failure } from '../model/failure.ts';
 import { firstUser } from '../spec/host-addresses.ts';
 import { problemsFailure, type SpecResult } from '../spec/problem.ts';

@@ -4,7 +4,7 @@ import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { stateDirectory } from '../local/directories.ts';
 import { sshDefaults } from '../local/ssh-defaults.ts';
-import type { ClusterSpec } from '../model/cluster.ts';
+import type { ClusterSpec } from '../model/cluster-spec.ts';
 import { Failure } from '../model/failure.ts';
 import type { SpecResult } from '../spec/problem.ts';
 

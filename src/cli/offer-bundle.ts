@@ -6,7 +6,7 @@ import { createdBundle } from '../bundle/find-bundle.ts';
 import { sourcesOf, unreachable } from '../bundle/official/sources.ts';
 import { hasTool } from '../bundle/require-tool.ts';
 import type { Architecture } from '../model/bundle.ts';
-import type { ClusterSpec } from '../model/cluster.ts';
+import type { ClusterSpec } from '../model/cluster-spec.ts';
 import { Failure, type Platform } from '../model/failure.ts';
 import { type FileChange, planFileChange, writeFileChange } from '../operations/local-files/edit-cluster-file.ts';
 import { withKey } from '../spec/edit-endpoint.ts';

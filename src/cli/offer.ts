@@ -1,6 +1,6 @@
 /** Offers what a decision of `up` needs. */
 
-import type { ClusterSpec } from '../model/cluster.ts';
+import type { ClusterSpec } from '../model/cluster-spec.ts';
 import type { Failure, Need } from '../model/failure.ts';
 import type { RunOptions } from './change-cluster.ts';
 import { offerBundle, releasesFor, withOffer } from './offer-bundle.ts';

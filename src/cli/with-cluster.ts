@@ -3,7 +3,7 @@
 import { existsSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { stateDirectory } from '../local/directories.ts';
-import type { ClusterSpec } from '../model/cluster.ts';
+import type { ClusterSpec } from '../model/cluster-spec.ts';
 import type { Event } from '../model/event.ts';
 import { Failure } from '../model/failure.ts';
 import type { Site } from '../operations/decision.ts';

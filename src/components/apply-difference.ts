@@ -1,7 +1,7 @@
 /** Applies what differs between two configurations to a third one, which others may have changed too. */
 
 import { isDeepStrictEqual } from 'node:util';
-import type { Json, JsonObject } from '../model/cluster.ts';
+import type { Json, JsonObject } from '../model/json.ts';
 import { isObject } from '../model/json.ts';
 
 /**

@@ -1,7 +1,7 @@
 /** Finds the values in which two configurations differ. */
 
 import { isDeepStrictEqual } from 'node:util';
-import type { Json } from '../model/cluster.ts';
+import type { Json } from '../model/json.ts';
 import { isObject } from '../model/json.ts';
 import { asList, asObject, isKeyedList, keyOf } from './apply-difference.ts';
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { fieldLines } from '../model/change.ts';
-import type { Json } from '../model/cluster.ts';
+import type { Json } from '../model/json.ts';
 import { differences } from './differences.ts';
 import { fieldChange } from './field-change.ts';
 

@@ -1,7 +1,7 @@
 /** Judges the timed backups, their copies in the storage, and the archive. */
 
 import type { Problem } from '../model/check.ts';
-import type { BackupOptions } from '../model/cluster.ts';
+import type { BackupOptions } from '../model/cluster-spec.ts';
 import type { Host } from '../model/host.ts';
 import type { HostHealth } from './host-health.ts';
 

@@ -2,8 +2,8 @@
 
 import { Agent } from 'node:https';
 import * as z from 'zod';
-import type { JsonObject } from '../model/cluster.ts';
 import { Failure } from '../model/failure.ts';
+import type { JsonObject } from '../model/json.ts';
 import type { Secret } from '../model/secret.ts';
 import type { KubernetesAccess } from './kubeconfig.ts';
 import { type ApiRequest, type OpenResponse, openRequest, readBody, startDeadline, Unanswered } from './request.ts';

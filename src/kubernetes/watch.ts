@@ -1,8 +1,8 @@
 /** Watches a list of objects, and detects dead connections. */
 
 import * as z from 'zod';
-import type { JsonObject } from '../model/cluster.ts';
 import { Failure } from '../model/failure.ts';
+import type { JsonObject } from '../model/json.ts';
 import type { ApiRequest, OpenResponse } from './request.ts';
 
 export interface WatchOptions {

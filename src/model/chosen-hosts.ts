@@ -1,6 +1,6 @@
 /** Finds the hosts that a command names. */
 
-import type { ClusterSpec } from './cluster.ts';
+import type { ClusterSpec } from './cluster-spec.ts';
 import type { Host } from './host.ts';
 import { roleWords } from './host-extras.ts';
 import { unknownHost } from './unknown-host.ts';

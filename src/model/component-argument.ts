@@ -1,6 +1,6 @@
 /** The extra arguments of a component in kubeadm's configuration. */
 
-import type { Json } from './cluster.ts';
+import type { Json } from './json.ts';
 import { fieldsOf, isObject, listOf } from './json.ts';
 
 /** `component`: such as `apiServer` of a ClusterConfiguration. Of several values the last one counts, as on a command line. */

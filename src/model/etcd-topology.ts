@@ -1,8 +1,10 @@
 /** Where etcd runs: one interface, a folder per topology in components/etcd/. */
 
-import type { Cluster, ClusterSpec, JsonObject } from './cluster.ts';
+import type { Cluster } from './cluster.ts';
+import type { ClusterSpec } from './cluster-spec.ts';
 import type { ReadFact } from './fact.ts';
 import type { Host } from './host.ts';
+import type { JsonObject } from './json.ts';
 import type { Secret } from './secret.ts';
 import type { Step } from './step.ts';
 

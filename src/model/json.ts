@@ -1,6 +1,7 @@
 /** Narrows unknown JSON without a schema library, which trivet care must not load. */
 
-import type { JsonObject } from './cluster.ts';
+export type Json = string | number | boolean | null | readonly Json[] | { readonly [key: string]: Json };
+export type JsonObject = { readonly [key: string]: Json };
 
 export function parseJson(text: string): unknown {
   try {

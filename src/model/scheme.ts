@@ -1,8 +1,10 @@
 /** A scheme: how the control-plane endpoint is kept available. Each scheme has a folder in schemes/. */
 
-import type { Cluster, ClusterSpec, JsonObject, VrrpOptions } from './cluster.ts';
+import type { Cluster } from './cluster.ts';
+import type { ClusterSpec, VrrpOptions } from './cluster-spec.ts';
 import type { ReadFact } from './fact.ts';
 import type { Host, Role } from './host.ts';
+import type { JsonObject } from './json.ts';
 import type { Step } from './step.ts';
 
 /** Faults that a scheme may claim to survive. Drills test the claims. */

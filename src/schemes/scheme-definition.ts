@@ -1,7 +1,7 @@
 /** What a scheme's folder exports: its options in the cluster file, and the scheme that they configure. */
 
 import type { z } from 'zod';
-import type { ClusterSpec } from '../model/cluster.ts';
+import type { ClusterSpec } from '../model/cluster-spec.ts';
 import type { Scheme, SchemeOptions } from '../model/scheme.ts';
 
 export interface SchemeDefinition {

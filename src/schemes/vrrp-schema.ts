@@ -1,7 +1,7 @@
 /** The options of the schemes in which keepalived moves the endpoint's address. */
 
 import * as z from 'zod';
-import type { ClusterSpec, VrrpOptions } from '../model/cluster.ts';
+import type { ClusterSpec, VrrpOptions } from '../model/cluster-spec.ts';
 
 const flag = () => z.boolean({ error: 'true or false' });
 const routerId = { error: 'a VRRP router id, 1–255' };

@@ -1,7 +1,7 @@
 /** A ClusterSpec → the data of a cluster file with the same meaning and every setting. */
 
 import { isDeepStrictEqual } from 'node:util';
-import type { ClusterSpec, PodNetwork, RegistryOptions } from '../model/cluster.ts';
+import type { ClusterSpec, PodNetwork, RegistryOptions } from '../model/cluster-spec.ts';
 import type { Host, PasswordSource, Ssh } from '../model/host.ts';
 import type { Login } from '../model/host-extras.ts';
 

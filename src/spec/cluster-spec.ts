@@ -2,7 +2,7 @@
 
 import { isAbsolute, join, resolve } from 'node:path';
 import { withPaths } from '../model/addon.ts';
-import type { ClusterSpec, EtcdOptions, PodNetwork, RegistryOptions } from '../model/cluster.ts';
+import type { ClusterSpec, EtcdOptions, PodNetwork, RegistryOptions } from '../model/cluster-spec.ts';
 import { readBudgetValue } from '../model/drill-budgets.ts';
 import { Failure } from '../model/failure.ts';
 import type { Host, PasswordSource, Ssh } from '../model/host.ts';

@@ -1,6 +1,6 @@
 /** Describes the keys of the cluster file, from the schema that parses it. */
 
-import type { JsonObject } from '../model/cluster.ts';
+import type { JsonObject } from '../model/json.ts';
 import { clusterJsonSchema } from './json-schema.ts';
 
 export interface ExplainedKey {

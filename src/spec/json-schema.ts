@@ -1,7 +1,7 @@
 /** The JSON Schema of the cluster file, for editors, generated from the schema that parses it. */
 
 import * as z from 'zod';
-import type { JsonObject } from '../model/cluster.ts';
+import type { JsonObject } from '../model/json.ts';
 import { clusterSchema } from './cluster-schema.ts';
 
 export function clusterJsonSchema(): JsonObject {

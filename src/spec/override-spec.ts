@@ -1,7 +1,7 @@
 /** Flags beside a cluster file: they can change the connection and the bundle for one run, but not the cluster. */
 
 import { isDeepStrictEqual } from 'node:util';
-import type { ClusterSpec } from '../model/cluster.ts';
+import type { ClusterSpec } from '../model/cluster-spec.ts';
 import { Failure } from '../model/failure.ts';
 import type { PasswordSource } from '../model/host.ts';
 import { schemeOfShortForm } from '../schemes/schemes.ts';

@@ -2,7 +2,7 @@
 
 import { homedir } from 'node:os';
 import { isNode, LineCounter, parseAllDocuments } from 'yaml';
-import type { ClusterSpec } from '../model/cluster.ts';
+import type { ClusterSpec } from '../model/cluster-spec.ts';
 import { listOf } from '../model/json.ts';
 import { asKubectlReads } from '../model/yaml-style.ts';
 import type { SshDefaults } from './cluster-spec.ts';

@@ -1,6 +1,6 @@
 /** Problems of the cluster file or the flags, and their text for the terminal. */
 
-import type { ClusterSpec } from '../model/cluster.ts';
+import type { ClusterSpec } from '../model/cluster-spec.ts';
 import { Failure } from '../model/failure.ts';
 
 export interface Problem {

@@ -2,7 +2,7 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { Document, isMap, isPair, isScalar, isSeq, visit } from 'yaml';
-import type { ClusterSpec } from '../model/cluster.ts';
+import type { ClusterSpec } from '../model/cluster-spec.ts';
 import { yamlStyle } from '../model/yaml-style.ts';
 import { schemeOf } from '../schemes/schemes.ts';
 import { clusterFileData, usualSsh } from './cluster-file-data.ts';

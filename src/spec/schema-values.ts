@@ -1,8 +1,8 @@
 /** The kinds of values in a cluster file. The error message of each describes a valid value. */
 
 import * as z from 'zod';
-import type { JsonObject } from '../model/cluster.ts';
 import { parseIpv4, parseSubnet } from '../model/ipv4.ts';
+import type { JsonObject } from '../model/json.ts';
 
 export const expects = (expected: string) => ({ error: expected });
 

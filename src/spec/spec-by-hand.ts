@@ -1,6 +1,6 @@
 /** The ClusterSpec of a cluster that was set up without trivet, from what the API and kubeadm recorded. */
 
-import type { ClusterSpec, EtcdOptions } from '../model/cluster.ts';
+import type { ClusterSpec, EtcdOptions } from '../model/cluster-spec.ts';
 import type { Host, Role, Ssh, Taint } from '../model/host.ts';
 import { record } from './record.ts';
 import { labelPattern } from './schema-values.ts';

@@ -1,6 +1,6 @@
 /** The data of a cluster file → ClusterSpec, or all its problems. */
 
-import type { ClusterSpec } from '../model/cluster.ts';
+import type { ClusterSpec } from '../model/cluster-spec.ts';
 import { mostHosts } from '../model/host.ts';
 import { clusterSchema } from './cluster-schema.ts';
 import { type PathContext, toClusterSpec } from './cluster-spec.ts';

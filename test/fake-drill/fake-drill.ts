@@ -11,9 +11,10 @@ import type { DrillContext } from '../../src/drill/run/context.ts';
 import type { DrillTools } from '../../src/drill/run/drill-tools.ts';
 import type { ClusterStatus } from '../../src/health/cluster-status.ts';
 import type { KubernetesClient } from '../../src/kubernetes/client.ts';
-import type { Cluster, JsonObject } from '../../src/model/cluster.ts';
+import type { Cluster } from '../../src/model/cluster.ts';
 import type { EventBody, RecordedEvent } from '../../src/model/event.ts';
 import { Failure } from '../../src/model/failure.ts';
+import type { JsonObject } from '../../src/model/json.ts';
 import { Secret } from '../../src/model/secret.ts';
 import { bind, clusterFile, specOf } from '../fake-host/rehearsal.ts';
 

@@ -3,8 +3,8 @@
 import { asObject } from '../../src/components/apply-difference.ts';
 import { addonWorkloads } from '../../src/components/kubeadm-addons/addon-workloads.ts';
 import { isPatched, patchedObject } from '../../src/components/kubeadm-addons/strategic-patch.ts';
-import type { JsonObject } from '../../src/model/cluster.ts';
 import type { RunResult } from '../../src/model/connection.ts';
+import type { JsonObject } from '../../src/model/json.ts';
 import { appliedManifest, type FakeCluster, readyNodes, serves } from './fake-cluster.ts';
 import type { Answer, FakeMachine } from './fake-machine.ts';
 import { parameter } from './settings-answers.ts';

@@ -1,6 +1,6 @@
 /** The state of a fake Kubernetes cluster, shared by its fake machines: nodes, etcd members, join secrets. */
 
-import type { JsonObject } from '../../src/model/cluster.ts';
+import type { JsonObject } from '../../src/model/json.ts';
 import type { FakeMachine } from './fake-machine.ts';
 import { copyState } from './machine-state.ts';
 

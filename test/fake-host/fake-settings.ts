@@ -2,7 +2,7 @@
 
 import { parseAllDocuments, stringify } from 'yaml';
 import { asList, asObject } from '../../src/components/apply-difference.ts';
-import type { Json, JsonObject } from '../../src/model/cluster.ts';
+import type { Json, JsonObject } from '../../src/model/json.ts';
 import type { FakeCluster } from './fake-cluster.ts';
 
 /** By text: a fake cluster reads the same few files again and again, and parsing YAML takes most of the time. */

@@ -6,7 +6,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { asList, asObject } from '../../components/apply-difference.ts';
 import type { Difference } from '../../components/differences.ts';
-import type { Json, JsonObject } from '../../model/cluster.ts';
+import type { Json, JsonObject } from '../../model/json.ts';
 import { isObject, parseJson, recordsOf } from '../../model/json.ts';
 import { contentOf, type KubeObject } from '../objects.ts';
 

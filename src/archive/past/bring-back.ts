@@ -3,8 +3,8 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { KubernetesClient } from '../../kubernetes/client.ts';
 import { chunks } from '../../model/chunks.ts';
-import type { JsonObject } from '../../model/cluster.ts';
 import { messageOf } from '../../model/failure.ts';
+import type { JsonObject } from '../../model/json.ts';
 import { balancerAddresses } from '../../model/readiness.ts';
 import { type Return, type ReturnPlan, stageOf } from './plan-return.ts';
 import { type ApiObject, apiObject, apiPath, objectName } from './resources.ts';

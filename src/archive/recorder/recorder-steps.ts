@@ -5,7 +5,7 @@ import { parse } from 'yaml';
 import { stepOf } from '../../components/backup/restore-steps.ts';
 import { hostBundle, processor } from '../../components/host/architecture.ts';
 import { type BundleFile, isRclone } from '../../model/bundle.ts';
-import type { ClusterSpec } from '../../model/cluster.ts';
+import type { ClusterSpec } from '../../model/cluster-spec.ts';
 import type { Host } from '../../model/host.ts';
 import type { PlanInput } from '../../model/phase.ts';
 import { Secret } from '../../model/secret.ts';

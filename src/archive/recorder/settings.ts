@@ -1,6 +1,6 @@
 /** What `trivet up` tells the recorder of a control-plane node, and what that reports. */
 
-import type { BackupOptions } from '../../model/cluster.ts';
+import type { BackupOptions } from '../../model/cluster-spec.ts';
 import type { EtcdAccess } from '../../model/etcd-topology.ts';
 import type { EtcdClient } from '../etcd-client.ts';
 import type { StorageAccess } from '../storage/access.ts';

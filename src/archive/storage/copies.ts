@@ -1,7 +1,7 @@
 /** Adds backups to a storage, and deletes what has expired. */
 
 import { createReadStream } from 'node:fs';
-import type { BackupOptions } from '../../model/cluster.ts';
+import type { BackupOptions } from '../../model/cluster-spec.ts';
 import { expiredFiles } from '../timeline.ts';
 import type { Seal } from './keys.ts';
 import type { Store } from './rclone.ts';

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { runLocal } from '../../local/run-local.ts';
 import { fullImageName, imagePattern } from '../../model/addon.ts';
 import type { Architecture } from '../../model/bundle.ts';
-import type { RegistryOptions } from '../../model/cluster.ts';
+import type { RegistryOptions } from '../../model/cluster-spec.ts';
 import { Failure } from '../../model/failure.ts';
 import { fileProblem } from '../../model/file-problem.ts';
 import { fieldsOf, listOf, parseJson, recordsOf } from '../../model/json.ts';

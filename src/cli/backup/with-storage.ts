@@ -15,7 +15,7 @@ import { localProgram } from '../../bundle/local-program.ts';
 import { openBundle } from '../../bundle/open-bundle.ts';
 import { stateDirectory } from '../../local/directories.ts';
 import type { Bundle } from '../../model/bundle.ts';
-import type { ClusterSpec } from '../../model/cluster.ts';
+import type { ClusterSpec } from '../../model/cluster-spec.ts';
 import { Failure } from '../../model/failure.ts';
 import { placeOf } from '../../model/storage.ts';
 import { minorOf } from '../../versions/versions.ts';

@@ -1,6 +1,7 @@
 /** Implements trivet endpoint move, rollback and retire. */
 
-import { type ClusterSpec, isAdopted } from '../../model/cluster.ts';
+import { isAdopted } from '../../model/cluster.ts';
+import type { ClusterSpec } from '../../model/cluster-spec.ts';
 import { Failure } from '../../model/failure.ts';
 import type { MoveRequest } from '../../operations/endpoint-move/decide.ts';
 import { planEndpointChange } from '../../operations/endpoint-move/endpoint-settings.ts';

@@ -11,7 +11,7 @@ import { changesBetween, objectLog, type PastQuery } from '../../archive/past/hi
 import { withPastApi } from '../../archive/past/past-apiserver.ts';
 import { withMoment } from '../../archive/rebuild.ts';
 import { requireLinux } from '../../local/platform.ts';
-import type { ClusterSpec } from '../../model/cluster.ts';
+import type { ClusterSpec } from '../../model/cluster-spec.ts';
 import { Failure } from '../../model/failure.ts';
 import { quote } from '../../model/quote.ts';
 import { momentFlag, noStorage, type StorageFlags, specWithStorage, withStorage } from '../backup/with-storage.ts';

@@ -1,7 +1,8 @@
 /** The writes to the Kubernetes API that operations depend on, as requests that can be tried without effect. */
 
-import type { JsonObject, LeavingHost } from '../../model/cluster.ts';
+import type { LeavingHost } from '../../model/cluster.ts';
 import type { Host } from '../../model/host.ts';
+import type { JsonObject } from '../../model/json.ts';
 
 export interface Write {
   /** Completes "the cluster would refuse to …". */

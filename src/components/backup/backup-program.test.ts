@@ -19,7 +19,7 @@ import { parse, stringify } from 'yaml';
 import { runSync } from '../../../test/fake-host/lasting-shell.ts';
 import { smallCluster } from '../../../test/fake-host/small-operation.ts';
 import { withDecrypted } from '../../cli/backup/decrypted-copy.ts';
-import type { BackupOptions } from '../../model/cluster.ts';
+import type { BackupOptions } from '../../model/cluster-spec.ts';
 import { backupProgram } from './backup-program.ts';
 import { describeBackup, readBackup } from './read-backup.ts';
 import { backupState } from './recent-backup.ts';

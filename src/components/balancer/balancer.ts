@@ -1,7 +1,8 @@
 /** haproxy or nginx on one host, in front of all apiservers. */
 
 import { createHash } from 'node:crypto';
-import { type Balancer, type ClusterSpec, masters } from '../../model/cluster.ts';
+import { masters } from '../../model/cluster.ts';
+import type { Balancer, ClusterSpec } from '../../model/cluster-spec.ts';
 import type { Host } from '../../model/host.ts';
 import type { Step } from '../../model/step.ts';
 import { fileStep, removeStep, serviceStep, stoppedStep, userStep } from '../steps.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { clusterFile, specOf } from '../../../test/fake-host/rehearsal.ts';
-import type { ClusterSpec } from '../../model/cluster.ts';
+import type { ClusterSpec } from '../../model/cluster-spec.ts';
 import { freshSeconds, renewalSchedule, validitySeconds } from './renewal-schedule.ts';
 
 function clusterOf(masters: number, certificateValidityPeriod?: string): ClusterSpec {

@@ -1,6 +1,7 @@
 /** When certificates are renewed: early enough for several attempts, and at another time on each host. Pure. */
 
-import { type ClusterSpec, etcdHosts, masters } from '../../model/cluster.ts';
+import { etcdHosts, masters } from '../../model/cluster.ts';
+import type { ClusterSpec } from '../../model/cluster-spec.ts';
 import type { Host } from '../../model/host.ts';
 
 export interface RenewalSchedule {

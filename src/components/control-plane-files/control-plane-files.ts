@@ -1,7 +1,8 @@
 /** The cluster file's files for the control plane (audit policy, encryption keys …): their steps, and how pods mount them. */
 
-import type { Cluster, ControlPlaneFile, Json, JsonObject } from '../../model/cluster.ts';
+import type { Cluster, ControlPlaneFile } from '../../model/cluster.ts';
 import type { Host } from '../../model/host.ts';
+import type { Json, JsonObject } from '../../model/json.ts';
 import type { Step } from '../../model/step.ts';
 
 /**

@@ -1,9 +1,10 @@
 /** Phase: apiservers listen on all addresses, or only on that of their host, where a scheme needs port 6443 beside them. */
 
 import { parse, stringify } from 'yaml';
-import { type JsonObject, masters } from '../../model/cluster.ts';
+import { masters } from '../../model/cluster.ts';
 import type { Fact } from '../../model/fact.ts';
 import type { Host } from '../../model/host.ts';
+import type { JsonObject } from '../../model/json.ts';
 import type { Phase } from '../../model/phase.ts';
 import { asGoReads, yamlStyle } from '../../model/yaml-style.ts';
 import { asList, asObject } from '../apply-difference.ts';

@@ -1,6 +1,7 @@
 /** A move of the control-plane endpoint in a running cluster: from where, to where, and the cluster as it is on either side. */
 
-import { type Cluster, type Endpoint, masters } from '../../model/cluster.ts';
+import { type Cluster, masters } from '../../model/cluster.ts';
+import type { Endpoint } from '../../model/cluster-spec.ts';
 import type { Host } from '../../model/host.ts';
 import type { Scheme, SchemeOptions } from '../../model/scheme.ts';
 

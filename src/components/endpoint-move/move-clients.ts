@@ -1,7 +1,8 @@
 /** Phases that lead the clients on all nodes to the new endpoint, while both serve. */
 
-import { type Cluster, type JsonObject, masters, nodes } from '../../model/cluster.ts';
+import { type Cluster, masters, nodes } from '../../model/cluster.ts';
 import type { Host } from '../../model/host.ts';
+import type { JsonObject } from '../../model/json.ts';
 import type { Phase, PlanInput } from '../../model/phase.ts';
 import type { Step } from '../../model/step.ts';
 import { requestAction } from '../drain/cluster-objects.ts';

@@ -1,8 +1,9 @@
 /** Creates the certificates of an external etcd with kubeadm, as in kubeadm's guide. */
 
 import { stringify } from 'yaml';
-import type { ClusterSpec, JsonObject } from '../../model/cluster.ts';
+import type { ClusterSpec } from '../../model/cluster-spec.ts';
 import type { Host } from '../../model/host.ts';
+import type { JsonObject } from '../../model/json.ts';
 import { yamlStyle } from '../../model/yaml-style.ts';
 import { etcdDataDirectory, etcdKubeadmPath, etcdPki, etcdUser, issuedClientCertificate, issuedClientKey } from './etcd-paths.ts';
 

@@ -1,7 +1,8 @@
 /** Configuration file of an external etcd member. */
 
 import { stringify } from 'yaml';
-import { type ClusterSpec, etcdHosts } from '../../model/cluster.ts';
+import { etcdHosts } from '../../model/cluster.ts';
+import type { ClusterSpec } from '../../model/cluster-spec.ts';
 import type { Host } from '../../model/host.ts';
 import { fieldsOf, listOf } from '../../model/json.ts';
 import { yamlStyle } from '../../model/yaml-style.ts';

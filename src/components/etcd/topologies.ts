@@ -1,6 +1,6 @@
 /** Selects the etcd topology of the cluster file. */
 
-import type { ClusterSpec } from '../../model/cluster.ts';
+import type { ClusterSpec } from '../../model/cluster-spec.ts';
 import type { EtcdCertificates, EtcdTopology } from '../../model/etcd-topology.ts';
 import { Failure } from '../../model/failure.ts';
 import { hostedEtcd } from './hosted/hosted-etcd.ts';

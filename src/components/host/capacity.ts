@@ -1,6 +1,6 @@
 /** The capacity of a host: processors, memory, active swap, and disk space where Kubernetes writes. */
 
-import type { ClusterSpec } from '../../model/cluster.ts';
+import type { ClusterSpec } from '../../model/cluster-spec.ts';
 import type { Fact } from '../../model/fact.ts';
 import { lines, readSections, sections } from './sections.ts';
 

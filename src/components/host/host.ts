@@ -1,6 +1,7 @@
 /** Phase: host names; kernel modules and sysctls where containers run or packets are forwarded. */
 
-import { type Cluster, type ClusterSpec, hasOwnRecords, nodes } from '../../model/cluster.ts';
+import { type Cluster, hasOwnRecords, nodes } from '../../model/cluster.ts';
+import type { ClusterSpec } from '../../model/cluster-spec.ts';
 import type { Host } from '../../model/host.ts';
 import type { Phase, PlanInput } from '../../model/phase.ts';
 import type { Step } from '../../model/step.ts';

@@ -1,6 +1,7 @@
 /** A VIP that keepalived keeps on one of several hosts whose endpoint serves. */
 
-import { type Cluster, reachableHosts, type VrrpOptions } from '../../model/cluster.ts';
+import { type Cluster, reachableHosts } from '../../model/cluster.ts';
+import type { VrrpOptions } from '../../model/cluster-spec.ts';
 import type { ReadFact } from '../../model/fact.ts';
 import { Failure } from '../../model/failure.ts';
 import type { Host } from '../../model/host.ts';

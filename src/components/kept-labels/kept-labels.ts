@@ -1,10 +1,11 @@
 /** Phases: a node that leaves and joins again under its name keeps its labels, taints and annotations, whoever has set them. */
 
 import type { ConfigMap } from '../../model/api-objects.ts';
-import { type Cluster, type JsonObject, type LeavingHost, masters, nodes, reachableHosts } from '../../model/cluster.ts';
+import { type Cluster, type LeavingHost, masters, nodes, reachableHosts } from '../../model/cluster.ts';
 import type { ReadFact } from '../../model/fact.ts';
 import { Failure } from '../../model/failure.ts';
 import type { Host } from '../../model/host.ts';
+import type { JsonObject } from '../../model/json.ts';
 import type { Phase } from '../../model/phase.ts';
 import type { Step } from '../../model/step.ts';
 import { refuseNewerFormat } from '../../model/stored-format.ts';

@@ -1,7 +1,7 @@
 /** The ConfigMap in kube-system that holds a node between its deletion and its return, also if the run is interrupted. */
 
 import type { ConfigMap } from '../../model/api-objects.ts';
-import type { JsonObject } from '../../model/cluster.ts';
+import type { JsonObject } from '../../model/json.ts';
 import { type Lacks, nodeNamed, objectNamed, write } from '../drain/cluster-objects.ts';
 
 const label = 'trivet.dev/kept-node';

@@ -1,7 +1,7 @@
 /** Steps that change kubeadm's addons through the API, and wait for them. Several tries: etcd may be changing its members. */
 
-import type { JsonObject } from '../../model/cluster.ts';
 import type { Host } from '../../model/host.ts';
+import type { JsonObject } from '../../model/json.ts';
 import type { CommandAction, Step } from '../../model/step.ts';
 import { asObject } from '../apply-difference.ts';
 import { kubectl } from '../kubeadm/kubectl.ts';

@@ -1,8 +1,8 @@
 /** kubeadm's addons in the cluster: CoreDNS, by its Deployment or trivet's DaemonSet, and kube-proxy. */
 
-import type { Json, JsonObject } from '../../model/cluster.ts';
 import type { Fact } from '../../model/fact.ts';
 import { Failure } from '../../model/failure.ts';
+import type { Json, JsonObject } from '../../model/json.ts';
 import { podCounts } from '../../model/readiness.ts';
 import { apiFunction, wholeLines } from '../kubeadm/api-curl.ts';
 

@@ -1,8 +1,9 @@
 /** Phase: kubeadm's addons by the cluster file: where DNS runs, how soon they detect a dead apiserver, and what the scheme needs there. */
 
-import type { Cluster, JsonObject } from '../../model/cluster.ts';
+import type { Cluster } from '../../model/cluster.ts';
 import { isAdopted, masters, reachableHosts } from '../../model/cluster.ts';
 import type { Host } from '../../model/host.ts';
+import type { JsonObject } from '../../model/json.ts';
 import type { Phase, PlanInput } from '../../model/phase.ts';
 import type { Step } from '../../model/step.ts';
 import { readRecord } from '../../model/stored-format.ts';

@@ -2,9 +2,10 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import * as z from 'zod';
-import { type ClusterSpec, type DnsOptions, type Json, type JsonObject, masters, nodes, workers } from '../../model/cluster.ts';
+import { masters, nodes, workers } from '../../model/cluster.ts';
+import type { ClusterSpec, DnsOptions } from '../../model/cluster-spec.ts';
 import type { Host } from '../../model/host.ts';
-import { isObject } from '../../model/json.ts';
+import { isObject, type Json, type JsonObject } from '../../model/json.ts';
 import type { RecordDefinition } from '../../model/stored-format.ts';
 import { asList, asObject } from '../apply-difference.ts';
 import { clientGoTimeouts } from '../kubelet/client-go-timeouts.ts';

@@ -1,6 +1,8 @@
 /** Steps that replace the pods of kube-proxy, as its own update strategy allows. */
 
-import { type ClusterSpec, type JsonObject, nodes } from '../../model/cluster.ts';
+import { nodes } from '../../model/cluster.ts';
+import type { ClusterSpec } from '../../model/cluster-spec.ts';
+import type { JsonObject } from '../../model/json.ts';
 import type { PlanInput } from '../../model/phase.ts';
 import type { Step } from '../../model/step.ts';
 import { shellProgram } from '../shell-program.ts';

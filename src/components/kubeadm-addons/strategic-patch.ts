@@ -1,7 +1,7 @@
 /** Strategic merge patches, as far as trivet uses them: whether one changes an object, and the result. */
 
 import { isDeepStrictEqual } from 'node:util';
-import type { Json, JsonObject } from '../../model/cluster.ts';
+import type { Json, JsonObject } from '../../model/json.ts';
 import { isObject } from '../../model/json.ts';
 
 /**

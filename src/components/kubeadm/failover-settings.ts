@@ -1,6 +1,7 @@
 /** What `nodeFailover: fast` sets in Kubernetes. The reasons for these values are in docs/decisions/0051-dead-nodes.md. */
 
-import type { ClusterSpec, JsonObject } from '../../model/cluster.ts';
+import type { ClusterSpec } from '../../model/cluster-spec.ts';
+import type { JsonObject } from '../../model/json.ts';
 import { isOlderMinor } from '../../versions/versions.ts';
 
 interface FailoverSettings {

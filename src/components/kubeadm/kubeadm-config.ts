@@ -1,9 +1,10 @@
 /** kubeadm's v1beta4 documents, as YAML. The user's configuration is merged over trivet's. */
 
 import { hasAddon } from '../../model/addon.ts';
-import type { Cluster, JsonObject } from '../../model/cluster.ts';
+import type { Cluster } from '../../model/cluster.ts';
 import { masters } from '../../model/cluster.ts';
 import type { Host } from '../../model/host.ts';
+import type { JsonObject } from '../../model/json.ts';
 import { isObject } from '../../model/json.ts';
 import { isLockedGate } from '../../versions/versions.ts';
 import { asList, asObject } from '../apply-difference.ts';

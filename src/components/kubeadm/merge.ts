@@ -1,7 +1,7 @@
 /** Merges the user's settings for kubeadm over trivet's. */
 
-import type { Json, JsonObject } from '../../model/cluster.ts';
 import { Failure } from '../../model/failure.ts';
+import type { Json, JsonObject } from '../../model/json.ts';
 import { isObject } from '../../model/json.ts';
 
 /**

@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
 import { testCluster } from '../../health/preflight/healthy-survey.ts';
-import type { Cluster, JsonObject } from '../../model/cluster.ts';
+import type { Cluster } from '../../model/cluster.ts';
 import type { ReadFact } from '../../model/fact.ts';
+import type { JsonObject } from '../../model/json.ts';
 import { completedMarker } from '../../model/receipt.ts';
 import { mountedFiles } from './mounted-files.ts';
 

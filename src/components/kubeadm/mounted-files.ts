@@ -1,9 +1,9 @@
 /** Check: what the control plane reads from its hosts is mounted, and on every control-plane node. */
 
 import type { Check, Problem } from '../../model/check.ts';
-import { type Cluster, type JsonObject, masters } from '../../model/cluster.ts';
+import { type Cluster, masters } from '../../model/cluster.ts';
 import type { Fact } from '../../model/fact.ts';
-import { isObject } from '../../model/json.ts';
+import { isObject, type JsonObject } from '../../model/json.ts';
 import { kubernetesState } from './kubernetes-state.ts';
 import { apiserverManifest } from './security/level.ts';
 

@@ -4,7 +4,7 @@
  */
 
 import { parse, parseAllDocuments, stringify } from 'yaml';
-import type { Json, JsonObject } from '../../model/cluster.ts';
+import type { Json, JsonObject } from '../../model/json.ts';
 import { yamlStyle } from '../../model/yaml-style.ts';
 
 /** The first document. Throws if the text is not YAML. */

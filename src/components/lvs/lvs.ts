@@ -1,6 +1,7 @@
 /** LVS on a balancer host: keepalived's virtual server in NAT mode. */
 
-import { masters, type VrrpOptions } from '../../model/cluster.ts';
+import { masters } from '../../model/cluster.ts';
+import type { VrrpOptions } from '../../model/cluster-spec.ts';
 import type { Host } from '../../model/host.ts';
 import type { SchemeInput } from '../../model/scheme.ts';
 import type { Step } from '../../model/step.ts';

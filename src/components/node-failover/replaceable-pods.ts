@@ -2,8 +2,9 @@
 
 import pLimit from 'p-limit';
 import type { PodObject } from '../../model/api-objects.ts';
-import { type JsonObject, masters } from '../../model/cluster.ts';
+import { masters } from '../../model/cluster.ts';
 import type { Host } from '../../model/host.ts';
+import type { JsonObject } from '../../model/json.ts';
 import type { Phase } from '../../model/phase.ts';
 import type { Step } from '../../model/step.ts';
 import { plural } from '../../model/text.ts';

@@ -1,6 +1,6 @@
 /** The built-in pod network: a bridge on each node, and a route or a tunnel to the pods of every other node. */
 
-import type { ClusterSpec } from '../../model/cluster.ts';
+import type { ClusterSpec } from '../../model/cluster-spec.ts';
 import { routeProtocol } from '../kernel-state/kernel-state.ts';
 import { shellProgram } from '../shell-program.ts';
 import { tableLeft, undoScript } from '../undo.ts';

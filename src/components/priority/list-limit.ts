@@ -1,6 +1,7 @@
 /** Phase: an apiserver works on about one list of service accounts for each core. More would only make all other requests wait. */
 
-import { type JsonObject, masters, reachableHosts } from '../../model/cluster.ts';
+import { masters, reachableHosts } from '../../model/cluster.ts';
+import type { JsonObject } from '../../model/json.ts';
 import type { Phase } from '../../model/phase.ts';
 import { type Api, objectNamed, requestAction, write } from '../drain/cluster-objects.ts';
 import { hostCapacity } from '../host/capacity.ts';

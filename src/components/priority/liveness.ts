@@ -1,6 +1,7 @@
 /** The kubelet restarts an apiserver that fails /livez, which includes etcd: a slow etcd would restart all of them at once. */
 
-import { type JsonObject, masters } from '../../model/cluster.ts';
+import { masters } from '../../model/cluster.ts';
+import type { JsonObject } from '../../model/json.ts';
 import type { Phase } from '../../model/phase.ts';
 import { asList, asObject } from '../apply-difference.ts';
 import { apiserverManifest, apiserverManifestPath } from '../endpoint-move/bind-apiservers.ts';

@@ -2,11 +2,11 @@
 
 import * as z from 'zod';
 import type { ConfigMap } from '../../model/api-objects.ts';
-import { type Cluster, type JsonObject, masters, reachableHosts } from '../../model/cluster.ts';
+import { type Cluster, masters, reachableHosts } from '../../model/cluster.ts';
 import { type Fact, parseOnce, type ReadFact } from '../../model/fact.ts';
 import { Failure } from '../../model/failure.ts';
 import type { Host } from '../../model/host.ts';
-import { isObject } from '../../model/json.ts';
+import { isObject, type JsonObject } from '../../model/json.ts';
 import { type RecordDefinition, readRecord } from '../../model/stored-format.ts';
 import { apiFunction, wholeLines } from '../kubeadm/api-curl.ts';
 import { initConfigPath } from '../kubeadm/first-master.ts';

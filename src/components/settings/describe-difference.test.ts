@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Json } from '../../model/cluster.ts';
+import type { Json } from '../../model/json.ts';
 import { describeDifference } from './describe-difference.ts';
 
 const pod = (container: Readonly<Record<string, Json>>, volumes: readonly Json[] = []) => ({

@@ -1,7 +1,7 @@
 /** Describes for people how a configuration changes. */
 
 import type { FieldChange } from '../../model/change.ts';
-import type { Json } from '../../model/cluster.ts';
+import type { Json } from '../../model/json.ts';
 import { asList, asObject } from '../apply-difference.ts';
 import { type Difference, differences, pathText } from '../differences.ts';
 import { fieldChange } from '../field-change.ts';

@@ -2,11 +2,11 @@
 
 import { parse } from 'yaml';
 import type { Check, Problem } from '../../model/check.ts';
-import { type Cluster, type JsonObject, masters } from '../../model/cluster.ts';
+import { type Cluster, masters } from '../../model/cluster.ts';
 import { argumentOf } from '../../model/component-argument.ts';
 import type { Fact } from '../../model/fact.ts';
 import { Failure } from '../../model/failure.ts';
-import { fieldsOf, listOf } from '../../model/json.ts';
+import { fieldsOf, type JsonObject, listOf } from '../../model/json.ts';
 import { reveal } from '../../model/secret.ts';
 import { completedMaster } from '../kubeadm/joining.ts';
 import { keysIn, keysPath } from '../kubeadm/security/key-file.ts';

@@ -1,11 +1,12 @@
 /** Check: the cluster file does not change what is fixed when a cluster is created. */
 
 import type { Check, Problem } from '../../model/check.ts';
-import { type Cluster, isAdopted, type Json, type JsonObject, masters, movesEndpoint } from '../../model/cluster.ts';
+import { type Cluster, isAdopted, masters, movesEndpoint } from '../../model/cluster.ts';
 import { argumentOf } from '../../model/component-argument.ts';
 import type { ReadFact } from '../../model/fact.ts';
 import { Failure } from '../../model/failure.ts';
 import type { Host } from '../../model/host.ts';
+import type { Json, JsonObject } from '../../model/json.ts';
 import { asObject } from '../apply-difference.ts';
 import { stackedDataDirectory, usualDataDirectory } from '../etcd/stacked/data-directory.ts';
 import { endpointAsBuilt } from '../host/endpoint-as-built.ts';

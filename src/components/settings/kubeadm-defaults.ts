@@ -1,8 +1,8 @@
 /** Removes what kubeadm adds to settings when it stores them, so that they can be compared with those of a cluster file. */
 
 import { isDeepStrictEqual } from 'node:util';
-import type { Json, JsonObject } from '../../model/cluster.ts';
 import { subnetAddress } from '../../model/ipv4.ts';
+import type { Json, JsonObject } from '../../model/json.ts';
 import { isObject } from '../../model/json.ts';
 import { asObject } from '../apply-difference.ts';
 import type { ClusterSettings } from '../kubeadm/kubeadm-config.ts';

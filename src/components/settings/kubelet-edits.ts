@@ -1,10 +1,11 @@
 /** What was changed by hand in the configuration of the kubelets, and the phase that takes it back. */
 
 import type { Change } from '../../model/change.ts';
-import { type Cluster, type JsonObject, nodes, reachableHosts } from '../../model/cluster.ts';
+import { type Cluster, nodes, reachableHosts } from '../../model/cluster.ts';
 import type { ReadFact } from '../../model/fact.ts';
 import { unlessUnreadable } from '../../model/failure.ts';
 import type { Host } from '../../model/host.ts';
+import type { JsonObject } from '../../model/json.ts';
 import type { Phase, PlanInput } from '../../model/phase.ts';
 import { applyDifference, asObject } from '../apply-difference.ts';
 import { keptPods } from '../drain/kept-pods.ts';

@@ -2,9 +2,10 @@
 
 import type { KubeNode } from '../../model/api-objects.ts';
 import type { Check, Problem } from '../../model/check.ts';
-import { type JsonObject, masters, nodes } from '../../model/cluster.ts';
+import { masters, nodes } from '../../model/cluster.ts';
 import type { Fact } from '../../model/fact.ts';
 import { Failure } from '../../model/failure.ts';
+import type { JsonObject } from '../../model/json.ts';
 import type { PlanInput } from '../../model/phase.ts';
 import { asObject } from '../apply-difference.ts';
 import { apiFor, list } from '../drain/cluster-objects.ts';

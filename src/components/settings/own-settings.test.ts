@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { adopted, kubeadmRecords } from '../../../test/fake-host/by-hand-cluster.ts';
 import { bind, specOf } from '../../../test/fake-host/rehearsal.ts';
-import type { JsonObject } from '../../model/cluster.ts';
+import type { JsonObject } from '../../model/json.ts';
 import { sameSettings, wantedSettings } from './settings.ts';
 
 const networking = { dnsDomain: 'cluster.local', podSubnet: '10.244.0.0/16', serviceSubnet: '10.96.0.0/12' };

@@ -1,6 +1,8 @@
 /** What a cluster file must say about kubeadm's configuration so that `up` finds nothing to change in a cluster that it did not create. */
 
-import type { Cluster, Json, JsonObject, KubeadmPassthrough } from '../../model/cluster.ts';
+import type { Cluster } from '../../model/cluster.ts';
+import type { KubeadmPassthrough } from '../../model/cluster-spec.ts';
+import type { Json, JsonObject } from '../../model/json.ts';
 import { isObject } from '../../model/json.ts';
 import { asObject } from '../apply-difference.ts';
 import type { ClusterSettings } from '../kubeadm/kubeadm-config.ts';

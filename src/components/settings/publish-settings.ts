@@ -3,8 +3,9 @@
 import { createHash } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import { parse, stringify } from 'yaml';
-import { isAdopted, type Json, type JsonObject, nodes, reachableHosts } from '../../model/cluster.ts';
+import { isAdopted, nodes, reachableHosts } from '../../model/cluster.ts';
 import type { Host } from '../../model/host.ts';
+import type { Json, JsonObject } from '../../model/json.ts';
 import type { Phase, PlanInput } from '../../model/phase.ts';
 import type { Action, Step } from '../../model/step.ts';
 import { asGoReads, yamlStyle } from '../../model/yaml-style.ts';

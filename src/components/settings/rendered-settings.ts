@@ -1,11 +1,11 @@
 /** What kubeadm makes of settings: its own defaults, manifests and checks, without changing anything. */
 
 import { createHash } from 'node:crypto';
-import type { JsonObject } from '../../model/cluster.ts';
 import type { RunResult } from '../../model/connection.ts';
 import type { Fact } from '../../model/fact.ts';
 import { Failure } from '../../model/failure.ts';
 import type { Host } from '../../model/host.ts';
+import type { JsonObject } from '../../model/json.ts';
 import { readSections } from '../host/sections.ts';
 import { type ClusterSettings, settingsDocuments } from '../kubeadm/kubeadm-config.ts';
 import { readDocuments } from '../kubeadm/yaml-documents.ts';

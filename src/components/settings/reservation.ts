@@ -1,8 +1,9 @@
 /** How much memory of a node its pods cannot have. */
 
-import type { Cluster, JsonObject } from '../../model/cluster.ts';
+import type { Cluster } from '../../model/cluster.ts';
 import type { Fact, ReadFact } from '../../model/fact.ts';
 import type { Host } from '../../model/host.ts';
+import type { JsonObject } from '../../model/json.ts';
 import { asObject } from '../apply-difference.ts';
 import { hostCapacity } from '../host/capacity.ts';
 import { completedMaster } from '../kubeadm/joining.ts';

@@ -1,10 +1,10 @@
 /** Steps that bring the settings of the cluster file to the components of one host. */
 
 import { isDeepStrictEqual } from 'node:util';
-import type { Json } from '../../model/cluster.ts';
 import { masters } from '../../model/cluster.ts';
 import type { Fact } from '../../model/fact.ts';
 import type { Host } from '../../model/host.ts';
+import type { Json } from '../../model/json.ts';
 import type { PlanInput } from '../../model/phase.ts';
 import type { Step } from '../../model/step.ts';
 import { type RecordDefinition, readRecord } from '../../model/stored-format.ts';

@@ -1,8 +1,8 @@
 /** The settings that the cluster file asks for, in a form that can be compared with those of the cluster. */
 
 import { isDeepStrictEqual } from 'node:util';
-import { type Cluster, certifiedNames, isAdopted, type Json, type JsonObject, masters, movesEndpoint } from '../../model/cluster.ts';
-import { isObject } from '../../model/json.ts';
+import { type Cluster, certifiedNames, isAdopted, masters, movesEndpoint } from '../../model/cluster.ts';
+import { isObject, type Json, type JsonObject } from '../../model/json.ts';
 import { asList, asObject } from '../apply-difference.ts';
 import { type ClusterSettings, clusterSettings, ownEntries } from '../kubeadm/kubeadm-config.ts';
 import { keeping, securityIn } from '../kubeadm/security/level.ts';

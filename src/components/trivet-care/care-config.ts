@@ -1,6 +1,7 @@
 /** Renders the configuration of trivet care on one node: a JSON object with the program's flags. */
 
-import { type CareBackend, type ClusterSpec, masters } from '../../model/cluster.ts';
+import { masters } from '../../model/cluster.ts';
+import type { CareBackend, ClusterSpec } from '../../model/cluster-spec.ts';
 import type { Host } from '../../model/host.ts';
 
 export const careProgram = '/usr/local/bin/trivet';

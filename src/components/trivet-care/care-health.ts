@@ -1,6 +1,7 @@
 /** Reads the health of trivet care on one host, and its view of each apiserver, in the form shared with other load balancers. */
 
-import { type ClusterSpec, masters } from '../../model/cluster.ts';
+import { masters } from '../../model/cluster.ts';
+import type { ClusterSpec } from '../../model/cluster-spec.ts';
 import type { Fact } from '../../model/fact.ts';
 import { fieldsOf, parseJson } from '../../model/json.ts';
 import type { BalancerBackend, BalancerHealth } from '../balancer/balancer-health.ts';

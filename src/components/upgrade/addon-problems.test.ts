@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { bind, clusterFile, specOf } from '../../../test/fake-host/rehearsal.ts';
-import type { JsonObject } from '../../model/cluster.ts';
 import type { ReadFact } from '../../model/fact.ts';
+import type { JsonObject } from '../../model/json.ts';
 import { kubeadmAddonProblems } from './addon-problems.ts';
 
 const cluster = bind(specOf(clusterFile({ masters: 1, workers: 0 })), undefined);

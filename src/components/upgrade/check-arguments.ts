@@ -1,7 +1,8 @@
 /** Phase: the programs of all versions on the way accept the settings of today's components. Found by running them, not from a list. */
 
 import type { Bundle } from '../../model/bundle.ts';
-import { hasHostedMember, type JsonObject, masters, nodes } from '../../model/cluster.ts';
+import { hasHostedMember, masters, nodes } from '../../model/cluster.ts';
+import type { JsonObject } from '../../model/json.ts';
 import type { Phase, PlanInput } from '../../model/phase.ts';
 import { asList, asObject } from '../apply-difference.ts';
 import { etcdUnit } from '../etcd/etcd-paths.ts';

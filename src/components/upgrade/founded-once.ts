@@ -1,8 +1,9 @@
 /** Phase: keeps the first member of a running etcd from founding another cluster. */
 
 import { restarting } from '../../model/change.ts';
-import { type JsonObject, masters } from '../../model/cluster.ts';
+import { masters } from '../../model/cluster.ts';
 import type { Fact } from '../../model/fact.ts';
+import type { JsonObject } from '../../model/json.ts';
 import type { Phase } from '../../model/phase.ts';
 import { asList, asObject, keyOf } from '../apply-difference.ts';
 import { existingFlag as flag } from '../kubeadm/found-etcd.ts';

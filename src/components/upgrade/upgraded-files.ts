@@ -1,8 +1,9 @@
 /** The configuration of components in the next version of Kubernetes. */
 
 import { isDeepStrictEqual } from 'node:util';
-import type { Cluster, JsonObject } from '../../model/cluster.ts';
+import type { Cluster } from '../../model/cluster.ts';
 import type { Fact } from '../../model/fact.ts';
+import type { JsonObject } from '../../model/json.ts';
 import type { PlanInput } from '../../model/phase.ts';
 import { etcdImageTag } from '../../versions/versions.ts';
 import { applyDifference, asList, asObject } from '../apply-difference.ts';

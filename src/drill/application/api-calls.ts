@@ -2,8 +2,8 @@
 
 import type { ApiAnswer, KubernetesClient } from '../../kubernetes/client.ts';
 import type { ApiRequest } from '../../kubernetes/request.ts';
-import type { JsonObject } from '../../model/cluster.ts';
 import { Failure } from '../../model/failure.ts';
+import type { JsonObject } from '../../model/json.ts';
 import { isObject } from '../../model/json.ts';
 
 /** A temporary failure: no API server answered, or it was too busy. All calls may be retried. */

@@ -1,6 +1,6 @@
 /** Cordons a node, and uncordons nodes that a drill has cordoned. */
 
-import type { JsonObject } from '../../model/cluster.ts';
+import type { JsonObject } from '../../model/json.ts';
 import { isObject } from '../../model/json.ts';
 import type { ApiCalls } from './api-calls.ts';
 import { applicationLabel } from './objects.ts';

@@ -1,6 +1,6 @@
 /** Builds the Kubernetes objects of a drill's application. */
 
-import type { JsonObject } from '../../model/cluster.ts';
+import type { JsonObject } from '../../model/json.ts';
 import { imageOf, masterLabel, type Version, type Where } from './places.ts';
 
 /** Has the drill's id: a label of the namespace, and an annotation of nodes that the drill has cordoned. */

@@ -1,8 +1,8 @@
 /** Chooses the nodes for a drill's application, and checks that they have its image. */
 
 import * as z from 'zod';
-import type { JsonObject } from '../../model/cluster.ts';
 import { Failure } from '../../model/failure.ts';
+import type { JsonObject } from '../../model/json.ts';
 
 export const masterLabel = 'node-role.kubernetes.io/control-plane';
 export const versions = ['v1', 'v2'] as const;

@@ -1,7 +1,7 @@
 /** Parses pods: whether they are ready, and whether a drain may evict them. */
 
 import * as z from 'zod';
-import type { JsonObject } from '../../model/cluster.ts';
+import type { JsonObject } from '../../model/json.ts';
 
 /** A drain ignores daemon, mirror and finished pods. It would lose unmanaged pods and local data. */
 export type DrainKind = 'daemon' | 'mirror' | 'finished' | 'unmanaged' | 'local-data' | 'evictable';

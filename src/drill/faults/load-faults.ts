@@ -3,8 +3,9 @@
 import { apiCurl } from '../../components/kubeadm/api-curl.ts';
 import { kubectl } from '../../components/kubeadm/kubectl.ts';
 import { hostScript } from '../../local/host-script.ts';
-import { type Cluster, type JsonObject, masters } from '../../model/cluster.ts';
+import { type Cluster, masters } from '../../model/cluster.ts';
 import type { Host } from '../../model/host.ts';
+import type { JsonObject } from '../../model/json.ts';
 import { quote } from '../../model/quote.ts';
 import type { Fault, FaultScripts } from './fault.ts';
 

@@ -1,5 +1,5 @@
 import { expect, it, vi } from 'vitest';
-import type { JsonObject } from '../../model/cluster.ts';
+import type { JsonObject } from '../../model/json.ts';
 import { makeNamespace, removeLeftovers, removeNamespace } from './namespace.ts';
 
 const signal = new AbortController().signal;

@@ -5,7 +5,7 @@
 
 import * as z from 'zod';
 import type { KubernetesClient } from '../../kubernetes/client.ts';
-import type { JsonObject } from '../../model/cluster.ts';
+import type { JsonObject } from '../../model/json.ts';
 import { Secret } from '../../model/secret.ts';
 import { counterName } from '../probes/counter-probe.ts';
 

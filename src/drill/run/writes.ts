@@ -2,8 +2,8 @@
 
 import * as z from 'zod';
 import type { KubernetesClient } from '../../kubernetes/client.ts';
-import type { JsonObject } from '../../model/cluster.ts';
 import type { RecordedEvent } from '../../model/event.ts';
+import type { JsonObject } from '../../model/json.ts';
 import { runLabel } from '../probes/write-probe.ts';
 
 /** Returns the number of the first write in a recording, as clients write before it starts. */

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { dnsPatch } from '../../components/kubeadm-addons/dns.ts';
 import { patchedObject } from '../../components/kubeadm-addons/strategic-patch.ts';
-import type { JsonObject } from '../../model/cluster.ts';
+import type { JsonObject } from '../../model/json.ts';
 import { drift } from './drift.ts';
 import { examinedCluster, found } from './examined.ts';
 

@@ -1,7 +1,8 @@
 /** For tests: three healthy control-plane nodes and a worker. */
 
 import type { HostSettings } from '../../components/host/host-settings.ts';
-import type { Cluster, VrrpOptions } from '../../model/cluster.ts';
+import type { Cluster } from '../../model/cluster.ts';
+import type { VrrpOptions } from '../../model/cluster-spec.ts';
 import type { Host, Role } from '../../model/host.ts';
 import type { Survey, SurveyedHost } from './survey.ts';
 

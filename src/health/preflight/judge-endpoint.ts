@@ -1,7 +1,8 @@
 /** Whether new connections to the endpoint reach the cluster's apiservers, and all of them. */
 
 import type { Problem, Severity } from '../../model/check.ts';
-import { type Cluster, type ClusterSpec, isAdopted, masters, nodes } from '../../model/cluster.ts';
+import { type Cluster, isAdopted, masters, nodes } from '../../model/cluster.ts';
+import type { ClusterSpec } from '../../model/cluster-spec.ts';
 import type { EndpointSeen } from './endpoint-seen.ts';
 import { unlessIgnored } from './unless-ignored.ts';
 

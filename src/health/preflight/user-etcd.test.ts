@@ -2,7 +2,7 @@
 
 import { describe, expect, test } from 'vitest';
 import type { UserEtcdState } from '../../components/etcd/user-etcd-state.ts';
-import type { ForeignEtcd } from '../../model/cluster.ts';
+import type { ForeignEtcd } from '../../model/cluster-spec.ts';
 import { testCluster } from './healthy-survey.ts';
 import { type EndpointAnswer, type EndpointReply, judgeUserEtcd } from './user-etcd.ts';
 

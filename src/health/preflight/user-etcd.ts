@@ -2,7 +2,7 @@
 
 import type { UserEtcdState } from '../../components/etcd/user-etcd-state.ts';
 import type { Problem, Severity } from '../../model/check.ts';
-import type { ClusterSpec, ForeignEtcd } from '../../model/cluster.ts';
+import type { ClusterSpec, ForeignEtcd } from '../../model/cluster-spec.ts';
 import { majority } from '../../model/quorum.ts';
 import { unlessIgnored } from './unless-ignored.ts';
 

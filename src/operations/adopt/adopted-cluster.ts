@@ -7,7 +7,8 @@ import { asList, asObject } from '../../components/apply-difference.ts';
 import type { EndpointAsBuilt } from '../../components/host/endpoint-as-built.ts';
 import type { StoredSettings } from '../../components/settings/cluster-settings.ts';
 import { type OwnSettings, ownSettings } from '../../components/settings/own-settings.ts';
-import type { Cluster, ClusterSpec, EtcdOptions } from '../../model/cluster.ts';
+import type { Cluster } from '../../model/cluster.ts';
+import type { ClusterSpec, EtcdOptions } from '../../model/cluster-spec.ts';
 import { Failure } from '../../model/failure.ts';
 import { refusesCgroupV1 } from '../../versions/versions.ts';
 

@@ -2,7 +2,7 @@
 
 import { lines, readSections, sections } from '../../components/host/sections.ts';
 import { shellFunctions } from '../../components/shell-program.ts';
-import type { Endpoint } from '../../model/cluster.ts';
+import type { Endpoint } from '../../model/cluster-spec.ts';
 import type { Fact } from '../../model/fact.ts';
 import type { Host } from '../../model/host.ts';
 

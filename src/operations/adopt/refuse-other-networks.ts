@@ -1,6 +1,6 @@
 /** Refuses clusters whose records name addresses or ports at which trivet would not find its control plane. */
 
-import type { ClusterSpec } from '../../model/cluster.ts';
+import type { ClusterSpec } from '../../model/cluster-spec.ts';
 import { Failure } from '../../model/failure.ts';
 import type { Surveyed } from './own-software.ts';
 

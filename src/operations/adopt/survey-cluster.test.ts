@@ -3,9 +3,9 @@ import { adopted, configMapsJson, kubeadmRecords } from '../../../test/fake-host
 import { bind, specOf } from '../../../test/fake-host/rehearsal.ts';
 import { kubernetesState } from '../../components/kubeadm/kubernetes-state.ts';
 import { storedSettings } from '../../components/settings/cluster-settings.ts';
-import type { JsonObject } from '../../model/cluster.ts';
 import type { Connect } from '../../model/connection.ts';
 import { Failure } from '../../model/failure.ts';
+import type { JsonObject } from '../../model/json.ts';
 import { surveyCluster } from './survey-cluster.ts';
 
 const signal = new AbortController().signal;

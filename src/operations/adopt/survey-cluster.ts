@@ -3,7 +3,7 @@
 import { endpointAsBuilt } from '../../components/host/endpoint-as-built.ts';
 import { storedSettings } from '../../components/settings/cluster-settings.ts';
 import { factReader } from '../../engine/fact-reader.ts';
-import type { ClusterSpec } from '../../model/cluster.ts';
+import type { ClusterSpec } from '../../model/cluster-spec.ts';
 import type { ReadFact } from '../../model/fact.ts';
 import { Failure } from '../../model/failure.ts';
 import type { Host } from '../../model/host.ts';

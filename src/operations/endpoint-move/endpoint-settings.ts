@@ -1,7 +1,7 @@
 /** The new scheme and endpoint of `trivet endpoint move --to`, as a change of the cluster file. */
 
 import { readFile } from 'node:fs/promises';
-import type { ClusterSpec } from '../../model/cluster.ts';
+import type { ClusterSpec } from '../../model/cluster-spec.ts';
 import { Failure } from '../../model/failure.ts';
 import type { Scheme } from '../../model/scheme.ts';
 import { decodeText } from '../../model/text.ts';

@@ -3,7 +3,8 @@
 import { BlockList } from 'node:net';
 import { type EndpointLayout, type EndpointMove, serverOf } from '../../components/endpoint-move/endpoint-move.ts';
 import { moveObstacle } from '../../components/endpoint-move/move-obstacle.ts';
-import type { Cluster, ClusterSpec } from '../../model/cluster.ts';
+import type { Cluster } from '../../model/cluster.ts';
+import type { ClusterSpec } from '../../model/cluster-spec.ts';
 import { schemeOf, schemes } from '../../schemes/schemes.ts';
 
 /** For an address that exists on each node only, where the scheme's default is inside the cluster's networks. */

@@ -3,7 +3,7 @@
 import type { EndpointLayout } from '../../components/endpoint-move/endpoint-move.ts';
 import { endsOf, type MoveRecord, recordedMove } from '../../components/endpoint-move/move-record.ts';
 import { batchingFactReader } from '../../engine/fact-reader.ts';
-import type { ClusterSpec } from '../../model/cluster.ts';
+import type { ClusterSpec } from '../../model/cluster-spec.ts';
 import { Failure } from '../../model/failure.ts';
 import { schemes } from '../../schemes/schemes.ts';
 import { serviceSubnetOf } from '../../spec/scheme-options.ts';

@@ -1,7 +1,8 @@
 /** Finds a cluster by the address of a control-plane node: `trivet status --master IP` needs no cluster file. */
 
 import { type FoundCluster, foundCluster } from '../../components/nodes/found-cluster.ts';
-import { type ClusterSpec, masters } from '../../model/cluster.ts';
+import { masters } from '../../model/cluster.ts';
+import type { ClusterSpec } from '../../model/cluster-spec.ts';
 import type { Connect } from '../../model/connection.ts';
 import { Failure } from '../../model/failure.ts';
 import type { Host } from '../../model/host.ts';

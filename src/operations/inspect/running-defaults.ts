@@ -2,7 +2,8 @@
 
 import { hostsFile } from '../../components/host/hosts-file.ts';
 import { apiserverVersion } from '../../components/kubeadm/running-version.ts';
-import { type ClusterSpec, masters } from '../../model/cluster.ts';
+import { masters } from '../../model/cluster.ts';
+import type { ClusterSpec } from '../../model/cluster-spec.ts';
 import type { ReadFact } from '../../model/fact.ts';
 
 export interface RunningDefaults {

@@ -1,7 +1,8 @@
 /** Finds a control-plane node through which the cluster can be reached. */
 
 import { kubernetesState } from '../../components/kubeadm/kubernetes-state.ts';
-import { type ClusterSpec, masters } from '../../model/cluster.ts';
+import { masters } from '../../model/cluster.ts';
+import type { ClusterSpec } from '../../model/cluster-spec.ts';
 import type { Connect } from '../../model/connection.ts';
 import { Failure } from '../../model/failure.ts';
 import type { Host } from '../../model/host.ts';

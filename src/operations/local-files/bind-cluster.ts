@@ -3,7 +3,8 @@
 import { readFile } from 'node:fs/promises';
 import { etcdOf } from '../../components/etcd/topologies.ts';
 import type { Bundle } from '../../model/bundle.ts';
-import type { Cluster, ClusterSpec } from '../../model/cluster.ts';
+import type { Cluster } from '../../model/cluster.ts';
+import type { ClusterSpec } from '../../model/cluster-spec.ts';
 import type { EtcdTopology } from '../../model/etcd-topology.ts';
 import type { Emit } from '../../model/event.ts';
 import { Failure } from '../../model/failure.ts';

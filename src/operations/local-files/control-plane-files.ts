@@ -3,7 +3,8 @@
 import { createHash } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { authenticationPath, authenticationText } from '../../components/kubeadm/security/oidc.ts';
-import type { ClusterSpec, ControlPlaneFile } from '../../model/cluster.ts';
+import type { ControlPlaneFile } from '../../model/cluster.ts';
+import type { ClusterSpec } from '../../model/cluster-spec.ts';
 import { Failure } from '../../model/failure.ts';
 import { fileProblem } from '../../model/file-problem.ts';
 import { Secret } from '../../model/secret.ts';

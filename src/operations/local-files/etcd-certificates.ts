@@ -2,7 +2,7 @@
 
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
-import type { EtcdOptions, ForeignEtcd } from '../../model/cluster.ts';
+import type { EtcdOptions, ForeignEtcd } from '../../model/cluster-spec.ts';
 import type { EtcdCertificates } from '../../model/etcd-topology.ts';
 import { Failure } from '../../model/failure.ts';
 import { fileProblem } from '../../model/file-problem.ts';

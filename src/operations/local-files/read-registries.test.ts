@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test, vi } from 'vitest';
 import { bind, clusterFile, specOf } from '../../../test/fake-host/rehearsal.ts';
-import type { RegistryOptions } from '../../model/cluster.ts';
+import type { RegistryOptions } from '../../model/cluster-spec.ts';
 import { readRegistries } from './read-registries.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'trivet-registries-'));

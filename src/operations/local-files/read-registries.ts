@@ -1,7 +1,8 @@
 /** Reads the credentials and certificates of the cluster file's registries. */
 
 import { readFile } from 'node:fs/promises';
-import type { ClusterSpec, Registry } from '../../model/cluster.ts';
+import type { Registry } from '../../model/cluster.ts';
+import type { ClusterSpec } from '../../model/cluster-spec.ts';
 import { Failure } from '../../model/failure.ts';
 import { fileProblem } from '../../model/file-problem.ts';
 import type { Login } from '../../model/host-extras.ts';

@@ -5,7 +5,7 @@ import { findHelm } from '../../addons/helm.ts';
 import { findSame, type KubeObject, titleOf } from '../../addons/objects.ts';
 import { openAddon, unlistedImages } from '../../addons/open-addon.ts';
 import type { Addon } from '../../model/addon.ts';
-import type { ClusterSpec } from '../../model/cluster.ts';
+import type { ClusterSpec } from '../../model/cluster-spec.ts';
 import { Failure, messageOf } from '../../model/failure.ts';
 import { plural } from '../../model/text.ts';
 import { refuseOwnNamespace } from '../security/confine.ts';

@@ -1,6 +1,6 @@
 /** Facts that `render --offline` assumes: a fresh host, as before the first `trivet up`. */
 
-import type { ClusterSpec } from '../../model/cluster.ts';
+import type { ClusterSpec } from '../../model/cluster-spec.ts';
 import type { RunResult } from '../../model/connection.ts';
 import type { Host } from '../../model/host.ts';
 

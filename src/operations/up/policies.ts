@@ -10,7 +10,8 @@ import type { AddonRecord } from '../../addons/records.ts';
 import { hasOtherEnforcer, userPolicies } from '../../health/security/network-policies.ts';
 import type { Addon } from '../../model/addon.ts';
 import type { Problem } from '../../model/check.ts';
-import { type Cluster, type ClusterSpec, isAdopted } from '../../model/cluster.ts';
+import { type Cluster, isAdopted } from '../../model/cluster.ts';
+import type { ClusterSpec } from '../../model/cluster-spec.ts';
 import type { Emit } from '../../model/event.ts';
 
 const { name } = networkPolicy;

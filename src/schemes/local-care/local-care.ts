@@ -6,9 +6,11 @@ import { apiserverPatchPath, bindAddressPatch } from '../../components/kubeadm/k
 import { fileStep, serviceStep } from '../../components/steps.ts';
 import { careConfig, careConfigPath, careProgram, careUnitName } from '../../components/trivet-care/care-config.ts';
 import { undoCare } from '../../components/trivet-care/care-undo.ts';
-import { type CareBackend, type JsonObject, nodes } from '../../model/cluster.ts';
+import { nodes } from '../../model/cluster.ts';
+import type { CareBackend } from '../../model/cluster-spec.ts';
 import { Failure } from '../../model/failure.ts';
 import type { Host } from '../../model/host.ts';
+import type { JsonObject } from '../../model/json.ts';
 import type { PlanInput } from '../../model/phase.ts';
 import type { SurvivableFault } from '../../model/scheme.ts';
 import type { Step } from '../../model/step.ts';

@@ -7,7 +7,8 @@ import { balancerInput, balancerPackages, balancerSocket, balancerSteps, noBalan
 import { haproxyCuts } from '../../components/balancer/haproxy.ts';
 import { vipPackages, vipSteps } from '../../components/keepalived/keepalived.ts';
 import { hostPrograms } from '../../components/tools/installed-tools.ts';
-import { type ClusterSpec, masters } from '../../model/cluster.ts';
+import { masters } from '../../model/cluster.ts';
+import type { ClusterSpec } from '../../model/cluster-spec.ts';
 import type { SchemeBudgets, SurvivableFault } from '../../model/scheme.ts';
 import { defineScheme } from '../scheme-definition.ts';
 import { completeVrrp, vrrpOptions, vrrpSchema } from '../vrrp-schema.ts';

@@ -1,6 +1,6 @@
 /** Another tool's cluster → a ClusterSpec that trivet accepts, and notes on what is different in it. */
 
-import type { ClusterSpec } from '../../model/cluster.ts';
+import type { ClusterSpec } from '../../model/cluster-spec.ts';
 import { Failure } from '../../model/failure.ts';
 import { parseIpv4 } from '../../model/ipv4.ts';
 import { isRecord } from '../../model/json.ts';

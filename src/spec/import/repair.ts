@@ -1,6 +1,6 @@
 /** Removes settings that trivet does not accept from the data of a cluster file, and says so, until the file is valid. */
 
-import type { ClusterSpec } from '../../model/cluster.ts';
+import type { ClusterSpec } from '../../model/cluster-spec.ts';
 import { Failure } from '../../model/failure.ts';
 import { listOf } from '../../model/json.ts';
 import { schemeOf } from '../../schemes/schemes.ts';

@@ -9,7 +9,7 @@ import { labDirectories } from '../../../src/lab/lab-directories.ts';
 import { labDown } from '../../../src/lab/lab-down.ts';
 import type { Lab } from '../../../src/lab/lab-file.ts';
 import { labUp } from '../../../src/lab/lab-up.ts';
-import type { JsonObject } from '../../../src/model/cluster.ts';
+import type { JsonObject } from '../../../src/model/json.ts';
 import { versionsToBuild } from '../../../src/versions/versions.ts';
 import { emit, trivetOk } from '../../lab/on-lab.ts';
 import { type SteadyClients, startSteadyClients } from '../../lab/parts/steady-clients.ts';

@@ -3,8 +3,8 @@
 import { z } from 'zod';
 import type { ApiAnswer, KubernetesClient } from '../../../src/kubernetes/client.ts';
 import type { ApiRequest } from '../../../src/kubernetes/request.ts';
-import type { JsonObject } from '../../../src/model/cluster.ts';
 import { Failure } from '../../../src/model/failure.ts';
+import type { JsonObject } from '../../../src/model/json.ts';
 
 export interface SimulatedNode {
   readonly name: string;

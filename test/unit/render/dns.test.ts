@@ -5,8 +5,8 @@ import { parseAllDocuments, stringify } from 'yaml';
 import { initDocuments } from '../../../src/components/kubeadm/kubeadm-config.ts';
 import { dnsObject, dnsPatch, dnsReplicas } from '../../../src/components/kubeadm-addons/dns.ts';
 import { isPatched } from '../../../src/components/kubeadm-addons/strategic-patch.ts';
-import type { DnsOptions } from '../../../src/model/cluster.ts';
 import { masters } from '../../../src/model/cluster.ts';
+import type { DnsOptions } from '../../../src/model/cluster-spec.ts';
 import { expectGolden } from '../../contract/golden-file.ts';
 import { bind, clusterFile, specOf } from '../../fake-host/rehearsal.ts';
 

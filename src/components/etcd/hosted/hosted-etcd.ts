@@ -1,6 +1,7 @@
 /** External etcd on the hosts of role etcd, which may be control-plane nodes too: systemd units, with certificates from kubeadm. */
 
-import { type ClusterSpec, etcdHosts, masters } from '../../../model/cluster.ts';
+import { etcdHosts, masters } from '../../../model/cluster.ts';
+import type { ClusterSpec } from '../../../model/cluster-spec.ts';
 import type { EtcdInput, EtcdTopology } from '../../../model/etcd-topology.ts';
 import type { Host } from '../../../model/host.ts';
 import type { Step } from '../../../model/step.ts';

@@ -1,6 +1,6 @@
 /** Where a stacked member keeps its data. */
 
-import type { ClusterSpec } from '../../../model/cluster.ts';
+import type { ClusterSpec } from '../../../model/cluster-spec.ts';
 import { argumentOf } from '../../../model/component-argument.ts';
 import { fieldsOf } from '../../../model/json.ts';
 

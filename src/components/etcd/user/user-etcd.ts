@@ -1,6 +1,7 @@
 /** A user-provided etcd: trivet checks it, records its id, and never changes it. */
 
-import { type ForeignEtcd, masters, reachableHosts } from '../../../model/cluster.ts';
+import { masters, reachableHosts } from '../../../model/cluster.ts';
+import type { ForeignEtcd } from '../../../model/cluster-spec.ts';
 import type { EtcdAccess, EtcdCertificates, EtcdInput, EtcdTopology } from '../../../model/etcd-topology.ts';
 import type { Step } from '../../../model/step.ts';
 import { clientFileSteps } from '../client-files.ts';

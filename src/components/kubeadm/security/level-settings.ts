@@ -1,7 +1,8 @@
 /** What a security level adds to kubeadm's configuration. The user's own arguments win. */
 
-import type { Cluster, JsonObject } from '../../../model/cluster.ts';
+import type { Cluster } from '../../../model/cluster.ts';
 import { argumentOf } from '../../../model/component-argument.ts';
+import type { JsonObject } from '../../../model/json.ts';
 import { asList, asObject } from '../../apply-difference.ts';
 import { keysPath } from './key-file.ts';
 import { policiesOf } from './level.ts';

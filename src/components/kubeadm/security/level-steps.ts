@@ -1,7 +1,7 @@
 /** What a security level puts on the hosts: policies and keys, before an apiserver starts with them. */
 
 import { hostScript } from '../../../local/host-script.ts';
-import type { SecurityLevel } from '../../../model/cluster.ts';
+import type { SecurityLevel } from '../../../model/cluster-spec.ts';
 import type { Fact } from '../../../model/fact.ts';
 import type { PlanInput } from '../../../model/phase.ts';
 import type { Step } from '../../../model/step.ts';

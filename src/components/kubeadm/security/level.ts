@@ -1,6 +1,7 @@
 /** The security level of a cluster: that of its file, or else the one that its apiservers have. */
 
-import { type Cluster, masters, reachableHosts, type SecurityLevel } from '../../../model/cluster.ts';
+import { type Cluster, masters, reachableHosts } from '../../../model/cluster.ts';
+import type { SecurityLevel } from '../../../model/cluster-spec.ts';
 import type { Fact, ReadFact } from '../../../model/fact.ts';
 import type { Host } from '../../../model/host.ts';
 import { kubernetesState } from '../kubernetes-state.ts';

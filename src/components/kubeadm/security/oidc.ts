@@ -2,11 +2,12 @@
 
 import { parseDocument } from 'yaml';
 import type { Check, Problem } from '../../../model/check.ts';
-import { type ClusterSpec, type JsonObject, masters, type OidcOptions } from '../../../model/cluster.ts';
+import { masters } from '../../../model/cluster.ts';
+import type { ClusterSpec, OidcOptions } from '../../../model/cluster-spec.ts';
 import { argumentOf } from '../../../model/component-argument.ts';
 import type { Fact } from '../../../model/fact.ts';
 import { Failure } from '../../../model/failure.ts';
-import { fieldsOf, parseJson } from '../../../model/json.ts';
+import { fieldsOf, type JsonObject, parseJson } from '../../../model/json.ts';
 import { lastLine } from '../../../model/text.ts';
 import { asGoReads } from '../../../model/yaml-style.ts';
 import { asList, asObject } from '../../apply-difference.ts';
