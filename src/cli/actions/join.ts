@@ -21,8 +21,7 @@ export interface JoinOptions extends RunOptions {
 export async function join({ master, node, print, ...options }: JoinOptions): Promise<void> {
   if (print !== undefined) return printCommand(options, print);
   const file = clusterFileOf(options) ?? 'cluster.yaml';
-  const { hosts } = await readClusterSpec(options, () => undefined);
-  const added = joiningHosts(hosts, { master, node });
+  const added = joiningHosts(await readClusterSpec(options, () => undefined), { master, node });
   if (added.length === 0) return up(options);
   const remedy = `trivet join --node IP adds a worker, --master IP,IP control-plane nodes; or change ${file}, then: trivet up`;
   const change = await planFileChange(

@@ -56,7 +56,7 @@ export async function planEndpointChange(file: string, spec: ClusterSpec, { to, 
     port: port.kind === 'any' && roleOf(current) !== 'master' && spec.endpoint.port !== port.default ? spec.endpoint.port : undefined,
     serviceSubnet: serviceSubnetOf(scheme) === spec.network.serviceSubnet ? undefined : spec.network.serviceSubnet,
     without: roleOf(scheme) === 'lb' ? [] : balancerNames(spec),
-    balancers: lb === undefined ? [] : joiningHosts(spec.hosts, { lb }),
+    balancers: lb === undefined ? [] : joiningHosts(spec, { lb }),
   };
   const fixed = address.kind === 'every-node' && address.fixed;
   const candidates = chosen === undefined && !fixed ? [undefined, ...spareLocalAddresses] : [chosen];

@@ -1,5 +1,6 @@
 /** The hosts that `trivet join` and `trivet endpoint move` add to the cluster file. */
 
+import type { ClusterSpec } from '../../model/cluster-spec.ts';
 import { Failure } from '../../model/failure.ts';
 import type { Host } from '../../model/host.ts';
 import type { NewHost } from '../../spec/edit-hosts.ts';
@@ -16,8 +17,12 @@ export interface GivenHosts {
  * Hosts without a name get the next free one: m4, w2. Leaves out those that are in the file already: an interrupted run has written their lines.
  * Throws USAGE for an address or a name that belongs to another host.
  */
-export function joiningHosts(listed: readonly Host[], { master = [], node = [], lb = [] }: GivenHosts): readonly NewHost[] {
-  const names = new Set(listed.map(({ name }) => name));
+export function joiningHosts(
+  { hosts: listed, absent }: Pick<ClusterSpec, 'hosts' | 'absent'>,
+  { master = [], node = [], lb = [] }: GivenHosts,
+): readonly NewHost[] {
+  const gone = absent?.hosts.map(({ host }) => host) ?? [];
+  const names = new Set([...listed, ...gone].map(({ name }) => name));
   const given = [
     ...master.flatMap((text) => parse(text, 'master')),
     ...node.flatMap((text) => parse(text, 'worker')),
@@ -27,6 +32,12 @@ export function joiningHosts(listed: readonly Host[], { master = [], node = [], 
     throw new Failure('USAGE', 'no host is given', { remedy: 'trivet join --worker 192.0.2.22, or --master for a control-plane node' });
   }
   return given.flatMap(({ name, address, user, port, role }): readonly NewHost[] => {
+    const former = gone.find((host) => host.name === name || [host.address, host.internalAddress].includes(address));
+    if (former !== undefined)
+      throw new Failure('USAGE', `${former.name} (${former.address}) has state: absent in the cluster file`, {
+        host: former.name,
+        remedy: 'to keep that host, delete its state and run trivet up; otherwise delete its entry once trivet up has removed it',
+      });
     const known = listed.find((host) => [host.address, host.internalAddress].includes(address));
     if (known !== undefined) {
       refuseOther(known, { name, address, role });
