@@ -13,9 +13,9 @@ const settingsOf = (text: string) => clusterSettings(clusterOf(text), { cgroupV1
 
 describe('changedFixedSettings', () => {
   test.each([
-    ['network: { podSubnet: 10.32.0.0/16 }', 'spec.network.podSubnet', 'restore 10.244.0.0/16'],
-    ['network: { serviceSubnet: 10.97.0.0/16 }', 'spec.network.serviceSubnet', 'restore 10.96.0.0/12'],
-    ['network: { dnsDomain: example.org }', 'spec.network.dnsDomain', 'restore cluster.local'],
+    ['network: { podSubnet: 10.32.0.0/16 }', 'spec.network.podSubnet', 'set it to 10.244.0.0/16'],
+    ['network: { serviceSubnet: 10.97.0.0/16 }', 'spec.network.serviceSubnet', 'set it to 10.96.0.0/12'],
+    ['network: { dnsDomain: example.org }', 'spec.network.dnsDomain', 'set it to cluster.local'],
   ])('refuses %s by its name, with the former value', (text, key, remedy) => {
     const changed = file.replace('spec:\n', `spec:\n  ${text}\n`);
     expect(changedFixedSettings(clusterOf(changed), settingsOf(file), settingsOf(changed))).toEqual([
@@ -29,7 +29,7 @@ describe('changedFixedSettings', () => {
     const [former, now] = [withScheme('local-care'), withScheme('local-proxy')];
     const problems = (text: string, scheme?: string) => changedFixedSettings(clusterOf(text), settingsOf(former), settingsOf(text), scheme);
     expect(problems(now, 'local-care/nft')).toEqual([]);
-    const refused = [expect.objectContaining({ remedy: expect.stringContaining('restore 10.96.0.0/16') })];
+    const refused = [expect.objectContaining({ remedy: expect.stringContaining('set it to 10.96.0.0/16') })];
     // The user has removed the line, or changed it too.
     expect(problems(now, 'local-proxy/haproxy')).toEqual(refused);
     expect(problems(now.replace('spec:\n', 'spec:\n  network: { serviceSubnet: 10.97.0.0/16 }\n'), 'local-care/nft')).toEqual(refused);
@@ -58,7 +58,7 @@ describe('changedFixedSettings', () => {
     const kubeadm = (text: string) => file.replace('kubernetes: {', `kubernetes: { kubeadm: { clusterConfiguration: { ${text} } },`);
     const before = settingsOf(kubeadm('imageRepository: registry.example.org'));
     expect(changedFixedSettings(clusterOf(file), before, settingsOf(file))).toEqual([
-      expect.objectContaining({ remedy: expect.stringContaining('restore registry.example.org') }),
+      expect.objectContaining({ remedy: expect.stringContaining('set it to registry.example.org') }),
     ]);
     const usual = kubeadm('certificatesDir: /etc/kubernetes/pki, imageRepository: registry.k8s.io');
     expect(changedFixedSettings(clusterOf(usual), settingsOf(file), settingsOf(usual))).toEqual([]);

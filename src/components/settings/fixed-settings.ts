@@ -34,7 +34,11 @@ const created = 'kubeadm reads it only when a cluster is created';
 
 const fixed: readonly Fixed[] = [
   { path: ['networking', 'podSubnet'], key: 'spec.network.podSubnet', reason: 'nodes and pods have addresses from it' },
-  { path: ['networking', 'serviceSubnet'], key: 'spec.network.serviceSubnet', reason: 'Services have addresses from it' },
+  {
+    path: ['networking', 'serviceSubnet'],
+    key: 'spec.network.serviceSubnet',
+    reason: 'Services have addresses from it, and its default depends on the scheme',
+  },
   { path: ['networking', 'dnsDomain'], key: 'spec.network.dnsDomain', reason: 'certificates, tokens and running pods contain it' },
   { ...kubeadm('certificatesDir'), reason: 'the certificates are in the former directory', usual: '/etc/kubernetes/pki' },
   { ...kubeadm('imageRepository'), reason: 'the images of running components do not move', usual: 'registry.k8s.io' },
@@ -145,7 +149,7 @@ export function changedFixedArguments(cluster: Cluster, before: ClusterSettings,
 }
 
 function cannotChange({ name }: Cluster, key: string, reason: string, had: Json | undefined): Problem {
-  const value = had === undefined ? 'remove it' : `restore ${typeof had === 'string' ? had : JSON.stringify(had)}`;
+  const value = had === undefined ? 'remove it' : `set it to ${typeof had === 'string' ? had : JSON.stringify(had)}`;
   return {
     severity: 'error',
     check: 'fixed-settings',
