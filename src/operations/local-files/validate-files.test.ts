@@ -33,6 +33,15 @@ test('validateFiles names both add-ons of an object that is defined twice', asyn
   await expect(twice).rejects.toMatchObject(findings('add-on two: ConfigMap default/same is already defined by one'));
 });
 
+test('validateFiles names the key of a Secret that is not base64, without its value', async () => {
+  const files = {
+    'a.yaml': '{ apiVersion: v1, kind: Secret, metadata: { name: db }, data: { user: "YW5h\\n", none: , password: hunter2! } }',
+  };
+  await expect(validate('addons: [{ name: db, manifests: [HERE/a.yaml] }]', files)).rejects.toMatchObject({
+    findings: ['add-on db: data.password of Secret default/db is not base64\n  Remedy: put plain text under stringData'],
+  });
+});
+
 test('validateFiles refuses access that cannot be confined', async () => {
   const access = validate('access: [{ name: ana, role: edit, namespace: kube-system }]');
   await expect(access).rejects.toMatchObject(findings('access of ana: the role edit cannot be confined'));

@@ -1,12 +1,14 @@
 /** Checks the files that a cluster file names. Needs no host, no password and no key. */
 
 import { existsSync } from 'node:fs';
+import * as z from 'zod';
 import { findHelm } from '../../addons/helm.ts';
 import { findSame, type KubeObject, titleOf } from '../../addons/objects.ts';
 import { openAddon, unlistedImages } from '../../addons/open-addon.ts';
 import type { Addon } from '../../model/addon.ts';
 import type { ClusterSpec } from '../../model/cluster-spec.ts';
 import { Failure, messageOf } from '../../model/failure.ts';
+import { fieldsOf } from '../../model/json.ts';
 import { plural } from '../../model/text.ts';
 import { refuseOwnNamespace } from '../security/confine.ts';
 import { listedAddons } from '../up/policies.ts';
@@ -65,6 +67,9 @@ export async function validateFiles(spec: ClusterSpec): Promise<Validation> {
       const first = findSame(known, object) ?? object;
       if (first !== object && object.kind !== 'Namespace')
         problems.push(`${about}${titleOf(object)} is already defined by ${owners.get(first)}\n  Remedy: keep one of them`);
+      for (const [key, text] of Object.entries(fieldsOf(object.kind === 'Secret' && object.data)))
+        if (!z.base64().safeParse(String(text ?? '').replaceAll(/[\r\n]/g, '')).success)
+          problems.push(`${about}data.${key} of ${titleOf(object)} is not base64\n  Remedy: put plain text under stringData`);
     }
     warnings.push(...unlistedImages(addon, rendered).map((line) => `${about}${line}`));
     apis.push(...rendered.apis);
