@@ -95,6 +95,13 @@ describe.each(['this', 'an earlier'])('a cluster of %s release', (release) => {
     expect([state(), await labelChanges(clusterOf(file), read())]).toEqual([before, { changes: [], edits: [] }]);
   });
 
+  test('a plan claims no new labels while the API is down', async () => {
+    const { fake } = inUse();
+    fake.members.clear();
+    const read = batchingFactReader(siteOf(clusterOf(file), connectTo(...fake.machines.values())));
+    expect(await labelChanges(clusterOf(file), read)).toEqual({ changes: [], edits: [] });
+  });
+
   test.each([
     [3, 2],
     [6, 6],
