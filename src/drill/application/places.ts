@@ -1,6 +1,7 @@
 /** Chooses the nodes for a drill's application, and checks that they have its image. */
 
-import * as z from 'zod';
+import { hasCondition } from '../../components/drain/objects.ts';
+import type { KubeNode } from '../../model/api-objects.ts';
 import { Failure } from '../../model/failure.ts';
 import type { JsonObject } from '../../model/json.ts';
 
@@ -33,31 +34,16 @@ export interface Where {
 /** kubelet's nodeStatusMaxImages. It lists the largest images, and hello is small. */
 const maxListedImages = 50;
 
-const nodeSchema = z.object({
-  metadata: z.object({ name: z.string(), labels: z.record(z.string(), z.string()).default({}) }),
-  spec: z
-    .object({
-      unschedulable: z.boolean().default(false),
-      taints: z.array(z.object({ key: z.string(), effect: z.string() })).default([]),
-    })
-    .prefault({}),
-  status: z
-    .object({
-      conditions: z.array(z.object({ type: z.string(), status: z.string() })).default([]),
-      images: z.array(z.object({ names: z.array(z.string()).nullish() })).default([]),
-    })
-    .prefault({}),
-});
-
 export function readPlace(node: JsonObject): Place {
-  const { metadata, spec, status } = nodeSchema.parse(node);
-  const taints = spec.taints.filter(({ key, effect }) => effect !== 'PreferNoSchedule' && key !== masterLabel);
+  const { metadata, spec = {}, status = {} } = node as KubeNode;
+  const { images = [] } = status;
+  const taints = (spec.taints ?? []).filter(({ key, effect }) => effect !== 'PreferNoSchedule' && key !== masterLabel);
   return {
     name: metadata.name,
-    master: masterLabel in metadata.labels,
-    ready: status.conditions.some(({ type, status: is }) => type === 'Ready' && is === 'True'),
+    master: masterLabel in (metadata.labels ?? {}),
+    ready: hasCondition({ status }, 'Ready'),
     schedulable: !spec.unschedulable && taints.length === 0,
-    images: status.images.length >= maxListedImages ? undefined : status.images.flatMap(({ names }) => names ?? []),
+    images: images.length >= maxListedImages ? undefined : images.flatMap(({ names }) => names ?? []),
   };
 }
 

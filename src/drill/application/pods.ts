@@ -1,6 +1,7 @@
 /** Parses pods: whether they are ready, and whether a drain may evict them. */
 
-import * as z from 'zod';
+import { hasCondition } from '../../components/drain/objects.ts';
+import type { PodObject } from '../../model/api-objects.ts';
 import type { JsonObject } from '../../model/json.ts';
 
 /** A drain ignores daemon, mirror and finished pods. It would lose unmanaged pods and local data. */
@@ -20,46 +21,15 @@ export interface Pod {
   readonly trouble: string;
 }
 
-const conditionSchema = z.object({
-  type: z.string(),
-  status: z.string(),
-  reason: z.string().optional(),
-  message: z.string().optional(),
-});
-const stateSchema = z.object({ reason: z.string().optional(), message: z.string().optional() });
-const podSchema = z.object({
-  metadata: z.object({
-    name: z.string(),
-    namespace: z.string(),
-    uid: z.string(),
-    deletionTimestamp: z.string().optional(),
-    annotations: z.record(z.string(), z.string()).default({}),
-    ownerReferences: z.array(z.object({ kind: z.string(), controller: z.boolean().optional() })).default([]),
-  }),
-  spec: z.object({
-    nodeName: z.string().optional(),
-    volumes: z.array(z.object({ emptyDir: z.unknown().optional() })).default([]),
-    containers: z.array(z.object({ image: z.string().default('') })).default([]),
-  }),
-  status: z
-    .object({
-      phase: z.string().default('Unknown'),
-      conditions: z.array(conditionSchema).default([]),
-      containerStatuses: z.array(z.object({ state: z.object({ waiting: stateSchema.optional() }).optional() })).default([]),
-    })
-    .prefault({}),
-});
-type PodObject = z.infer<typeof podSchema>;
-
 export function readPod(object: JsonObject): Pod {
-  const pod = podSchema.parse(object);
+  const pod = object as PodObject;
   return {
     name: pod.metadata.name,
-    namespace: pod.metadata.namespace,
+    namespace: pod.metadata.namespace ?? '',
     uid: pod.metadata.uid,
     node: pod.spec.nodeName,
     going: pod.metadata.deletionTimestamp !== undefined,
-    ready: pod.status.conditions.some(({ type, status }) => type === 'Ready' && status === 'True'),
+    ready: hasCondition(pod, 'Ready'),
     image: pod.spec.containers[0]?.image ?? '',
     drain: drainKind(pod),
     trouble: troubleOf(pod),
@@ -67,20 +37,20 @@ export function readPod(object: JsonObject): Pod {
 }
 
 /** Follows the rules of kubectl drain without --force and --delete-emptydir-data. */
-function drainKind({ metadata, spec, status }: PodObject): DrainKind {
-  const controller = metadata.ownerReferences.find((owner) => owner.controller === true);
-  if ('kubernetes.io/config.mirror' in metadata.annotations) return 'mirror';
+function drainKind({ metadata: { ownerReferences = [], annotations = {} }, spec: { volumes = [] }, status = {} }: PodObject): DrainKind {
+  const controller = ownerReferences.find((owner) => owner.controller === true);
+  if ('kubernetes.io/config.mirror' in annotations) return 'mirror';
   if (controller?.kind === 'DaemonSet') return 'daemon';
   if (status.phase === 'Succeeded' || status.phase === 'Failed') return 'finished';
   if (controller === undefined) return 'unmanaged';
-  return spec.volumes.some(({ emptyDir }) => emptyDir !== undefined) ? 'local-data' : 'evictable';
+  return volumes.some(({ emptyDir }) => emptyDir !== undefined) ? 'local-data' : 'evictable';
 }
 
-function troubleOf({ status }: PodObject): string {
-  const waiting = status.containerStatuses.find(({ state }) => state?.waiting !== undefined)?.state?.waiting;
-  const notSo = status.conditions.find(({ type, status: is }) => is === 'False' && (type === 'PodScheduled' || type === 'Ready'));
+function troubleOf({ status = {} }: PodObject): string {
+  const waiting = status.containerStatuses?.find(({ state }) => state?.waiting !== undefined)?.state?.waiting;
+  const notSo = status.conditions?.find(({ type, status: is }) => is === 'False' && (type === 'PodScheduled' || type === 'Ready'));
   const { reason, message } = waiting ?? notSo ?? {};
-  return [status.phase, reason, message].filter((word) => word !== undefined && word !== '').join(', ');
+  return [status.phase ?? 'Unknown', reason, message].filter((word) => word !== undefined && word !== '').join(', ');
 }
 
 /** Lists the pods that are not ready, with the reasons. */

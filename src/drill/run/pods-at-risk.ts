@@ -1,22 +1,10 @@
 /** The pods on a drill's victims whose work nothing would take over, and whether they have survived. */
 
-import * as z from 'zod';
 import type { KubernetesClient } from '../../kubernetes/client.ts';
+import type { PodObject } from '../../model/api-objects.ts';
 import type { Host } from '../../model/host.ts';
 import { fieldsOf } from '../../model/json.ts';
-import type { HarmedPod } from './harmed-pods.ts';
-
-const podSchema = z.object({
-  metadata: z.object({
-    uid: z.string(),
-    name: z.string(),
-    namespace: z.string(),
-    deletionTimestamp: z.string().optional(),
-    annotations: z.record(z.string(), z.string()).default({}),
-    ownerReferences: z.array(z.object({ kind: z.string(), name: z.string(), controller: z.boolean().optional() })).default([]),
-  }),
-  status: z.object({ phase: z.string().optional() }),
-});
+import { type HarmedPod, podsOnHosts } from './harmed-pods.ts';
 
 export interface PodAtRisk {
   readonly host: string;
@@ -32,17 +20,13 @@ export async function podsAtRisk(
   hosts: readonly Host[],
   signal: AbortSignal,
 ): Promise<readonly PodAtRisk[]> {
-  const lists = hosts.map(async ({ name: host }) =>
-    (await client.list(`/api/v1/pods?fieldSelector=spec.nodeName%3D${host}`, { signal })).flatMap((item) => {
-      const { metadata, status } = podSchema.parse(item);
-      const { namespace, name, uid, annotations, deletionTimestamp } = metadata;
-      const owner = metadata.ownerReferences.find(({ controller }) => controller);
-      const job = owner?.kind === 'Job' ? owner.name : undefined;
-      const isOnlyOne = !owner || job !== undefined || annotations['cluster-autoscaler.kubernetes.io/safe-to-evict'] === 'false';
-      return isOnlyOne && status.phase === 'Running' && deletionTimestamp === undefined ? [{ host, namespace, name, uid, job }] : [];
-    }),
-  );
-  return (await Promise.all(lists)).flat();
+  return (await podsOnHosts(client, hosts, signal)).flatMap(({ host, metadata, status }) => {
+    const { namespace = '', name, uid, annotations = {}, deletionTimestamp } = metadata;
+    const owner = metadata.ownerReferences?.find(({ controller }) => controller);
+    const job = owner?.kind === 'Job' ? owner.name : undefined;
+    const isOnlyOne = !owner || job !== undefined || annotations['cluster-autoscaler.kubernetes.io/safe-to-evict'] === 'false';
+    return isOnlyOne && status?.phase === 'Running' && deletionTimestamp === undefined ? [{ host, namespace, name, uid, job }] : [];
+  });
 }
 
 /** Those that were deleted or have failed since. A Job may have finished meanwhile, and taken its pod along. */
@@ -53,9 +37,9 @@ export async function lostPods(
 ): Promise<readonly HarmedPod[]> {
   const found = pods.map(async ({ host, namespace, name, uid, job }): Promise<readonly HarmedPod[]> => {
     const lost = (state: HarmedPod['state']) => [{ kind: 'pod', pod: `${namespace}/${name}`, host, state } as const];
-    const now = podSchema.safeParse(await client.get(`/api/v1/namespaces/${namespace}/pods/${name}`, { signal })).data;
+    const now = (await client.get(`/api/v1/namespaces/${namespace}/pods/${name}`, { signal })) as PodObject | undefined;
     if (now?.metadata.uid === uid && now.metadata.deletionTimestamp === undefined)
-      return now.status.phase === 'Failed' ? lost('ended') : [];
+      return now.status?.phase === 'Failed' ? lost('ended') : [];
     if (job === undefined) return lost('deleted');
     const owner = await client.get(`/apis/batch/v1/namespaces/${namespace}/jobs/${job}`, { signal });
     return owner === undefined || fieldsOf(owner.status).completionTime !== undefined ? [] : lost('deleted');
