@@ -7,8 +7,10 @@ import type { Failure } from './failure.ts';
 import type { Host } from './host.ts';
 import type { HostExtras, Login } from './host-extras.ts';
 import type { JsonObject } from './json.ts';
-import type { SchemeOptions } from './scheme.ts';
 import type { StorageOptions } from './storage.ts';
+
+/** `scheme` in the cluster file, with defaults. Only the scheme's own folder reads the other keys. */
+export type SchemeOptions = { readonly kind: string; readonly [option: string]: unknown };
 
 /** Where clients reach the API. */
 export interface Endpoint {

@@ -17,9 +17,6 @@ export type SurvivableFault =
   | 'balancer-killed'
   | 'balancer-power-off';
 
-/** `scheme` in the cluster file, with defaults. Only the scheme's own folder reads the other keys. */
-export type SchemeOptions = { readonly kind: string; readonly [option: string]: unknown };
-
 /** Where the endpoint's address is configured. */
 export type EndpointAddress =
   /** On one host with the role; keepalived moves it to another one. */

@@ -1,8 +1,8 @@
 /** What a scheme's folder exports: its options in the cluster file, and the scheme that they configure. */
 
 import type { z } from 'zod';
-import type { ClusterSpec } from '../model/cluster-spec.ts';
-import type { Scheme, SchemeOptions } from '../model/scheme.ts';
+import type { ClusterSpec, SchemeOptions } from '../model/cluster-spec.ts';
+import type { Scheme } from '../model/scheme.ts';
 
 export interface SchemeDefinition {
   readonly name: string;

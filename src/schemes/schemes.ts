@@ -1,7 +1,8 @@
 /** All schemes. To add one, create its folder and add a line here. */
 
+import type { SchemeOptions } from '../model/cluster-spec.ts';
 import { Failure } from '../model/failure.ts';
-import type { Scheme, SchemeOptions } from '../model/scheme.ts';
+import type { Scheme } from '../model/scheme.ts';
 import { external } from './external/external.ts';
 import { externalPair } from './external-pair/external-pair.ts';
 import { localCare } from './local-care/local-care.ts';

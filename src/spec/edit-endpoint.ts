@@ -1,6 +1,6 @@
 /** Edits the scheme and the endpoint in the text of a cluster file. */
 
-import type { SchemeOptions } from '../model/scheme.ts';
+import type { SchemeOptions } from '../model/cluster-spec.ts';
 import { type NewHost, withNewHosts, withoutHosts } from './edit-hosts.ts';
 import { editSpec } from './edit-spec.ts';
 import { record } from './record.ts';

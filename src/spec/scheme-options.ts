@@ -1,7 +1,7 @@
 /** `scheme` of the cluster file → the scheme's options, complete with their defaults. */
 
-import type { ClusterSpec } from '../model/cluster-spec.ts';
-import type { Scheme, SchemeOptions } from '../model/scheme.ts';
+import type { ClusterSpec, SchemeOptions } from '../model/cluster-spec.ts';
+import type { Scheme } from '../model/scheme.ts';
 import { defaultScheme, schemeOfShortForm, schemes } from '../schemes/schemes.ts';
 import { record } from './record.ts';
 

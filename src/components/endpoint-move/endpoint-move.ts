@@ -1,9 +1,9 @@
 /** A move of the control-plane endpoint in a running cluster: from where, to where, and the cluster as it is on either side. */
 
 import { type Cluster, masters } from '../../model/cluster.ts';
-import type { Endpoint } from '../../model/cluster-spec.ts';
+import type { Endpoint, SchemeOptions } from '../../model/cluster-spec.ts';
 import type { Host } from '../../model/host.ts';
-import type { Scheme, SchemeOptions } from '../../model/scheme.ts';
+import type { Scheme } from '../../model/scheme.ts';
 
 export interface EndpointLayout {
   readonly scheme: Scheme;

@@ -2,12 +2,12 @@
 
 import * as z from 'zod';
 import { type Cluster, masters } from '../../model/cluster.ts';
+import type { SchemeOptions } from '../../model/cluster-spec.ts';
 import type { ReadFact } from '../../model/fact.ts';
 import type { Host, Ssh } from '../../model/host.ts';
 import { isRecord } from '../../model/json.ts';
 import type { Phase } from '../../model/phase.ts';
 import { leftEndpointPath, moveRecordPath } from '../../model/receipt.ts';
-import type { SchemeOptions } from '../../model/scheme.ts';
 import { type RecordDefinition, recordFact, recordText } from '../../model/stored-format.ts';
 import { type EndpointLayout, type EndpointMove, type RecordedLayout, type Route, reversed } from './endpoint-move.ts';
 
