@@ -130,5 +130,5 @@ async function helmFile(context: BuildContext, sources: Sources | undefined, arc
   const part = await (sources === undefined
     ? goProgram(context, `helm.sh/helm/v4/cmd/helm@${helmVersion}`, ` -X helm.sh/helm/v4/internal/version.version=${helmVersion}`)
     : officialProgram(context, sources, helmRelease(architecture)));
-  return sourceFile(part, 'helm', { part: 'binary', path: 'binaries/helm' });
+  return sourceFile(part, 'helm', { part: 'binary', path: 'binaries/helm', names: [] });
 }

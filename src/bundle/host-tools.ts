@@ -42,7 +42,7 @@ The images in images/addon-* have licences of their own: see docs/addons.md of t
 /** Returns the archive, and a static busybox that unpacks it on a host without tar. Another `refresh` downloads the packages again. */
 export async function hostTools(context: BuildContext, architecture: Architecture, refresh: string): Promise<readonly SourceFile[]> {
   const part = await toolsPart(context, architecture, refresh);
-  return Object.keys(part.files).map((path) => sourceFile(part, path, { part: 'binary', path: `binaries/${path}` }));
+  return Object.keys(part.files).map((path) => sourceFile(part, path, { part: 'binary', path: `binaries/${path}`, names: [] }));
 }
 
 export function toolsPart(context: BuildContext, architecture: Architecture, refresh: string): Promise<Part> {

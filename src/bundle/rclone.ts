@@ -34,5 +34,5 @@ export async function rcloneFile(context: BuildContext, architecture: Architectu
       await writeFile(join(directory, 'rclone.tar.gz'), gzipSync(await readFile(archive)));
     }),
   );
-  return sourceFile(part, 'rclone.tar.gz', { part: 'binary', path: 'binaries/rclone.tar.gz' });
+  return sourceFile(part, 'rclone.tar.gz', { part: 'binary', path: 'binaries/rclone.tar.gz', names: [] });
 }
