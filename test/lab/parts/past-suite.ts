@@ -1,6 +1,6 @@
 /** Deletes a namespace on a cluster whose changes are archived, looks at its past, and brings it back. */
 
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { expect } from 'vitest';
@@ -120,6 +120,7 @@ export async function bringNamespaceBack(name: string) {
 /** Sets the keys of the cluster file for an archive on the SFTP server of w1; the next `up` starts it. */
 export async function archiveOnWorker(name: string): Promise<void> {
   const { file, set, write } = addonLab(name);
+  if (!existsSync(join(dirname(file), 'backup.key'))) await trivetOk('backup', 'key', join(dirname(file), 'backup.key'));
   const { address } = requireHost(await requireLab(name), 'w1');
   const known = `${address} ${await outputOf(name, 'w1', 'cat /etc/ssh/ssh_host_ed25519_key.pub')}`;
   const credentialsFile = write('sftp', `${readFileSync(join(dirname(file), 'key'))}${known}`);

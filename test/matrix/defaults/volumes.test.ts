@@ -1,9 +1,9 @@
 /** Data outlive their claims, and `up` names what goes with a change of an add-on. TRIVET_ADDON_BUNDLE: a bundle with local-path and metallb. */
 
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { healthyStatus, outputOf, trivet, trivetOk, until } from '../../lab/on-lab.ts';
+import { healthyStatus, outputOf, trivet, until } from '../../lab/on-lab.ts';
 import { defaultsLab } from '../../lab/parts/defaults-lab.ts';
 import { hello, object, pods } from '../../lab/parts/outcome-lab.ts';
 import { archivedNow, archiveOnWorker } from '../../lab/parts/past-suite.ts';
@@ -61,7 +61,6 @@ test('a deleted namespace keeps its files, and past restore runs it as before', 
     await outputOf(name, 'w1', 'rm -rf /srv/copies');
     expect(await outputOf(name, 'm1', "systemctl list-units --all --no-legend 'trivet-ephemeral*'")).toBe('');
   });
-  if (!existsSync(join(dirname(file), 'backup.key'))) await trivetOk('backup', 'key', join(dirname(file), 'backup.key'));
   await archiveOnWorker(name);
   await run('addon', 'add', 'local-path');
 
