@@ -3,6 +3,7 @@
 import { endpointNameFix } from '../../health/doctor/fixes.ts';
 import type { Problem } from '../../model/check.ts';
 import { type Guarded, guarded } from '../guard/guard.ts';
+import { readUnderWay } from '../guard/unfinished.ts';
 import { type ReturningHost, returningHosts } from '../members/returning-hosts.ts';
 import { fix } from './stages.ts';
 
@@ -11,11 +12,15 @@ export interface FixOutcome {
   readonly leftAlone: readonly ReturningHost[];
 }
 
+const endpointUnits = /^fix\/run-(keepalived|trivet-(balancer|care|vip|vrrp))/;
+
 export const decideFix = guarded(async (site, problems: readonly Problem[], read): Promise<Guarded<FixOutcome>> => {
   const unreachable = new Set(problems.flatMap(({ check, host }) => (check === 'reachable' && host !== undefined ? [host] : [])));
   const skipped = site.cluster.hosts.filter(({ name }) => unreachable.has(name));
   const cluster = skipped.length === 0 ? site.cluster : { ...site.cluster, skipped };
-  const fixable = problems.filter((problem) => problem.fix !== undefined);
+  // Doctor expects the services of the file's scheme, which a move sets up late and a rollback retires.
+  const isMoving = (await readUnderWay(cluster, read)).operations.some(({ kind }) => kind === 'move');
+  const fixable = problems.filter(({ fix: one }) => one !== undefined && !(isMoving && endpointUnits.test(one.id)));
   const leftAlone = fixable.length === 0 ? [] : (await returningHosts(cluster, read)).hosts;
   const unused = 'no fix depends on it, and a repair must not wait';
   // That fix replaces the name that the nodes use now.
