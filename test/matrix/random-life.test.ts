@@ -92,9 +92,9 @@ async function command(args: readonly string[], { host, absent, interruption }: 
   return false;
 }
 
-/** A refusal must be one that trivet can explain. */
+/** It may be refused, but may not fail halfway. */
 async function attempt(args: readonly string[]): Promise<boolean> {
   const { code, stderr } = await trivet([...args, '-f', file, '-y']);
-  expect(stderr).not.toContain('INTERNAL');
+  expect(stderr).not.toMatch(/error (INTERNAL|STEP_FAILED)/);
   return code === 0;
 }
