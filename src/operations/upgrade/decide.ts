@@ -211,9 +211,11 @@ async function refusePendingChanges(
     ahead: true,
     operator: '',
   });
-  if (planned.length === 0) return;
+  // An upgrade that was killed before its record leaves uploads, and removes them itself.
+  const pending = planned.filter(({ id }) => !id.startsWith('images/clean-'));
+  if (pending.length === 0) return;
   throw new Failure('PREFLIGHT', 'the hosts do not match the cluster file yet; nothing was changed', {
-    findings: planned.slice(0, 10).map(({ host, title }) => `${host}: ${title}`),
+    findings: pending.slice(0, 10).map(({ host, title }) => `${host}: ${title}`),
     remedy: `run trivet up first${given.kubernetes.version === version ? '' : `, with spec.kubernetes.version: ${version}`}`,
   });
 }
