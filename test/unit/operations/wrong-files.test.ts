@@ -217,6 +217,12 @@ test('up names the pods that a new taint would delete, and evicts them before', 
   ]);
 });
 
+test('an upgrade waits for changes of the file, but not for an upload that it has left', async () => {
+  const upgrades = (file: string) => verdict((site) => decideUpgrade(site, upgrade), file);
+  expect(await withRecord({ path: '/var/lib/trivet/images/cluster.tar', record: {} }, () => upgrades(right))).toBe('runs');
+  expect(await upgrades(right.replace('  hosts:', '  backup: { keep: 3 }\n  hosts:'))).toMatch(/^refused/);
+});
+
 test('the table has every decision', async () => {
   const sources = await Promise.all(globSync(join(packageRoot(), 'src/operations/**/*.ts')).map((path) => readFile(path, 'utf8')));
   const decisions = sources.flatMap((text) => [...text.matchAll(/const (\w+)(?::.*)? = guarded\(/g)].map(([, name]) => name));
