@@ -134,39 +134,3 @@ describe('kubernetesClient', () => {
     await expect(open({ serverName: 'other.test' }).get('/x')).rejects.toMatchObject({ code: 'KUBERNETES_UNREACHABLE' });
   });
 });
-
-describe('watch', () => {
-  const line = (type: string, object: unknown) => `${JSON.stringify({ type, object })}\n`;
-
-  it('yields events and bookmarks from arbitrary chunks until the server closes the stream', async () => {
-    answer = (_request, response) => {
-      const text = line('ADDED', { n: 1 }) + line('BOOKMARK', { metadata: { resourceVersion: '7' } }) + line('DELETED', { n: 1 });
-      response.write(text.slice(0, 20));
-      setTimeout(() => response.end(text.slice(20)), 20);
-    };
-    const seen: unknown[] = [];
-    for await (const event of open().watch('/api/v1/pods')) seen.push(event);
-    expect(seen).toEqual([
-      { kind: 'added', object: { n: 1 } },
-      { kind: 'bookmark', resourceVersion: '7' },
-      { kind: 'deleted', object: { n: 1 } },
-    ]);
-  });
-
-  it('fails after the idle timeout', async () => {
-    answer = (_request, response) => void response.write(line('ADDED', { n: 1 }));
-    const seen: unknown[] = [];
-    await expect(async () => {
-      for await (const event of open().watch('/api/v1/pods', { idleSeconds: 0.1 })) seen.push(event);
-    }).rejects.toMatchObject({ code: 'KUBERNETES_UNREACHABLE' });
-    expect(seen).toHaveLength(1);
-  });
-
-  it('throws for an ERROR event', async () => {
-    answer = (_request, response) => response.end(line('ERROR', { code: 410, message: 'too old resource version' }));
-    await expect(open().watch('/api/v1/pods', { resourceVersion: '1' }).next()).rejects.toMatchObject({
-      code: 'KUBERNETES',
-      message: 'the watch on /api/v1/pods failed with status 410: too old resource version',
-    });
-  });
-});

@@ -3,11 +3,10 @@
 import { Agent } from 'node:https';
 import * as z from 'zod';
 import { Failure } from '../model/failure.ts';
-import type { JsonObject } from '../model/json.ts';
+import { isObject, type JsonObject, parseJson, textOf } from '../model/json.ts';
 import type { Secret } from '../model/secret.ts';
 import type { KubernetesAccess } from './kubeconfig.ts';
-import { type ApiRequest, type OpenResponse, openRequest, readBody, startDeadline, Unanswered } from './request.ts';
-import { type WatchEvent, type WatchOptions, watchEvents } from './watch.ts';
+import { type ApiRequest, sendRequest, Unanswered } from './request.ts';
 
 export interface ApiAnswer {
   readonly status: number;
@@ -17,15 +16,10 @@ export interface ApiAnswer {
 
 type TokenAccess = Omit<KubernetesAccess, 'cert' | 'key'> & { readonly token: Secret };
 
-interface CallOptions {
-  readonly timeoutSeconds?: number;
-  readonly signal?: AbortSignal;
-}
+type CallOptions = Pick<ApiRequest, 'timeoutSeconds' | 'signal' | 'body'>;
 
-/** Paths are those of the API, such as /api/v1/nodes. Methods throw KUBERNETES with the API's message, or KUBERNETES_UNREACHABLE. */
-export interface KubernetesClient {
-  /** Returns responses with any status. */
-  readonly request: (request: ApiRequest) => Promise<ApiAnswer>;
+/** Paths are those of the API, such as /api/v1/nodes. */
+export interface ApiMethods {
   /** Returns undefined if there is no such object. */
   readonly get: (path: string, options?: CallOptions) => Promise<JsonObject | undefined>;
   /** Returns all items, reading page by page. */
@@ -38,13 +32,16 @@ export interface KubernetesClient {
   readonly patch: (path: string, change: JsonObject, options?: CallOptions) => Promise<JsonObject>;
   /** Returns false if there is no such object. */
   readonly delete: (path: string, options?: CallOptions) => Promise<boolean>;
-  readonly watch: (path: string, options?: WatchOptions) => AsyncGenerator<WatchEvent>;
+}
+
+/** Methods throw KUBERNETES with the API's message, or KUBERNETES_UNREACHABLE. */
+export interface KubernetesClient extends ApiMethods {
+  /** Returns responses with any status. */
+  readonly request: (request: ApiRequest) => Promise<ApiAnswer>;
   readonly close: () => void;
 }
 
 const applyPatch = 'application/apply-patch+yaml';
-
-const objectSchema: z.ZodType<JsonObject> = z.record(z.string(), z.json());
 
 /**
  * Connects on the first request. Tries the servers in order, and once more after a broken connection. Does not repeat a write that a server
@@ -61,21 +58,20 @@ export function kubernetesClient(access: KubernetesAccess | TokenAccess): Kubern
 
   const token = 'token' in access ? access.token : undefined;
 
-  async function onServers<T>(request: ApiRequest, use: (server: string, timeout: AbortSignal) => Promise<T>): Promise<T> {
+  async function send(request: ApiRequest): Promise<ApiAnswer> {
     const errors: string[] = [];
     const servers = [...access.servers];
     for (const server of servers) {
-      const deadline = startDeadline(request.timeoutSeconds ?? 30);
       try {
-        return await use(server, deadline.signal);
+        const [status, text] = await sendRequest(server, agent, { ...request, token });
+        const body = parseJson(text);
+        return { status, body: isObject(body) ? body : { text } };
       } catch (error) {
         if (!(error instanceof Unanswered)) throw error;
         errors.push(error.message);
         if (error.sent && !isRepeatable(request)) break;
         // The address may be an endpoint, which leads to another apiserver now.
-        if (error.sent && !deadline.signal.aborted && servers.length === access.servers.length) servers.push(server);
-      } finally {
-        deadline.cancel();
+        if (error.sent && !error.timedOut && servers.length === access.servers.length) servers.push(server);
       }
     }
     throw new Failure('KUBERNETES_UNREACHABLE', `no apiserver responds to ${request.method} ${request.path}`, {
@@ -84,28 +80,22 @@ export function kubernetesClient(access: KubernetesAccess | TokenAccess): Kubern
     });
   }
 
-  const open = (request: ApiRequest): Promise<OpenResponse> =>
-    onServers(request, (server, timeout) => openRequest(server, agent, { ...request, token }, timeout));
-  const send = (request: ApiRequest): Promise<ApiAnswer> =>
-    onServers(request, async (server, timeout) => {
-      const response = await openRequest(server, agent, { ...request, token }, timeout);
-      return { status: response.status, body: parseBody(await readBody(server, response, request, timeout)) };
-    });
-  const expect = async (request: ApiRequest): Promise<JsonObject> => {
-    const answer = await send(request);
-    if (answer.status >= 300) throw refusal(request, answer);
+  return { ...apiMethods(send, (words) => new Failure('KUBERNETES', words)), request: send, close: () => agent.destroy() };
+}
+
+/** `refusal` makes the error for an answer that is no success. */
+export function apiMethods(send: KubernetesClient['request'], refusal: (words: string, status: number) => Error): ApiMethods {
+  const bodyOf = (request: ApiRequest, answer: ApiAnswer): JsonObject => {
+    if (answer.status >= 300) throw refusal(refusalText(request, answer), answer.status);
     return answer.body;
   };
-
+  const expect = async (request: ApiRequest): Promise<JsonObject> => bodyOf(request, await send(request));
+  const unlessMissing = async (request: ApiRequest): Promise<JsonObject | undefined> => {
+    const answer = await send(request);
+    return answer.status === 404 ? undefined : bodyOf(request, answer);
+  };
   return {
-    request: send,
-    async get(path, options) {
-      const request: ApiRequest = { ...options, method: 'GET', path };
-      const answer = await send(request);
-      if (answer.status === 404) return undefined;
-      if (answer.status >= 300) throw refusal(request, answer);
-      return answer.body;
-    },
+    get: (path, options) => unlessMissing({ ...options, method: 'GET', path }),
     async list(path, options) {
       const items: JsonObject[] = [];
       let next: string | undefined;
@@ -117,26 +107,12 @@ export function kubernetesClient(access: KubernetesAccess | TokenAccess): Kubern
       } while (next !== undefined);
       return items;
     },
-    create: (path, object, options) => expect({ ...options, method: 'POST', path, body: object }),
-    update: (path, object, options) => expect({ ...options, method: 'PUT', path, body: object }),
-    apply: (path, object, options) =>
-      expect({
-        ...options,
-        method: 'PATCH',
-        path: `${path}?fieldManager=trivet&force=true`,
-        body: object,
-        contentType: applyPatch,
-      }),
-    patch: (path, change, options) =>
-      expect({ ...options, method: 'PATCH', path, body: change, contentType: 'application/merge-patch+json' }),
-    async delete(path, options) {
-      const request: ApiRequest = { ...options, method: 'DELETE', path };
-      const answer = await send(request);
-      if (answer.status >= 300 && answer.status !== 404) throw refusal(request, answer);
-      return answer.status !== 404;
-    },
-    watch: (path, options) => watchEvents(open, path, options),
-    close: () => agent.destroy(),
+    create: (path, body, options) => expect({ ...options, method: 'POST', path, body }),
+    update: (path, body, options) => expect({ ...options, method: 'PUT', path, body }),
+    apply: (path, body, options) =>
+      expect({ ...options, method: 'PATCH', path: `${path}?fieldManager=trivet&force=true`, body, contentType: applyPatch }),
+    patch: (path, body, options) => expect({ ...options, method: 'PATCH', path, body, contentType: 'application/merge-patch+json' }),
+    delete: async (path, options) => (await unlessMissing({ ...options, method: 'DELETE', path })) !== undefined,
   };
 }
 
@@ -144,19 +120,12 @@ function isRepeatable({ method, contentType }: ApiRequest): boolean {
   return method === 'GET' || contentType === applyPatch;
 }
 
-const pageSchema = z.object({ metadata: z.object({ continue: z.string().optional() }), items: z.array(objectSchema) });
-const statusSchema = z.object({ message: z.string().optional(), reason: z.string().optional() });
+const pageSchema = z.object({ metadata: z.object({ continue: z.string().optional() }), items: z.array(z.custom<JsonObject>(isObject)) });
 
-function refusal(request: ApiRequest, answer: ApiAnswer): Failure {
-  const status = statusSchema.safeParse(answer.body).data;
-  const why = status?.message ?? status?.reason ?? JSON.stringify(answer.body).slice(0, 200);
-  return new Failure('KUBERNETES', `${request.method} ${request.path} failed with status ${answer.status}: ${why}`);
+export function refusalText({ method, path }: ApiRequest, answer: ApiAnswer): string {
+  return `${method} ${path} failed with status ${answer.status}: ${reasonOf(answer)}`;
 }
 
-function parseBody(text: string): JsonObject {
-  try {
-    return objectSchema.parse(JSON.parse(text));
-  } catch {
-    return { text };
-  }
+export function reasonOf({ body }: ApiAnswer): string {
+  return textOf(body.message) || textOf(body.reason) || (textOf(body.text)?.trim() || JSON.stringify(body)).slice(0, 200);
 }

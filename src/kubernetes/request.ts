@@ -2,6 +2,7 @@
 
 import type { IncomingMessage } from 'node:http';
 import { type Agent, request as httpsRequest } from 'node:https';
+import { text } from 'node:stream/consumers';
 import { Failure, messageOf } from '../model/failure.ts';
 import type { Secret } from '../model/secret.ts';
 
@@ -13,89 +14,45 @@ export interface ApiRequest {
   readonly token?: Secret | undefined;
   /** Default application/json. */
   readonly contentType?: string;
-  /** Limits the time to the complete response; for a watch, to its headers. Default 30. */
+  /** Limits the time to the complete response. Default 30. */
   readonly timeoutSeconds?: number;
   readonly signal?: AbortSignal;
-}
-
-export interface OpenResponse {
-  readonly status: number;
-  readonly stream: IncomingMessage;
-}
-
-/** A timeout that can be cancelled: a watch continues long after its headers. */
-export interface Deadline {
-  readonly signal: AbortSignal;
-  readonly cancel: () => void;
-}
-
-export function startDeadline(seconds: number): Deadline {
-  const controller = new AbortController();
-  const timer = setTimeout(() => controller.abort(), seconds * 1000);
-  return { signal: controller.signal, cancel: () => clearTimeout(timer) };
 }
 
 /** A request without a response. `sent`: the server may have processed it. */
 export class Unanswered extends Error {
   override readonly name = 'Unanswered';
   readonly sent: boolean;
+  readonly timedOut: boolean;
 
-  constructor(server: string, cause: unknown, sent: boolean) {
+  constructor(server: string, cause: unknown, sent: boolean, timedOut: boolean) {
     super(`${server}: ${messageOf(cause)}`, { cause });
     this.sent = sent;
+    this.timedOut = timedOut;
   }
 }
 
-/** Resolves when the headers arrive. Throws Unanswered, or INTERRUPTED after an abort. */
-export function openRequest(server: string, agent: Agent, request: ApiRequest, timeout: AbortSignal): Promise<OpenResponse> {
-  request.signal?.throwIfAborted();
+/** Returns the status and the whole body. Throws Unanswered, or INTERRUPTED after an abort. */
+export async function sendRequest(server: string, agent: Agent, request: ApiRequest): Promise<readonly [number, string]> {
+  const { method, path, token, contentType = 'application/json', timeoutSeconds = 30, signal: stop } = request;
+  stop?.throwIfAborted();
   const body = request.body === undefined ? undefined : JSON.stringify(request.body);
-  const signal = request.signal === undefined ? timeout : AbortSignal.any([timeout, request.signal]);
-  return new Promise((resolve, reject) => {
-    let connected = false;
-    const call = httpsRequest(
-      new URL(request.path, server),
-      {
-        agent,
-        method: request.method,
-        signal,
-        headers: {
-          accept: 'application/json',
-          'user-agent': 'trivet',
-          ...(request.token && { authorization: `Bearer ${request.token.reveal()}` }),
-          ...(body === undefined
-            ? {}
-            : { 'content-type': request.contentType ?? 'application/json', 'content-length': Buffer.byteLength(body) }),
-        },
-      },
-      (stream) => resolve({ status: stream.statusCode ?? 0, stream }),
-    );
-    call.on('socket', (socket) => {
-      if (call.reusedSocket) connected = true;
-      else
-        socket.once('secureConnect', () => {
-          connected = true;
-        });
-    });
-    call.once('error', (error) => reject(explain(server, error, request, timeout, connected)));
-    call.end(body);
-  });
-}
-
-/** Reads the complete response. */
-export async function readBody(server: string, { stream }: OpenResponse, request: ApiRequest, timeout: AbortSignal): Promise<string> {
-  let text = '';
-  stream.setEncoding('utf8');
+  const timeout = AbortSignal.timeout(Math.ceil(timeoutSeconds * 1000));
+  const headers = {
+    accept: 'application/json',
+    'user-agent': 'trivet',
+    ...(token && { authorization: `Bearer ${token.reveal()}` }),
+    ...(body !== undefined && { 'content-type': contentType, 'content-length': Buffer.byteLength(body) }),
+  };
+  const call = httpsRequest(new URL(path, server), { agent, method, headers, signal: stop ? AbortSignal.any([timeout, stop]) : timeout });
+  let connected = false;
+  call.on('socket', (socket) => call.reusedSocket || socket.once('secureConnect', () => (connected = true)));
   try {
-    for await (const chunk of stream) text += chunk;
-    return text;
+    const response = await new Promise<IncomingMessage>((resolve, reject) => call.on('response', resolve).on('error', reject).end(body));
+    return [response.statusCode ?? 0, await text(response)];
   } catch (error) {
-    throw explain(server, error, request, timeout, true);
+    if (stop?.aborted) throw new Failure('INTERRUPTED', `${method} ${path} was stopped`);
+    const cause = timeout.aborted ? new Error(`no response within ${timeoutSeconds} s`) : error;
+    throw new Unanswered(server, cause, connected || call.reusedSocket, timeout.aborted);
   }
-}
-
-function explain(server: string, error: unknown, request: ApiRequest, timeout: AbortSignal, sent: boolean): Error {
-  if (request.signal?.aborted) return new Failure('INTERRUPTED', `${request.method} ${request.path} was stopped`);
-  if (timeout.aborted) return new Unanswered(server, new Error(`no response within ${request.timeoutSeconds ?? 30} s`), sent);
-  return new Unanswered(server, error, sent);
 }

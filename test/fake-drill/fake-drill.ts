@@ -160,9 +160,6 @@ export function fakeDrill(options: FakeOptions = {}): FakeDrill {
     update: () => Promise.reject(new Error('unexpected request')),
     apply: () => Promise.reject(new Error('unexpected request')),
     patch: () => Promise.reject(new Error('unexpected request')),
-    watch: () => {
-      throw new Error('unexpected request');
-    },
     async create(path) {
       // Objects in the drill's namespace are deleted with it.
       if (path.includes('/namespaces/')) return { status: { token: `token of ${path.split('/').at(-2)}` } };

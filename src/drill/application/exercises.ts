@@ -40,7 +40,9 @@ export async function selfHealing(application: Running, signal: AbortSignal): Pr
   const startedMs = monotonicMs();
   await application.retry(`the API deletes the pod ${victim.name}`, signal, (api) =>
     // Without a grace period, as in a crash. 409 would mean that another pod has the same name, which a Deployment never does.
-    api.remove(`/api/v1/namespaces/${namespace}/pods/${victim.name}`, { gracePeriodSeconds: 0, preconditions: { uid: victim.uid } }),
+    api.delete(`/api/v1/namespaces/${namespace}/pods/${victim.name}`, {
+      body: { gracePeriodSeconds: 0, preconditions: { uid: victim.uid } },
+    }),
   );
   await application.waitReady(`another replica replaces ${victim.name}`, signal, (live) =>
     live.some(({ uid }) => uid === victim.uid) ? `${victim.name} is still there` : undefined,

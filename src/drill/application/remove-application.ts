@@ -64,13 +64,13 @@ function removeNamespace(client: KubernetesClient, namespace: string, limits: Wa
   return retried(client, limits, `the namespace ${namespace} is deleted`, `kubectl describe namespace ${namespace}`, async (api) => {
     const object = await api.get(path);
     if (object === undefined) return undefined;
-    if (!isGoing(object)) await api.remove(path);
+    if (!isGoing(object)) await api.delete(path);
     // A terminating namespace gets no new pods. Without a grace period, pods on a dead node are deleted too.
     const pods = await api.list(`${path}/pods`);
     if (pods.length === 0 && obstaclesOf(object).includes(apiIsDown)) return undefined;
     for (const pod of pods) {
       const name = nameOf(pod);
-      if (name !== undefined) await api.remove(`${path}/pods/${name}`, { gracePeriodSeconds: 0 });
+      if (name !== undefined) await api.delete(`${path}/pods/${name}`, { body: { gracePeriodSeconds: 0 } });
     }
     return (await api.get(path)) === undefined ? undefined : 'it is still being deleted';
   });

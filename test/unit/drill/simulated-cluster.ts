@@ -227,7 +227,7 @@ export function simulatedCluster({ masters, workers }: { readonly masters: numbe
 
   async function request(asked: ApiRequest): Promise<ApiAnswer> {
     if (asked.signal?.aborted) throw new Failure('INTERRUPTED', `${asked.path} was stopped`);
-    const line = `${asked.method} ${asked.path}`;
+    const line = `${asked.method} ${asked.path.replace(/[?&]limit=500$/, '')}`;
     cluster.asked.push(line);
     step();
     const { instead }: SimulatedCluster['faults'] = cluster.faults;
@@ -240,7 +240,9 @@ export function simulatedCluster({ masters, workers }: { readonly masters: numbe
       const match = pattern.exec(line);
       if (match === null) continue;
       const body = answer(match, asked);
-      return typeof body === 'number' ? { status: body, body: { message: `simulated ${body}` } } : { status: 200, body };
+      return typeof body === 'number'
+        ? { status: body, body: { message: `simulated ${body}` } }
+        : { status: 200, body: { metadata: {}, ...body } };
     }
     throw new Error(`the simulated cluster does not know ${line}`);
   }
@@ -298,9 +300,6 @@ function clientOf(request: KubernetesClient['request']): KubernetesClient {
     apply: none,
     patch: none,
     delete: none,
-    watch: async function* () {
-      yield* [];
-    },
     close: () => undefined,
   };
 }
