@@ -67,10 +67,13 @@ async function evictAll(
 ): Promise<{ readonly evicted: number; readonly left: readonly Pod[] }> {
   const api = apiCalls(client, signal);
   const taken = new Set<string>();
+  // A pod that tolerates the cordon returns after every eviction.
+  let first: ReadonlySet<string> | undefined;
   const remedy = `kubectl get poddisruptionbudgets -A; kubectl get pods -A --field-selector spec.nodeName=${node}`;
   return until(`all evictable pods have left ${node}`, { ...limits, signal, remedy }, async () => {
     const pods = await podsOn(api, node);
-    const toGo = pods.filter(({ drain }) => drain === 'evictable');
+    first ??= new Set(pods.map(({ uid }) => uid));
+    const toGo = pods.filter(({ drain, uid }) => drain === 'evictable' && first?.has(uid));
     if (toGo.length === 0) return { kind: 'done', value: { evicted: taken.size, left: pods.filter(staysBehind) } };
     return { kind: 'pending', actual: (await evictOnce(api, toGo, taken)).join('; ') };
   });

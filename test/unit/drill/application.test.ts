@@ -227,6 +227,19 @@ describe('node-drain', loaded, () => {
     expect(cordonedNodes(cluster)).toEqual([]);
   });
 
+  it('evicts a pod that tolerates the cordon only once', async () => {
+    const cluster = simulatedCluster({ masters: 3, workers: 1 });
+    const request: typeof cluster.client.request = (asked) => {
+      const evicted = /pods\/(agent\w*)\/eviction/.exec(asked.path)?.[1];
+      if (evicted) cluster.pods.push(other({ name: `${evicted}x`, node: 'w1' }));
+      return cluster.client.request(asked);
+    };
+    const application = await install({ ...cluster, client: { ...cluster.client, request } });
+    cluster.pods.push(other({ name: 'agent', node: 'w1' }));
+    expect(await application.exercise('node-drain', never)).toContain('3 pods evicted');
+    expect(cluster.pods.map(({ name }) => name)).toContain('agentx');
+  });
+
   it('moves the replicas of a single worker to control-plane nodes', async () => {
     const cluster = simulatedCluster({ masters: 3, workers: 1 });
     const application = await install(cluster);
