@@ -128,6 +128,14 @@ describe('kubernetesClient', () => {
     await expect(client.get('/x', { signal: AbortSignal.timeout(20) })).rejects.toMatchObject({ code: 'INTERRUPTED' });
   });
 
+  it('does not let the timeout of a finished request end the next one on its connection', async () => {
+    answer = (request, response) => void setTimeout(() => json(response, 200, {}), request.method === 'POST' ? 1200 : 0);
+    const client = open();
+    await client.get('/x');
+    await client.get('/x', { timeoutSeconds: 1 });
+    expect(await client.create('/x', {})).toEqual({});
+  });
+
   it('rejects a server certificate without the expected name', async () => {
     answer = (_request, response) => json(response, 200, {});
     expect(await open({ serverName: 'api.test' }).get('/x')).toEqual({});

@@ -83,7 +83,7 @@ export function kubernetesClient(access: KubernetesAccess | TokenAccess): Kubern
   return { ...apiMethods(send, (words) => new Failure('KUBERNETES', words)), request: send, close: () => agent.destroy() };
 }
 
-/** `refusal` makes the error for an answer that is no success. */
+/** `refusal` makes the error for a request that the API has refused. */
 export function apiMethods(send: KubernetesClient['request'], refusal: (words: string, status: number) => Error): ApiMethods {
   const bodyOf = (request: ApiRequest, answer: ApiAnswer): JsonObject => {
     if (answer.status >= 300) throw refusal(refusalText(request, answer), answer.status);

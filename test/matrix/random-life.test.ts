@@ -95,6 +95,6 @@ async function command(args: readonly string[], { host, absent, interruption }: 
 /** It may be refused, but may not fail halfway. */
 async function attempt(args: readonly string[]): Promise<boolean> {
   const { code, stderr } = await trivet([...args, '-f', file, '-y']);
-  expect(stderr).not.toMatch(/error (INTERNAL|STEP_FAILED)/);
+  expect(stderr).not.toMatch(/INTERNAL|STEP_FAILED/);
   return code === 0;
 }

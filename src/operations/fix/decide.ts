@@ -2,8 +2,8 @@
 
 import { endpointNameFix } from '../../health/doctor/fixes.ts';
 import type { Problem } from '../../model/check.ts';
+import { endpointDifferences } from '../guard/file-fits.ts';
 import { type Guarded, guarded } from '../guard/guard.ts';
-import { readUnderWay } from '../guard/unfinished.ts';
 import { type ReturningHost, returningHosts } from '../members/returning-hosts.ts';
 import { fix } from './stages.ts';
 
@@ -12,15 +12,15 @@ export interface FixOutcome {
   readonly leftAlone: readonly ReturningHost[];
 }
 
-const endpointUnits = /^fix\/run-(keepalived|trivet-(balancer|care|vip|vrrp))/;
+const startsEndpoint = (problem: Problem): boolean => /^fix\/run-(keepalived|trivet-(balancer|care|vip|vrrp))/.test(problem.fix?.id ?? '');
 
 export const decideFix = guarded(async (site, problems: readonly Problem[], read): Promise<Guarded<FixOutcome>> => {
   const unreachable = new Set(problems.flatMap(({ check, host }) => (check === 'reachable' && host !== undefined ? [host] : [])));
   const skipped = site.cluster.hosts.filter(({ name }) => unreachable.has(name));
   const cluster = skipped.length === 0 ? site.cluster : { ...site.cluster, skipped };
-  // Doctor expects the services of the file's scheme, which a move sets up late and a rollback retires.
-  const isMoving = (await readUnderWay(cluster, read)).operations.some(({ kind }) => kind === 'move');
-  const fixable = problems.filter(({ fix: one }) => one !== undefined && !(isMoving && endpointUnits.test(one.id)));
+  // Doctor expects the services of the file's scheme, which the hosts have only once a move to it is complete.
+  const leavesEndpoint = problems.some(startsEndpoint) && (await endpointDifferences(cluster, read)).length > 0;
+  const fixable = problems.filter((problem) => problem.fix !== undefined && !(leavesEndpoint && startsEndpoint(problem)));
   const leftAlone = fixable.length === 0 ? [] : (await returningHosts(cluster, read)).hosts;
   const unused = 'no fix depends on it, and a repair must not wait';
   // That fix replaces the name that the nodes use now.

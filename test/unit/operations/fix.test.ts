@@ -6,7 +6,6 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { runUnit } from '../../../src/health/doctor/fixes.ts';
 import type { Fix, Problem } from '../../../src/model/check.ts';
-import { moveRecordPath } from '../../../src/model/receipt.ts';
 import { decideFix } from '../../../src/operations/fix/decide.ts';
 import { remove } from '../../../src/operations/members/stages.ts';
 import { fakeBundle } from '../../fake-host/fake-bundle.ts';
@@ -31,17 +30,4 @@ test('decideFix: does not start the services of a host that was removed while it
   const { operation, outcome } = await decideFix(siteOf(cluster, connect), stopped);
   expect(operation?.stages[0]?.phases[0]?.hosts(cluster).map(({ name }) => name)).toEqual(['w1']);
   expect(outcome.leftAlone).toMatchObject([{ host: { name: 'm3' }, reason: expect.stringMatching(/^was removed from the cluster/) }]);
-});
-
-test('decideFix: leaves the services of the endpoint to an unfinished move', async () => {
-  const { cluster, connect, fake } = await living();
-  const stopped = [problem('m1', runUnit('keepalived.service')), problem('w1', runUnit('kubelet.service'))];
-  const fixed = async () => {
-    const { operation } = await decideFix(siteOf(cluster, connect), stopped);
-    return operation?.stages[0]?.phases[0]?.hosts(cluster).map(({ name }) => name);
-  };
-  expect(await fixed()).toEqual(['m1', 'w1']);
-  const layout = { schemeOptions: cluster.schemeOptions, endpoint: cluster.endpoint, server: `${cluster.endpoint.domain}:6443` };
-  fake.machines.get('m1')?.put(moveRecordPath, { content: JSON.stringify({ former: layout, next: layout, balancers: [] }) });
-  expect(await fixed()).toEqual(['w1']);
 });

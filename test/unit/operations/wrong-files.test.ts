@@ -12,7 +12,7 @@ import { storedBackups } from '../../../src/components/backup/stored-backups.ts'
 import { clusterFilePath } from '../../../src/components/cluster-file/cluster-file.ts';
 import { upgradeRecordPath } from '../../../src/components/kubeadm/upgrade-record.ts';
 import { foundCluster } from '../../../src/components/nodes/found-cluster.ts';
-import { addEndpointName } from '../../../src/health/doctor/fixes.ts';
+import { addEndpointName, runUnit } from '../../../src/health/doctor/fixes.ts';
 import { packageRoot } from '../../../src/local/package-root.ts';
 import { Failure } from '../../../src/model/failure.ts';
 import { moveRecordPath } from '../../../src/model/receipt.ts';
@@ -221,6 +221,19 @@ test('an upgrade waits for changes of the file, but not for an upload that it ha
   const upgrades = (file: string) => verdict((site) => decideUpgrade(site, upgrade), file);
   expect(await withRecord({ path: '/var/lib/trivet/images/cluster.tar', record: {} }, () => upgrades(right))).toBe('runs');
   expect(await upgrades(right.replace('  hosts:', '  backup: { keep: 3 }\n  hosts:'))).toMatch(/^refused/);
+});
+
+test('doctor --fix starts no service of an endpoint that the hosts do not have', async () => {
+  const stopped = Object.entries({ m1: 'keepalived.service', m2: 'kubelet.service' }).map(
+    ([host, unit]) => ({ severity: 'error', check: 'services', host, message: '', remedy: '', fix: runUnit(unit) }) as const,
+  );
+  const fixed = async (file: string) => {
+    const { operation, cluster } = await decideFix(living.siteOfFile(file), stopped);
+    return operation?.stages[0]?.phases[0]?.hosts(cluster).map(({ name }) => name);
+  };
+  expect(await fixed(right)).toEqual(['m1', 'm2']);
+  expect(await fixed(files['another scheme'])).toEqual(['m2']);
+  expect(await withRecord(moving, () => fixed(right))).toEqual(['m2']);
 });
 
 test('the table has every decision', async () => {
