@@ -2,7 +2,6 @@
 
 import { setTimeout as delay } from 'node:timers/promises';
 import { z } from 'zod';
-import { readCareStatus } from '../../src/care/show/read-status.ts';
 import type { CareStatus } from '../../src/care/status.ts';
 import { quote } from '../../src/model/quote.ts';
 import { type CareLab, careCaFile, careMasters, careNode, careVip, httpsPort } from './care-lab.ts';
@@ -76,8 +75,7 @@ interface Observed {
 }
 
 function observeDaemon(care: CareLab, { unit, socket, since }: Observed): Omit<CareDaemon, 'stop'> {
-  const status = async () =>
-    readCareStatus(await onMachine(care.lab, careNode, `trivet care status --socket ${socket} -o json || [ $? = 1 ]`));
+  const status = async () => JSON.parse(await onMachine(care.lab, careNode, `trivet care status --socket ${socket} -o json || [ $? = 1 ]`));
   return {
     status,
     until: async (what, seconds, holds) => {

@@ -19,7 +19,7 @@ export interface BackendGuard {
 /** Counted since the guard started. */
 export interface ProbeHistory {
   readonly transitions: number;
-  readonly results: Readonly<Partial<Record<ProbeResult, number>>>;
+  readonly results: Readonly<Record<ProbeResult, number>>;
   readonly answers: { readonly count: number; readonly seconds: number };
   readonly lastProbe: Probe | undefined;
 }
@@ -45,7 +45,8 @@ export function guardBackend({ address, prober, pace, policy, now, random, crowd
   let checkBegunMs = Number.NEGATIVE_INFINITY;
   let timer: NodeJS.Timeout | undefined;
   let closed = false;
-  let history: ProbeHistory = { transitions: 0, results: {}, answers: { count: 0, seconds: 0 }, lastProbe: undefined };
+  const results = { ok: 0, draining: 0, missed: 0, refused: 0, closed: 0, unreachable: 0, untrusted: 0 };
+  let history: ProbeHistory = { transitions: 0, results, answers: { count: 0, seconds: 0 }, lastProbe: undefined };
 
   const take = (probe: Probe): void => {
     const before = health;
@@ -111,7 +112,7 @@ function withProbe(history: ProbeHistory, probe: Probe, changed: boolean): Probe
   const answered = probe.result === 'ok';
   return {
     transitions: history.transitions + (changed ? 1 : 0),
-    results: { ...history.results, [probe.result]: (history.results[probe.result] ?? 0) + 1 },
+    results: { ...history.results, [probe.result]: history.results[probe.result] + 1 },
     answers: answered ? { count: count + 1, seconds: seconds + (probe.endedMs - probe.startedMs) / 1000 } : history.answers,
     lastProbe: probe,
   };

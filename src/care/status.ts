@@ -46,7 +46,7 @@ export interface BackendStatus {
   readonly weight: number | null;
   /** State changes since the daemon started. */
   readonly transitions: number;
-  /** Number of probes by result since the daemon started; results without a probe may be missing. */
+  /** Number of probes by result since the daemon started; daemons up to 0.3.0 omit those that are 0. */
   readonly looks: Readonly<Partial<Record<ProbeResult, number>>>;
   /** Of successful probes. */
   readonly answers: { readonly count: number; readonly seconds: number };

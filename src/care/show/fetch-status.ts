@@ -2,8 +2,8 @@
 
 import { request } from 'node:http';
 import { Failure, messageOf } from '../../model/failure.ts';
+import { isRecord, parseJson } from '../../model/json.ts';
 import type { CareStatus } from '../status.ts';
-import { readCareStatus } from './read-status.ts';
 
 /** Throws Failure CARE_STATUS if no daemon listens, permission is denied, or the answer is invalid. */
 export async function fetchStatus(socket: string, signal: AbortSignal = AbortSignal.timeout(5000)): Promise<CareStatus> {
@@ -11,12 +11,16 @@ export async function fetchStatus(socket: string, signal: AbortSignal = AbortSig
     throw unanswered(socket, cause);
   });
   if (status === 503) throw new Failure('CARE_STATUS', `trivet care is not ready yet: ${text.trim()}`, { remedy: 'retry in a second' });
-  if (status !== 200) {
-    throw new Failure('CARE_STATUS', `${socket} answered ${status}: it does not belong to trivet care`, {
-      remedy: `find its owner: ss -lxp | grep ${socket}`,
-    });
-  }
-  return readCareStatus(text);
+  const answer = parseJson(text);
+  if (status === 200 && isStatus(answer)) return answer;
+  throw new Failure('CARE_STATUS', `${socket} answered ${status} without a status: it does not belong to trivet care`, {
+    remedy: `find its owner: ss -lxp | grep ${socket}`,
+  });
+}
+
+/** Daemons of all versions have the same fields, as they are those of the JSON output. */
+function isStatus(answer: unknown): answer is CareStatus {
+  return isRecord(answer) && isRecord(answer.dataplane) && Array.isArray(answer.backends);
 }
 
 const maxBytes = 4 << 20;

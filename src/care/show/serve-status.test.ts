@@ -180,11 +180,16 @@ describe('fetchStatus', () => {
     await expect(fetchStatus(socket)).rejects.toMatchObject({ message: 'trivet care is not ready yet: only just begun' });
   });
 
-  it('reports another program at the socket', async () => {
-    const socket = join(root, 'other.sock');
-    const other = createHttpServer((_request, response) => response.writeHead(404).end()).listen(socket);
+  it.each([
+    [404, ''],
+    [200, '<html>'],
+    [200, '[]'],
+    [200, '{"backends":[]}'],
+  ])('reports another program at the socket: %i %s', async (code, body) => {
+    const socket = join(root, `other-${body.length}.sock`);
+    const other = createHttpServer((_request, response) => response.writeHead(code).end(body)).listen(socket);
     await once(other, 'listening');
-    await expect(fetchStatus(socket)).rejects.toMatchObject({ message: expect.stringContaining('answered 404') });
+    await expect(fetchStatus(socket)).rejects.toMatchObject({ message: expect.stringContaining(`answered ${code} without a status`) });
     other.close();
   });
 

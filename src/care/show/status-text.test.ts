@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { exampleNow, exampleStatus } from '../../../test/care/example-status.ts';
 import { expectGolden } from '../../../test/contract/golden-file.ts';
-import { readCareStatus } from './read-status.ts';
 import { ago, careStatusText } from './status-text.ts';
 
 describe('careStatusText', () => {
@@ -39,29 +38,5 @@ describe('ago', () => {
       ago(new Date(exampleNow - seconds * 1000).toISOString(), exampleNow),
     );
     expect(texts).toEqual(['0.0 s', '0.4 s', '12 s', '2 min', '2 h', '2 d']);
-  });
-});
-
-describe('readCareStatus', () => {
-  it('parses the JSON of a daemon', () => {
-    const read = readCareStatus(JSON.stringify(exampleStatus));
-    expect(careStatusText(read, exampleNow)).toBe(careStatusText(exampleStatus, exampleNow));
-    expect(read).toMatchObject({ ...exampleStatus });
-  });
-
-  it.each([
-    ['<html>', 'the answer is not JSON'],
-    ['[]', 'version is not a string'],
-    ['"x"', 'the answer is not an object'],
-    [
-      JSON.stringify({ ...exampleStatus, backends: [{ ...exampleStatus.backends[0], state: 'GONE' }] }),
-      'backends[0].state is none of UP, SUSPECT, DRAIN, DOWN',
-    ],
-    [JSON.stringify({ ...exampleStatus, since: 'then' }), 'since is not a time'],
-    [JSON.stringify({ ...exampleStatus, discovery: { kind: 'following' } }), 'discovery.lastSuccess is not a string'],
-  ])('%.20s: names the invalid field', (text, why) => {
-    expect(() => readCareStatus(text)).toThrowError(
-      expect.objectContaining({ code: 'CARE_STATUS', message: expect.stringContaining(why) }),
-    );
   });
 });

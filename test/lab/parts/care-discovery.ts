@@ -2,7 +2,6 @@
  * Tests discovery on a real cluster, with the kubelet's credentials: trivet care must find apiservers that are not in its configuration.
  */
 
-import { readCareStatus } from '../../../src/care/show/read-status.ts';
 import type { CareStatus } from '../../../src/care/status.ts';
 import { outputOf, until } from '../on-lab.ts';
 
@@ -40,5 +39,5 @@ function writeConfig(text: string): string {
 }
 
 async function statusOnWorker(lab: string): Promise<CareStatus> {
-  return readCareStatus(await outputOf(lab, 'w1', 'trivet care status -o json'));
+  return JSON.parse(await outputOf(lab, 'w1', 'trivet care status -o json'));
 }

@@ -6,7 +6,7 @@ import { withBuildLock } from '../../../src/bundle/build-lock.ts';
 import { hostArchitecture, partsDirectory } from '../../../src/bundle/bundle-paths.ts';
 import { careExecutable } from '../../../src/bundle/care-executable.ts';
 import { writeCareImage } from '../../../src/bundle/care-image.ts';
-import { readCareStatus } from '../../../src/care/show/read-status.ts';
+import type { CareStatus } from '../../../src/care/status.ts';
 import { version } from '../../../src/cli/version.ts';
 import { labDirectories } from '../../../src/lab/lab-directories.ts';
 import { emit, outputOf, until } from '../on-lab.ts';
@@ -32,7 +32,7 @@ export async function careAsStaticPod(lab: string): Promise<StaticPodFound> {
   await copyTo(lab, 'w1', image, '/root/care-image.tar');
   await rm(image);
   const on = (command: string) => outputOf(lab, 'w1', command);
-  const states = async () => readCareStatus(await on('trivet care status -o json')).backends.map(({ state }) => state);
+  const states = async () => (JSON.parse(await on('trivet care status -o json')) as CareStatus).backends.map(({ state }) => state);
   const pids = async () => (await on('pgrep -f "^/usr/local/bin/trivet care --" || true')).split('\n').filter((pid) => pid !== '');
   const becomes = async (what: string, seconds: number, wanted: string) => {
     await until(what, seconds, async () => (await states()).join(' ') === wanted);
