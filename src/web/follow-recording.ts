@@ -5,9 +5,7 @@ import { type FileHandle, open, readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { StringDecoder } from 'node:string_decoder';
 import { setTimeout as after } from 'node:timers/promises';
-import { Unreadable } from '../drill/recording/fields.ts';
-import { kindOf, readEvent } from '../drill/recording/read-event.ts';
-import { readHeader } from '../drill/recording/read-header.ts';
+import { headerSchema, readAs, readEvent, readFields, Unreadable } from '../drill/recording/line-schemas.ts';
 import { type RecordingHeader, recordingFormat } from '../drill/recording/recording.ts';
 import type { RecordedEvent } from '../model/event.ts';
 
@@ -130,21 +128,21 @@ async function readMore(one: Followed, input: FollowInput): Promise<'more' | 'co
 function takeLine(one: Followed, line: string, input: FollowInput): 'more' | 'complete' | 'foreign' {
   if (line.trim() === '') return 'more';
   try {
-    const { kind, fields } = kindOf(JSON.parse(line));
+    const fields = readFields(line);
     if (one.header === undefined) {
-      if (kind !== 'recording' || fields.get('format') !== recordingFormat) return 'foreign';
-      const header = readHeader(fields);
+      if (fields.format !== recordingFormat) return 'foreign';
+      const header = readAs(headerSchema, fields);
       if (header.cluster !== input.cluster) return 'foreign';
       one.header = header;
       input.begun(one.name, header);
       return 'more';
     }
-    if (kind === 'end') return 'complete';
+    if (fields.kind === 'end') return 'complete';
     const event = readEvent(fields);
     if (event !== undefined) input.event(event);
     return 'more';
   } catch (error) {
-    if (!(error instanceof Unreadable) && !(error instanceof SyntaxError)) throw error;
+    if (!(error instanceof Unreadable)) throw error;
     return one.header === undefined ? 'foreign' : 'more';
   }
 }

@@ -4,10 +4,8 @@ import { createReadStream, type Dirent, type Stats } from 'node:fs';
 import { lstat, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { createGunzip } from 'node:zlib';
-import { Unreadable } from '../drill/recording/fields.ts';
+import { headerSchema, readAs, readFields, Unreadable } from '../drill/recording/line-schemas.ts';
 import { linesOf } from '../drill/recording/lines.ts';
-import { kindOf } from '../drill/recording/read-event.ts';
-import { readHeader } from '../drill/recording/read-header.ts';
 import { readRecording } from '../drill/recording/read-recording.ts';
 import type { RecordingHeader } from '../drill/recording/recording.ts';
 import { type Judged, judged } from '../drill/report/judged.ts';
@@ -117,7 +115,7 @@ async function rowOf(directory: string, name: string): Promise<RecordingRow> {
     const { cluster, scheme, drill, fault, startedAt } = await headerOf(join(directory, name));
     return { name, cluster, scheme, drill, fault, startedAt };
   } catch (error) {
-    const why = error instanceof Unreadable || error instanceof SyntaxError ? 'not a recording of a drill' : String(error);
+    const why = error instanceof Unreadable ? 'not a recording of a drill' : String(error);
     return { name, cluster: '', scheme: '', drill: '', fault: '', startedAt: '', result: 'unreadable', why };
   }
 }
@@ -137,10 +135,7 @@ async function headerOf(path: string): Promise<RecordingHeader> {
   };
   try {
     for await (const [first] of linesOf(bounded())) {
-      if (first === undefined) continue;
-      const { kind, fields } = kindOf(JSON.parse(first.text));
-      if (kind !== 'recording') throw new Unreadable('no header');
-      return readHeader(fields);
+      if (first !== undefined) return readAs(headerSchema, readFields(first.text));
     }
     throw new Unreadable('empty');
   } finally {

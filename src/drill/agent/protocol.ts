@@ -2,8 +2,7 @@
 
 import * as z from 'zod';
 import type { RecordedEvent } from '../../model/event.ts';
-import { fieldsOf } from '../recording/fields.ts';
-import { readEvent } from '../recording/read-event.ts';
+import { readEvent } from '../recording/line-schemas.ts';
 import type { Observation } from './observation.ts';
 
 export const requestSchema = z.discriminatedUnion('ask', [
@@ -54,7 +53,7 @@ export function readAnswer(line: string): AgentAnswer {
   if ('pong' in answer) return { kind: 'pong', id: answer.pong, ms: answer.ms };
   if ('end' in answer) return { kind: 'end', count: answer.end };
   if ('observation' in answer) return { kind: 'observation', n: answer.n, observation: answer.observation };
-  const event = readEvent(fieldsOf(answer.event));
+  const event = readEvent(answer.event);
   if (event === undefined) throw new Error(`unknown kind of event: ${String(answer.event.kind)}`);
   return { kind: 'event', n: answer.n, event };
 }

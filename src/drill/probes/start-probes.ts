@@ -7,7 +7,8 @@ import { createInterface } from 'node:readline';
 import { isSea } from 'node:sea';
 import { packageRoot } from '../../local/package-root.ts';
 import { Failure } from '../../model/failure.ts';
-import { type ProbeEvent, readProbeEvent } from './probe-event.ts';
+import { probeSchema } from '../recording/line-schemas.ts';
+import type { ProbeEvent } from './probe-event.ts';
 import type { ProbePlan } from './probe-plan.ts';
 
 export interface RunningProbes {
@@ -34,7 +35,7 @@ export function startProbes(plan: ProbePlan, enter: readonly string[] = []): Run
     broken = error;
   });
   const lines = createInterface({ input: child.stdout });
-  lines.on('line', (line) => events.push(readProbeEvent(line)));
+  lines.on('line', (line) => events.push(probeSchema.parse(JSON.parse(line))));
   const ended = new Promise<number>((resolve) => {
     child.once('error', (error) => {
       broken = error;

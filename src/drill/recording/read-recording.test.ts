@@ -80,7 +80,11 @@ describe('readRecording', () => {
     ['JSON of another kind', '{"kind":"run","state":"started"}\n', 'test is not a recording of a drill: line 1 is not a header'],
     ['a list', '[1,2]\n', 'test is not a recording of a drill: line 1: not a JSON object'],
     ['a newer format', pass.replace('"format":1', '"format":2'), 'test, line 1: format 2, of a newer trivet; this one reads 1 and older'],
-    ['half a header', pass.replace('"cluster":"lab",', ''), 'test, line 1: invalid header: cluster is not a string'],
+    [
+      'half a header',
+      pass.replace('"cluster":"lab",', ''),
+      'test, line 1: invalid header: cluster: Invalid input: expected string, received undefined',
+    ],
     ['two headers', edited(50, pass.split('\n')[0] ?? ''), 'test, line 50: a second header: two recordings in one file'],
   ])('rejects %s', async (_, text, message) => {
     expect(await refusal(text)).toBe(message);
@@ -97,8 +101,13 @@ describe('readRecording', () => {
     ['a missing end', edited(405, null), 404, 'truncated: the end is missing'],
     ['a last line that was cut', pass.slice(0, -30), 405, 'truncated in the middle of a line'],
     ['a line that is no JSON', edited(50, 'rubbish'), 50, 'unreadable: not JSON'],
-    ['an event without its fields', edited(50, '{"kind":"vip"}'), 50, 'unreadable: atMs is not a time'],
-    ['a time that is none', edited(50, '{"kind":"vip","atMs":1e300}'), 50, 'unreadable: atMs is not a time'],
+    [
+      'an event without its fields',
+      edited(50, '{"kind":"vip"}'),
+      50,
+      'unreadable: atMs: Invalid input: expected number, received undefined',
+    ],
+    ['a time that is none', edited(50, '{"kind":"vip","atMs":1e300}'), 50, 'unreadable: atMs: Too big: expected number to be <=1000000000'],
     ['something after the end', `${pass}${event}\n`, 406, 'there are lines after the end'],
     ['a line too few', edited(50, null), 404, 'lines are missing or were added: the end lists 149 of probe watch, found 148'],
     ['a drill that was stopped', pass.replace('"complete":true', '"complete":false'), 405, 'the drill was stopped before its end'],

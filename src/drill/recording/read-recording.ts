@@ -4,10 +4,8 @@ import { createReadStream } from 'node:fs';
 import { basename } from 'node:path';
 import { createGunzip } from 'node:zlib';
 import { Failure, messageOf } from '../../model/failure.ts';
-import { type Fields, Unreadable } from './fields.ts';
+import { type Fields, footerSchema, headerSchema, readAs, readEvent, readFields } from './line-schemas.ts';
 import { type Line, linesOf } from './lines.ts';
-import { kindOf, readEvent, sourceOf } from './read-event.ts';
-import { readFooter, readHeader } from './read-header.ts';
 import {
   type RecordedLine,
   type Recording,
@@ -17,7 +15,7 @@ import {
   recordingFormat,
   timeOf,
 } from './recording.ts';
-import { openSources } from './sources.ts';
+import { openSources, sourceOf } from './sources.ts';
 
 /** Maximum number of defects to list. More are only counted. */
 const defectsTold = 20;
@@ -77,7 +75,7 @@ function recordingReader(name: string): Reader {
     const event = readEvent(fields);
     if (event === undefined) {
       unknownLines += 1;
-      unknown.set(String(fields.get('kind')), (unknown.get(String(fields.get('kind'))) ?? 0) + 1);
+      unknown.set(String(fields.kind), (unknown.get(String(fields.kind)) ?? 0) + 1);
       return;
     }
     const laterMs = sources.take(event);
@@ -88,14 +86,15 @@ function recordingReader(name: string): Reader {
   }
 
   function takeFields(number: number, text: string): void {
-    const { kind, fields } = kindOf(JSON.parse(text));
+    const fields = readFields(text);
+    const { kind } = fields;
     if (header === undefined) {
-      header = headerOf(name, number, kind, fields);
+      header = headerOf(name, number, fields);
       return;
     }
     if (kind === 'recording') throw new Failure('DRILL_RECORDING', `${name}, line ${number}: a second header: two recordings in one file`);
     if (footer !== undefined) defect(number, 'there are lines after the end');
-    else if (kind === 'end') footer = readFooter(fields);
+    else if (kind === 'end') footer = readAs(footerSchema, fields);
     else takeEvent(number, fields);
   }
 
@@ -109,7 +108,7 @@ function recordingReader(name: string): Reader {
         takeFields(number, text);
       } catch (error) {
         if (error instanceof Failure) throw error;
-        const reason = error instanceof Unreadable ? error.message : 'not JSON';
+        const reason = messageOf(error);
         if (header === undefined) throw notARecording(name, `line ${number}: ${reason}`);
         defect(number, ended ? `unreadable: ${reason}` : 'truncated in the middle of a line');
       }
@@ -128,11 +127,10 @@ function recordingReader(name: string): Reader {
   };
 }
 
-function headerOf(name: string, line: number, kind: unknown, fields: Fields): RecordingHeader {
+function headerOf(name: string, line: number, fields: Fields): RecordingHeader {
+  const { kind, format, trivet: made } = fields;
   if (kind !== 'recording') throw notARecording(name, `line ${line} is not a header`);
-  const format = fields.get('format');
   if (typeof format === 'number' && format > recordingFormat) {
-    const made = fields.get('trivet');
     throw new Failure(
       'DRILL_RECORDING',
       `${name}, line ${line}: format ${format}, of a newer trivet; this one reads ${recordingFormat} and older`,
@@ -142,9 +140,9 @@ function headerOf(name: string, line: number, kind: unknown, fields: Fields): Re
     );
   }
   try {
-    return readHeader(fields);
+    return readAs(headerSchema, fields);
   } catch (error) {
-    throw new Failure('DRILL_RECORDING', `${name}, line ${line}: invalid header: ${error instanceof Error ? error.message : ''}`);
+    throw new Failure('DRILL_RECORDING', `${name}, line ${line}: invalid header: ${messageOf(error)}`);
   }
 }
 

@@ -1,7 +1,6 @@
 /** Tracks the sources of a recording: counts their events, and checks that each source's events are in order of time. */
 
 import type { RecordedEvent } from '../../model/event.ts';
-import { sourceOf } from './read-event.ts';
 import { countKey, timeOf } from './recording.ts';
 
 export interface Sources {
@@ -46,4 +45,24 @@ export function openSources(): Sources {
     },
     counts: () => new Map([...groups].map(([name, within]) => [name, [...within.values()].reduce((sum, { count }) => sum + count, 0)])),
   };
+}
+
+/** Returns the event's source. Events of one source must be in order of time. */
+export function sourceOf(event: RecordedEvent): string {
+  switch (event.kind) {
+    case 'probe':
+      return `probe ${event.from} ${event.probe}`;
+    case 'leader':
+      return `leader ${event.of}`;
+    case 'backend':
+      return `backend ${event.on} ${event.backend}`;
+    case 'node':
+      return `node ${event.node} ${event.condition}`;
+    case 'member':
+      return `member ${event.member}`;
+    case 'load':
+      return `load ${event.host ?? ''}`;
+    default:
+      return event.kind;
+  }
 }
