@@ -52,7 +52,7 @@ for (const command of commands) {
 async function reboot(): Promise<void> {
   await healthyStatus(file);
   const boot = await bootOf(lab, 'm2');
-  expect(await run('reboot', 'm2', '--budget', 'writes=60s', '--budget', 'new-connections=60s')).toContain('rebooted m2');
+  expect(await run('reboot', 'm2')).toContain('rebooted m2');
   expect(await bootOf(lab, 'm2')).not.toBe(boot);
   await healthyStatus(file);
 }

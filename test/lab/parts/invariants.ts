@@ -108,7 +108,7 @@ async function numbered(invariant: number, texts: readonly string[] | Promise<re
 function isAccepted({ kind, name, host = '', change }: Difference, outcome: Outcome): boolean {
   const { dead = [], removed = [], reinstalled = [], printed } = outcome;
   if (outcome.deleted?.includes(name)) return true;
-  if (outcome.discarded && /^[A-Z]|label|taint|replicas/.test(kind)) return true;
+  if (outcome.discarded && /^[A-Z]|emptyDir|label|taint|replicas/.test(kind)) return true;
   if (change === 'unknown') return dead.includes(host);
   if (kind === 'label' || kind === 'taint')
     return removed.includes(host) || printed.includes(`set by hand for ${kind}s[${name}] on ${host}`);

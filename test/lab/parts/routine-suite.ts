@@ -42,17 +42,7 @@ export function routineSuite(name: string, step: Step): void {
 
   step('a reboot stops at a command that fails, and continues', async () => {
     const before = await bootOf(name, 'm3');
-    const reboot = [
-      'reboot',
-      'm3',
-      '--if-required',
-      '--budget',
-      'writes=60s',
-      '--budget',
-      'new-connections=60s',
-      '--run',
-      'rm "/run/it\'s $(hostname)" && touch /run/reboot-required',
-    ];
+    const reboot = ['reboot', 'm3', '--if-required', '--run', 'rm "/run/it\'s $(hostname)" && touch /run/reboot-required'];
     expect(await refusal(...reboot)).toMatch(/cannot remove[\s\S]*trivet maintenance end m3/);
     expect(await bootOf(name, 'm3')).toBe(before);
     await outputOf(name, 'm3', 'touch "/run/it\'s $(hostname)"');

@@ -57,7 +57,7 @@ export async function underInvariants(lab: string, args: readonly string[], run:
     const lostPower = hosts.filter((host) => !(host in after.boots) || (command !== 'reboot' && before.boots[host] !== after.boots[host]));
     const found = await checkInvariants(lab, before, {
       ...losses,
-      dead: [...dead, ...(command === 'restore' ? hosts : lostPower)],
+      dead: [...dead, ...lostPower],
       removed: [...removed, ...before.nodes.filter((node) => !after.nodes.includes(node))],
       discarded: args.includes('--discard-changes'),
       printed: result.stderr + result.stdout,

@@ -71,7 +71,7 @@ export function lifeSteps(name: string): Readonly<Record<string, Doing>> {
       set('addons', [{ name: 'life', manifests: ['life.yaml'] }]);
     }),
     'addon remove': command('addon', 'remove', 'life'),
-    reboot: { run: (host) => ['reboot', host, '--budget', 'writes=60s', '--budget', 'new-connections=60s'] },
+    reboot: { run: (host) => ['reboot', host] },
     'maintenance start': { run: (host) => ['maintenance', 'start', host] },
     'maintenance end': { run: (host) => ['maintenance', 'end', host] },
     'stop and start': {
@@ -106,7 +106,7 @@ export function lifeSteps(name: string): Readonly<Record<string, Doing>> {
     'restore --abandon': command('restore', '--abandon'),
     upgrade: command('upgrade', defaultKubernetesVersion, '--no-clients'),
     // It takes back the pods that were made since.
-    restore: { run: () => ['restore', backup(), '--discard-changes'], losses: () => ({ dead: all, discarded: true }) },
+    restore: { run: () => ['restore', backup(), '--discard-changes'], losses: () => ({ discarded: true }) },
     'reset and restore': {
       run: async () => {
         await backUp();
