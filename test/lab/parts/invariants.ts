@@ -180,12 +180,14 @@ async function missingBackup(cluster: LabCluster): Promise<readonly string[]> {
   return found.length < 3 || found.some(({ output }) => output !== '') ? [] : ['no control-plane node has a recent backup'];
 }
 
-/** Of a stacked etcd. */
-async function plainSecrets({ master, run }: LabCluster): Promise<readonly string[]> {
+/** Of a stacked etcd. A host in maintenance has a kubectl that works, but no member. */
+async function plainSecrets(cluster: LabCluster): Promise<readonly string[]> {
+  const members = await onEach(cluster, 'master', 'curl -sf --max-time 5 http://127.0.0.1:2381/health');
+  const master = cluster.hosts.find(({ name }) => members.some(({ host, output }) => host === name && output !== '')) ?? cluster.master;
   const pki = '/etc/kubernetes/pki/etcd';
   const script = `[ ! -e /etc/kubernetes/manifests/etcd.yaml ] || etcdctl --cacert ${pki}/ca.crt --cert ${pki}/healthcheck-client.crt --key ${pki}/healthcheck-client.key \\
   --endpoints https://127.0.0.1:2379 --command-timeout 60s get /registry/secrets/ --prefix -w json`;
-  const { kvs = [] } = (parseJson(await run(master, ['sh', '-c', script])) ?? {}) as { kvs?: Record<'key' | 'value', string>[] };
+  const { kvs = [] } = (parseJson(await cluster.run(master, ['sh', '-c', script])) ?? {}) as { kvs?: Record<'key' | 'value', string>[] };
   return kvs.filter(({ value }) => !atob(value).startsWith('k8s:enc:')).map(({ key }) => `${atob(key)} is plain text`);
 }
 
