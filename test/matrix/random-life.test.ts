@@ -86,6 +86,8 @@ async function command(args: readonly string[], { host, absent, interruption }: 
   }
   // The invariants follow for the whole step. 4: doctor has only warnings.
   const { code, stderr } = await spawnTrivet([...args, '-f', file, '-y']);
+  // The killed run, or the command after it, has done all of the work.
+  if (interruption !== undefined && stderr.includes('has no add-on')) return expectNothingToChange(file).then(() => false);
   expect(args[0] === 'doctor' ? [0, 4] : [0], stderr).toContain(code);
   // A restore asks for it if hosts have to join again.
   if (args[0] === 'restore' && printedByTrivet.some((text, at) => at >= start && text.includes('run trivet up'))) await run('up');

@@ -13,8 +13,8 @@ test('clusterFile: every control-plane node has the file, and the cluster one Se
     clusterFile.hosts(cluster).map((host) => clusterFile.plan({ cluster: { ...cluster, keptFile: 'kind: Cluster\n' }, host, read })),
   );
   expect(steps.flat().map(({ host, id }) => `${host} ${id}`)).toEqual([
-    'm1 cluster-file/file',
     'm1 cluster-file/secret',
+    'm1 cluster-file/file',
     'm2 cluster-file/file',
     'm3 cluster-file/file',
   ]);

@@ -42,7 +42,8 @@ export const clusterFile: Phase = {
       title: `write ${clusterFilePath}`,
       action: { kind: 'file', path: clusterFilePath, content: keptFile, mode: 0o600, owner: 'root:root' },
     };
-    return host === first ? [file, secretStep(keptFile, host.name, host.internalAddress)] : [file];
+    // The files come last: they tell the next run what this one has not finished.
+    return host === first ? [secretStep(keptFile, host.name, host.internalAddress), file] : [file];
   },
 };
 

@@ -11,6 +11,7 @@ import { networkPolicy } from '../../addons/network-policy/network-policy.ts';
 import { joiningHosts, nodeProblems } from '../../addons/node-problems.ts';
 import { type AddonRecord, addonRecords } from '../../addons/records.ts';
 import { clusterFile } from '../../components/cluster-file/cluster-file.ts';
+import { keptSpecs } from '../../components/cluster-file/former-file.ts';
 import { hostBundle } from '../../components/host/architecture.ts';
 import { completedMaster } from '../../components/kubeadm/joining.ts';
 import type { Addon } from '../../model/addon.ts';
@@ -113,8 +114,14 @@ async function withRemoval<Outcome>(
   const { cluster, master, read } = input;
   const { operation, destroys = [] } = proposal;
   if (master === undefined || operation === undefined) return { ...proposal, operation: undefined };
-  const [records, unlisted] = await Promise.all([read(master, addonRecords), unlistedAddons(cluster, read)]);
-  const unknown = names.find((name) => !listed.includes(name) && ![...records, ...unlisted].some((one) => one.name === name));
+  const [records, unlisted, kept] = await Promise.all([
+    read(master, addonRecords),
+    unlistedAddons(cluster, read),
+    keptSpecs(cluster, read),
+  ]);
+  // An interrupted removal may have left it in the cluster file of a single host.
+  const known = [...records, ...kept.flatMap(({ addons = [] }) => addons)];
+  const unknown = names.find((name) => !listed.includes(name) && !known.some((one) => one.name === name));
   if (unknown !== undefined) throw new Failure('USAGE', `${cluster.name} has no add-on ${unknown}`, { remedy: 'trivet addon list' });
   const installed = names.flatMap((name) => records.filter((record) => record.name === name));
   const definitions = names.flatMap((name) => definitionOf(unlisted.find((one) => one.name === name) ?? { name }) ?? []);

@@ -8,6 +8,7 @@ import { diagnose } from '../../../src/cli/actions/doctor.ts';
 import { restoredMarker, timeStamp } from '../../../src/components/backup/backup-paths.ts';
 import { restoreRecordPath, stoppedMarker } from '../../../src/components/backup/restore-record.ts';
 import { storedBackups } from '../../../src/components/backup/stored-backups.ts';
+import { clusterFilePath } from '../../../src/components/cluster-file/cluster-file.ts';
 import { maintenancePath } from '../../../src/components/host/maintenance-record.ts';
 import { upgradeRecordPath } from '../../../src/components/kubeadm/upgrade-record.ts';
 import { batchingFactReader } from '../../../src/engine/fact-reader.ts';
@@ -160,6 +161,15 @@ test('a change of settings is unfinished until an up has run to its end, and an 
   expect(await lines()).toEqual(['a change of settings is unfinished; finish it: trivet up']);
   await up();
   expect([await lines(), (await up()).changed]).toEqual([[], 0]);
+});
+
+test('the removal of an add-on continues while one host still has it in its cluster file', async () => {
+  const site = living.siteOfFile(file);
+  const remove = () => decideUp(site, { drainSeconds, addons: { remove: { names: ['shop'], listed: [], deleteData: false } } });
+  put(controlPlane, clusterFilePath, { spec: {} });
+  await expect(remove()).rejects.toThrow('has no add-on shop');
+  put(['m3'], clusterFilePath, { spec: { addons: [{ name: 'shop', manifests: ['shop.yaml'] }] } });
+  expect((await remove()).operation?.name).toBe('up');
 });
 
 test('a rotation is unfinished until it has run again', async () => {
