@@ -12,6 +12,7 @@ import { emit, outputOf, testBundle, trivetOk, until, vipHolder } from '../lab/o
 import { balancerByHand } from '../lab/parts/balancer-by-hand.ts';
 import { endLabAfterAll } from '../lab/parts/end-lab.ts';
 import { leftOn } from '../lab/parts/host-state.ts';
+import { pauseApiserver } from '../lab/parts/pause-apiserver.ts';
 
 const name = 'strippedtest';
 const file = labDirectories(name).clusterFile;
@@ -26,7 +27,7 @@ const variants: readonly Variant[] = [
 endLabAfterAll(name, file);
 
 for (const variant of variants)
-  test(`${variantName(variant)}: up, the loss of an apiserver, reset`, async () => {
+  test(`${variantName(variant)}: up, a pause and the loss of an apiserver, reset`, async () => {
     const isOwn = variant.scheme === 'external';
     // The user's own load balancer is installed from Debian's packages.
     const shape = { ...variantShape(variant), masters: 2, workers: 0, ...(isOwn && { os: ['stripped', 'stripped', 'trixie'] }) };
@@ -41,6 +42,7 @@ for (const variant of variants)
     const holder = holders.length > 0 ? await vipHolder(name, holders) : 'm1';
     const isPair = variant.scheme === 'external-pair';
     const victim = isPair ? 'm1' : holder;
+    if (!isOwn) await pauseApiserver(name, victim, 4);
     if (isPair) await powerOff({ lab: name, machine: holder, emit });
     await outputOf(name, victim, 'systemctl stop kubelet && pkill -KILL -x kube-apiserver');
     const ask = `curl -sf -m 3 --cacert /etc/kubernetes/pki/ca.crt https://${labNetwork.domain}:${endpointOf(variant).port}/readyz`;

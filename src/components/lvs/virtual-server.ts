@@ -18,7 +18,7 @@ export const lvsTable = 'trivet-lvs';
 export function virtualServer({ address, port, backends }: VirtualServerInput): string {
   return `
 virtual_server ${address} ${port} {
-    # Removes a dead apiserver within 1 s: a check every 0.2 s, a timeout of 0.3 s, one retry.
+    # A removal ends the connections: within 1 s if the host is silent or refuses, after 5.3 s if only its apiserver is silent.
     delay_loop 0.2
     lb_algo wlc
     lb_kind NAT
@@ -30,13 +30,18 @@ ${backends.map(realServer).join('')}}
 function realServer({ address, port }: Backend): string {
   return `    real_server ${address} ${port} {
         weight 1
+        TCP_CHECK {
+            connect_timeout 0.3
+            retry 1
+            delay_before_retry 0.1
+        }
         SSL_GET {
             url {
                 # Checks whether this apiserver serves, not whether etcd has a leader.
                 path "/readyz?exclude=etcd&exclude=etcd-readiness"
                 status_code 200
             }
-            connect_timeout 0.3
+            connect_timeout 2.6
             retry 1
             delay_before_retry 0.1
         }
