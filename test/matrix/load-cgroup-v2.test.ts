@@ -1,5 +1,5 @@
 /**
- * The control plane comes first on Debian's own kernel, with cgroup v2. An emulated machine is too slow for Kubernetes under load, so systemd
+ * The control plane comes first on Debian's own kernel, with cgroup v2. An emulated machine is too slow to measure Kubernetes, so systemd
  * gets the slices and weights that a kubelet asks it for, with small programs in them.
  */
 

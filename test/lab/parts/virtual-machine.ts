@@ -36,7 +36,7 @@ while [ $# -gt 0 ]; do mkdir -p ".$(dirname "$1")"; cp -aT "$2" ".$1"; shift 2; 
 mke2fs -q -t ext4 -d . ../disk 60G`;
 
 /** `files`: of this computer, by their path in the machine. */
-export async function virtualMachine(lab: string, directory: string, files: Readonly<Record<string, string>>) {
+export async function virtualMachine(lab: string, directory: string, files: Readonly<Record<string, string>>, { cores = 1 } = {}) {
   await runTool(['sh', '-c', 'command -v qemu-system-x86_64 || apt-get install -y --no-install-recommends qemu-system-x86']);
   const image = await cachedImage({ release: 'trixie', packages }, { emit });
   const { key, knownHosts } = labDirectories(lab);
@@ -44,7 +44,7 @@ export async function virtualMachine(lab: string, directory: string, files: Read
   appendFileSync(knownHosts, `${vmHost.address} ${readFileSync(join(directory, 'root/etc/ssh/ssh_host_ed25519_key.pub'), 'utf8')}`);
   await connectHost(lab, vmHost);
   const qemu = [
-    ...`setpriv --pdeathsig KILL qemu-system-x86_64 -accel ${hasKvm ? 'kvm' : 'tcg'} -cpu Westmere -m 6G`.split(' '),
+    ...`setpriv --pdeathsig KILL qemu-system-x86_64 -accel ${hasKvm ? 'kvm' : 'tcg'} -cpu Westmere -smp ${cores} -m 6G`.split(' '),
     ...'-display none -serial file:console -drive file=disk,format=raw,if=virtio -device virtio-rng-pci'.split(' '),
     ...['-nic', `tap,ifname=${vmHost.name},script=no,downscript=no,model=virtio-net-pci`],
     ...[

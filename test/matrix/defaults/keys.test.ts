@@ -176,6 +176,19 @@ test('reset: the cluster after a restored one encrypts', async () => {
   expect([state, Object.keys(stored)]).toEqual(['encrypted', [expect.stringMatching(/^key1-/)]]);
 });
 
+test('keyless: a backup with keys is refused for apiservers that could not read its Secrets', async () => {
+  const { path } = JSON.parse((await ask('backup', 'now', '-o', 'json')).stdout);
+  const manifest = '/etc/kubernetes/manifests/kube-apiserver.yaml';
+  // The stopped kubelet leaves the apiserver as it runs.
+  onTestFinished(async () => void (await outputOf(name, 'm3', `mv /root/manifest ${manifest}; systemctl start kubelet`)));
+  await outputOf(
+    name,
+    'm3',
+    `systemctl stop kubelet; cp -p ${manifest} /root/manifest; sed -i /--encryption-provider-config/d ${manifest}`,
+  );
+  expect(await refusal('restore', path, '--discard-changes')).toContain('which the apiservers on m3 could not read');
+});
+
 test('plain: status fails for an apiserver that would store plain Secrets', async () => {
   // The apiserver's container does not see this mount, and so goes on encrypting.
   onTestFinished(async () => void (await outputOf(name, 'm3', `umount ${keysPath}; rm /run/plain`)));

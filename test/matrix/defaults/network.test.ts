@@ -2,6 +2,7 @@
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { expect, onTestFinished, test } from 'vitest';
+import { labNetwork } from '../../../src/lab/lab-plan.ts';
 import { onHost, outputOf, trivet, until } from '../../lab/on-lab.ts';
 import { defaultsLab } from '../../lab/parts/defaults-lab.ts';
 import { hello, object } from '../../lab/parts/outcome-lab.ts';
@@ -78,6 +79,13 @@ test('ingress serves only its own Ingresses, by path element, and its ports foll
   const answer = async (title = 'plain') =>
     (await onHost(name, 'm2', `curl -s -m 3 -o /dev/null -w '%{http_code}' -H 'Host: ${title}.example' http://192.0.2.21/healthz`)).stdout;
   expect.soft([await answer(), await answer('short')]).toEqual(['200', '404']);
+
+  const installed = readFileSync(file, 'utf8');
+  set('addons', [{ name: 'ingress', gatewayApi: 'none' }]);
+  set('scheme', { kind: 'vip-on-masters', proxy: 'haproxy' });
+  set('controlPlaneEndpoint', { address: labNetwork.vip, port: 443 });
+  expect.soft(await refusal('endpoint', 'move')).toContain('it would take port 443 from the endpoint of the API');
+  writeFileSync(file, installed);
 
   const other = object('networking.k8s.io/v1', 'IngressClass', 'internal', { spec: { controller: 'traefik.io/ingress-controller' } });
   await given(other, route('inner', 'internal'), route('own', 'traefik'));
