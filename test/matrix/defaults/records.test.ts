@@ -89,8 +89,8 @@ test('a node that loses power during a restore: every command names the restore,
   await healthyStatus(file);
   await expectNothingLeft(made);
 
-  const { stderr } = await trivet(['restore', made, '--discard-changes', '--dry-run', '-f', file]);
-  expect(Number(/lost +(\d+) changes/.exec(stderr)?.[1])).toBeLessThan(10_000);
+  const plan = await trivet(['restore', made, '--discard-changes', '--dry-run', '-f', file]);
+  expect(Number(/lost +(\d+) changes/.exec(plan.stdout)?.[1])).toBeLessThan(10_000);
 });
 
 test('a change of settings that stops after m1 is unfinished until up has run', async () => {
