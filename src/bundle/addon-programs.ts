@@ -56,7 +56,7 @@ export async function builtImage(context: BuildContext, reference: string, sourc
     (path): TarEntry => ({ kind: 'file', path: isProgram ? source.path : path, source: join(part.directory, path), mode: 0o755 }),
   );
   if ('firewall' in source) {
-    const { files, directory } = await proxyRoot(context, hostArchitecture(), '', ['ipset']);
+    const { files, directory } = await proxyRoot(context, hostArchitecture(), '');
     for (const path of Object.keys(files)) entries.push({ kind: 'file', path, source: join(directory, path), mode: 0o755 });
   }
   const image = { references: [reference], layers: [{ name: 'root', entries }] };

@@ -1,4 +1,4 @@
-/** nft and iptables for the compiled images of kube-proxy and kube-router. */
+/** nft, iptables and ipset for the compiled images of kube-proxy and kube-router. */
 
 import { cp, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -11,25 +11,19 @@ import { cachedPart, type Part } from './cached-part.ts';
 import { missingForC } from './compiled-runtime.ts';
 import { withProgramRoot, writeImageRoot } from './program-root.ts';
 
-/** `more`: packages with a program of their name. */
-export async function proxyRoot(
-  context: BuildContext,
-  architecture: Architecture,
-  refresh: string,
-  more: readonly string[] = [],
-): Promise<Part> {
-  const packages = ['nftables', 'iptables', 'patchelf', ...more];
+export async function proxyRoot(context: BuildContext, architecture: Architecture, refresh: string): Promise<Part> {
+  const packages = ['nftables', 'iptables', 'patchelf', 'ipset'];
   const source = join(packageRoot(), 'src/bundle/modules/nft/plain-sets.c');
   const compiles = (await missingForC(context)) === undefined;
   const message = 'without gcc and libc6-dev, the rules of this kube-proxy crash an nft before 1.1.2 on its host, as in Debian 12';
   if (!compiles) context.emit({ kind: 'warning', message });
   const inputs = [defaultRelease, architecture, packages, refresh, compiles && (await readFile(source, 'utf8'))];
-  return cachedPart(context.parts, [...more, 'proxy-root'].join('-'), inputs, (directory) =>
+  return cachedPart(context.parts, 'proxy-root', inputs, (directory) =>
     withProgramRoot(context, { part: 'proxy-root', architecture, packages }, async (root) => {
       const iptables = Object.fromEntries(iptablesPrograms.map((name) => [`usr/sbin/${name}`, root.program('xtables-nft-multi')]));
       const modules = join(root.abi.libraries, 'xtables');
       const others = [join(root.directory, modules, 'libxt_statistic.so')];
-      const named = Object.fromEntries(['nft', ...more].map((name) => [`usr/sbin/${name}`, root.program(name)]));
+      const named = Object.fromEntries(['nft', 'ipset'].map((name) => [`usr/sbin/${name}`, root.program(name)]));
       await writeImageRoot(root, directory, { ...named, ...iptables }, others);
       await cp(join(root.directory, modules), join(directory, modules), { recursive: true, dereference: true });
       if (!compiles) return;

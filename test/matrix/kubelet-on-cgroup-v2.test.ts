@@ -1,5 +1,5 @@
 /**
- * A whole cluster on one emulated machine with Debian's own kernel: a real kubelet on cgroup v2, and kube-proxy with IPVS. It is about ten
+ * A whole cluster on one emulated machine with Debian's own kernel: a real kubelet on cgroup v2, and kube-proxy with IPVS. It is about twenty
  * times slower than a host, so no time is judged here.
  */
 
