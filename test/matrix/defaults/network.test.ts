@@ -84,6 +84,7 @@ test('ingress serves only its own Ingresses, by path element, and its ports foll
   set('addons', [{ name: 'ingress', gatewayApi: 'none' }]);
   set('scheme', { kind: 'vip-on-masters', proxy: 'haproxy' });
   set('controlPlaneEndpoint', { address: labNetwork.vip, port: 443 });
+  set('network.serviceSubnet', '10.96.0.0/16');
   expect.soft(await refusal('endpoint', 'move')).toContain('it would take port 443 from the endpoint of the API');
   writeFileSync(file, installed);
 
