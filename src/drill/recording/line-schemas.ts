@@ -12,9 +12,9 @@ export class Unreadable extends Error {
 /** Without control characters, which a terminal could execute. */
 const text = z.string().overwrite((value) => value.slice(0, 2000).replace(/[\p{Cc}\u2028\u2029\u202a-\u202e\u2066-\u2069]/gu, '\ufffd'));
 const texts = z.array(text).readonly();
-const nameOrNobody = text.optional().transform((name) => name);
+const nameOrNobody = text.nullish().transform((name) => name ?? undefined);
 /** Milliseconds since the start, up to eleven days. Slightly negative if a probe has started before the recording. */
-const time = z.number().min(-1e9).max(1e9);
+const time = z.number('not a time').min(-1e9, 'not a time').max(1e9, 'not a time');
 const count = z.int().nonnegative();
 const numbers = z.record(text, z.number().min(0).max(1e9)).readonly();
 

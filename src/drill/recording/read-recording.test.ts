@@ -101,19 +101,19 @@ describe('readRecording', () => {
     ['a missing end', edited(405, null), 404, 'truncated: the end is missing'],
     ['a last line that was cut', pass.slice(0, -30), 405, 'truncated in the middle of a line'],
     ['a line that is no JSON', edited(50, 'rubbish'), 50, 'unreadable: not JSON'],
-    [
-      'an event without its fields',
-      edited(50, '{"kind":"vip"}'),
-      50,
-      'unreadable: atMs: Invalid input: expected number, received undefined',
-    ],
-    ['a time that is none', edited(50, '{"kind":"vip","atMs":1e300}'), 50, 'unreadable: atMs: Too big: expected number to be <=1000000000'],
+    ['an event without its fields', edited(50, '{"kind":"vip"}'), 50, 'unreadable: atMs: not a time'],
+    ['a time that is none', edited(50, '{"kind":"vip","atMs":1e300}'), 50, 'unreadable: atMs: not a time'],
     ['something after the end', `${pass}${event}\n`, 406, 'there are lines after the end'],
     ['a line too few', edited(50, null), 404, 'lines are missing or were added: the end lists 149 of probe watch, found 148'],
     ['a drill that was stopped', pass.replace('"complete":true', '"complete":false'), 405, 'the drill was stopped before its end'],
     ['an event out of order', edited(404, event.replace('8450', '30')), 404, 'out of order: vip goes back from 2.470 s to 0.030 s'],
   ])('reports %s, with its line', async (_, text, line, what) => {
     expect((await read(text)).defects).toContainEqual({ line, what });
+  });
+
+  it('reads an owner of null as nobody', async () => {
+    const { lines } = await read(pass.replace('"owner":"m1"', '"owner":null'));
+    expect(lines.find(({ event: { kind } }) => kind === 'vip')?.event).toMatchObject({ owner: undefined });
   });
 
   it('accepts unknown kinds', async () => {
