@@ -5,8 +5,7 @@ import { readRecording } from '../../../src/drill/recording/read-recording.ts';
 import { drillRow } from './drill-rows.ts';
 import { drillTroubles } from './drill-troubles.ts';
 
-/** The drill waits so long for a healthy cluster: hosts boot slowly on shared cores. */
-export const drillFlags = ['-y', '-o', 'json', '--budget', 'recover=300000'];
+export const drillFlags = ['-y', '-o', 'json'];
 
 /** `run` returns the output of a drill with `drillFlags`, and so does this. Only one that was refused, and had no fault, starts once more. */
 export async function expectDrill(run: () => Promise<string>, tries = 2): Promise<string> {

@@ -17,7 +17,7 @@ export interface LossInput {
 
 /** Throws if the drill had any trouble but its budgets of time, or if figures are missing. */
 export async function lossUnderClients({ lab, file, variant, loss }: LossInput): Promise<LossResult> {
-  const found = await powerOff({ clusterFile: file, victim: await victimOf(lab, variant, loss), flags: ['--budget', 'recover=300000'] });
+  const found = await powerOff({ clusterFile: file, victim: await victimOf(lab, variant, loss) });
   const { victim, clients, acknowledged, lost, healedSeconds } = found;
   const [outside, worker] = [clients.get('outside'), clients.get('w1')];
   console.log(`${victim} powered off: ${found.recording}`);

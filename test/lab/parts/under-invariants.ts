@@ -5,6 +5,7 @@ import { openLabCluster } from '../../../src/lab/fill/lab-cluster.ts';
 import { requireLab } from '../../../src/lab/lab-file.ts';
 import type { RunResult } from '../../../src/model/connection.ts';
 import { checkInvariants, type Losses, observeNow, standingViolations } from './invariants.ts';
+import { until } from './until.ts';
 
 const changing = new RegExp(
   `^(${[
@@ -70,7 +71,17 @@ export async function underInvariants(lab: string, args: readonly string[], run:
   return result;
 }
 
+/** undefined: no API serves. Only the reading is repeated: an apiserver may still be starting. */
 async function look(lab: string) {
+  let found: Awaited<ReturnType<typeof lookOnce>>;
+  await until(`the invariants of ${lab} can be checked`, 15, async () => {
+    found = await lookOnce(lab);
+    return true;
+  });
+  return found;
+}
+
+async function lookOnce(lab: string) {
   const cluster = await openLabCluster(lab).catch(() => undefined);
   if (cluster === undefined) return undefined;
   const boot = async (host: (typeof cluster.hosts)[number]) => [
@@ -78,18 +89,16 @@ async function look(lab: string) {
     await cluster.run(host, ['cat', '/proc/sys/kernel/random/boot_id']),
   ];
   const { machines } = await requireLab(lab);
-  return Promise.all([
+  const [observed, standing, boots, nodes] = await Promise.all([
     observeNow(cluster),
     standingViolations(lab, cluster),
     Promise.all(cluster.hosts.map(boot)),
     cluster.kubectl(['get', 'nodes', '-o', 'name']),
-  ]).then(
-    ([observed, standing, boots, nodes]) => ({
-      ...observed,
-      standing,
-      boots: Object.fromEntries(boots) as Record<string, string>,
-      nodes: machines.map(({ name }) => name).filter((name) => nodes.includes(`node/${name}\n`)),
-    }),
-    (error: unknown) => void console.log(`the invariants of ${lab} cannot be checked: ${String(error)}`),
-  );
+  ]);
+  return {
+    ...observed,
+    standing,
+    boots: Object.fromEntries(boots) as Record<string, string>,
+    nodes: machines.map(({ name }) => name).filter((name) => nodes.includes(`node/${name}\n`)),
+  };
 }
