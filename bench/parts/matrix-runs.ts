@@ -14,6 +14,7 @@ const runSchema = z.object({
   result: z.enum(['passed', 'failed', 'not run']),
   why: z.string().optional(),
   seconds: z.number().optional(),
+  seed: z.number().optional(),
   commit: z.string().optional(),
   date: z.string().optional(),
   /** As from sourceDigest(). */

@@ -135,5 +135,7 @@ declare module 'vitest' {
   interface TaskMeta {
     /** In a file without a cluster: after this test has failed, the file does not run again. */
     safety?: boolean;
+    /** Of a story that makes choices at random. It is stored with the result. */
+    seed?: number;
   }
 }

@@ -1,14 +1,14 @@
 /**
- * A life at random: commands, faults, interruptions and the work of users on a filled cluster with default settings, and the invariants after
- * each step. A step takes about two minutes.
+ * Three lives at random, each on a new lab: commands, faults, interruptions and the work of users on a filled cluster with default settings, and
+ * the invariants after each step. A life takes about an hour; `-t 'life 1'` runs one.
  *
- *   TRIVET_SEED=7              replays that life; default: a new one
- *   TRIVET_LIFE_STEPS=40       its length
- *   TRIVET_LIFE_ONLY='A; B'    only these steps, as a failure prints them
- *   TRIVET_LIFE_FROM_ONLY=12   with TRIVET_KEEP_LAB=1, resumes at this step; what earlier steps have forbidden is no longer checked
+ *   TRIVET_SEED=7               replays that life; default: a new one
+ *   TRIVET_LIFE_STEPS_ONLY=100  another length than 40
+ *   TRIVET_LIFE_ONLY='A; B'     only these steps, as a failure prints them; with TRIVET_KEEP_LAB=1, on the lab that is there
+ *   TRIVET_LIFE_FROM_ONLY=12    with TRIVET_KEEP_LAB=1, resumes at this step; what earlier steps have forbidden is no longer checked
  */
 
-import { beforeAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { labDown } from '../../src/lab/lab-down.ts';
 import { labUp } from '../../src/lab/lab-up.ts';
 import { emit, expectNothingToChange, healthyStatus, printedByTrivet, trivet } from '../lab/on-lab.ts';
@@ -24,24 +24,20 @@ import { twoPatches } from '../lab/parts/two-patches.ts';
 import { expectingLosses } from '../lab/parts/under-invariants.ts';
 
 const name = 'randomlife';
-const seed = Number(process.env.TRIVET_SEED ?? Date.now() % 1_000_000);
-const life = process.env.TRIVET_LIFE_ONLY?.split(';').map(stepOfText) ?? planLife(seed, Number(process.env.TRIVET_LIFE_STEPS ?? 40));
-const from = Number(process.env.TRIVET_LIFE_FROM_ONLY ?? 1);
+const { TRIVET_SEED: givenSeed, TRIVET_LIFE_ONLY: chosen, TRIVET_LIFE_FROM_ONLY: from } = process.env;
+const length = Number(process.env.TRIVET_LIFE_STEPS_ONLY ?? 40);
 const { file, run } = addonLab(name);
 const doings = lifeSteps(name);
 
-beforeAll(async () => {
-  if ((await keptLab(name)) !== undefined) return;
-  await labDown(name, { emit });
-  await labUp({ name, shape: { masters: 3, workers: 2, etcd: 0, lb: 0 }, bundle: await twoPatches(), emit });
-  await run('up');
-  await fill(name);
-}, 90 * 60_000);
 endLabAfterAll(name, file);
 
-test('a life at random keeps the invariants', { timeout: life.length * 10 * 60_000 }, async () => {
+test.for([1, 2, 3])('life %i keeps the invariants', { timeout: (length + 9) * 10 * 60_000 }, async (_, { task }) => {
+  const seed = Number(givenSeed ?? Date.now() % 1_000_000);
+  const life = chosen?.split(';').map(stepOfText) ?? planLife(seed, length);
+  task.meta.seed = seed;
+  if ((chosen ?? from) === undefined || (await keptLab(name)) === undefined) await newCluster();
   for (const [index, step] of life.entries()) {
-    if (index + 1 < from) continue;
+    if (index + 1 < Number(from ?? 1)) continue;
     console.log(`TRIVET_SEED=${seed}, step ${index + 1}: ${stepText(step)}`);
     await live(step, index).catch((cause: unknown) => {
       const steps = life.slice(0, index + 1).map((one, at) => `${at + 1}. ${stepText(one)}`);
@@ -49,6 +45,13 @@ test('a life at random keeps the invariants', { timeout: life.length * 10 * 60_0
     });
   }
 });
+
+async function newCluster(): Promise<void> {
+  await labDown(name, { emit });
+  await labUp({ name, shape: { masters: 3, workers: 2, etcd: 0, lb: 0 }, bundle: await twoPatches(), emit });
+  await run('up');
+  await fill(name);
+}
 
 async function live(step: LifeStep, index: number): Promise<void> {
   const { host, absent } = step;

@@ -26,7 +26,7 @@ afterAll(async ({}, suite) => {
 
 function runsOf(task: RunnerTask): readonly TestRun[] {
   const { state, errors = [], duration = 0 } = task.result ?? {};
-  const ran = { commit: on.commit, date: on.date.slice(0, 10), source };
+  const ran = { commit: on.commit, date: on.date.slice(0, 10), source, seed: task.meta.seed };
   const failed = { result: 'failed', why: brief(errors[0]?.message ?? ''), ...ran } as const;
   if (task.type === 'suite') return [...(errors.length > 0 ? [{ name: 'its hooks', ...failed }] : []), ...task.tasks.flatMap(runsOf)];
   const [name, seconds] = [task.fullTestName ?? task.name, Math.round(duration / 1000)];

@@ -83,7 +83,7 @@ export const stories: readonly Story[] = [
   },
   {
     name: 'random-life',
-    proves: '40 commands, faults and interruptions at random keep the invariants of a cluster in use',
+    proves: 'three times, 40 commands, faults and interruptions at random keep the invariants of a cluster in use',
     files: ['random-life'],
     source: ['operations', 'engine'],
   },
