@@ -1,9 +1,9 @@
 /** Saves the last known members on disk, for a start while no apiserver answers. */
 
 import { mkdir, open, readFile, rename, rm } from 'node:fs/promises';
-import { join } from 'node:path';
-import { messageOf } from '../model/failure.ts';
-import { isRecord } from '../model/json.ts';
+import { dirname, join } from 'node:path';
+import { errorCode, messageOf } from '../model/failure.ts';
+import { isRecord, parseJson } from '../model/json.ts';
 import { type Address, addressText, parseAddress } from './address.ts';
 import type { CareLog } from './log.ts';
 
@@ -60,7 +60,7 @@ export function stateFile({ directory, service, log, now }: StateFileInput): Sta
       try {
         text = await readFile(path, 'utf8');
       } catch (error) {
-        if (codeOf(error) !== 'ENOENT') await moveAside(messageOf(error));
+        if (errorCode(error) !== 'ENOENT') await moveAside(messageOf(error));
         return undefined;
       }
       const content = readContent(text, addressText(service));
@@ -76,8 +76,7 @@ export function stateFile({ directory, service, log, now }: StateFileInput): Sta
       if (members.length === 0 || key === onDisk) return;
       const content = { kind, version: 1, service: addressText(service), savedAt: new Date(now()).toISOString(), members: key.split(' ') };
       try {
-        await mkdir(directory, { recursive: true, mode: 0o700 });
-        await replaceFile(directory, path, `${JSON.stringify(content, undefined, 2)}\n`);
+        await writeState(path, `${JSON.stringify(content, undefined, 2)}\n`);
         onDisk = key;
         lastWarning = undefined;
       } catch (error) {
@@ -94,12 +93,8 @@ const keyOf = (members: readonly Address[]): string => [...new Set(members.map(a
 
 /** Returns the content, or why it is invalid. */
 function readContent(text: string, service: string): SavedMembers | string {
-  let content: unknown;
-  try {
-    content = JSON.parse(text);
-  } catch {
-    return 'it is not JSON';
-  }
+  const content = parseJson(text);
+  if (content === undefined) return 'it is not JSON';
   if (isRecord(content) && Number(content.version) > 1) return 'a newer trivet has written it';
   if (!isRecord(content) || content.kind !== kind || content.version !== 1) return 'it is not a member list of a supported version';
   if (content.service !== service) return `it does not belong to the virtual server ${service}`;
@@ -115,8 +110,9 @@ function readContent(text: string, service: string): SavedMembers | string {
   return { members: [...members.values()], savedAt };
 }
 
-/** Atomic, also across a power failure. */
-async function replaceFile(directory: string, path: string, text: string): Promise<void> {
+/** Writes a file of the state directory, and creates that. Atomic, also across a power failure. */
+export async function writeState(path: string, text: string): Promise<void> {
+  await mkdir(dirname(path), { recursive: true, mode: 0o700 });
   const temporary = `${path}.new`;
   // Do not write through a file or link that something else left there.
   await rm(temporary, { force: true, recursive: true });
@@ -128,12 +124,10 @@ async function replaceFile(directory: string, path: string, text: string): Promi
     await file.close();
   }
   await rename(temporary, path);
-  const holder = await open(directory, 'r');
+  const holder = await open(dirname(path), 'r');
   try {
     await holder.sync();
   } finally {
     await holder.close();
   }
 }
-
-const codeOf = (error: unknown): unknown => (error instanceof Error && 'code' in error ? error.code : undefined);

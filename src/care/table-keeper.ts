@@ -33,12 +33,13 @@ export interface KeeperInput {
   readonly now: () => number;
   /** Interval of the comparison with the wanted table, in milliseconds. Default 5000. */
   readonly compareEveryMs?: number;
-  /** Delay after a failure, doubled up to compareEveryMs. Default 100. */
-  readonly retryMs?: number;
   readonly onApplied?: (table: Table) => void;
 }
 
-export function keepTable({ dataplane, log, now, compareEveryMs = 5000, retryMs = 100, onApplied }: KeeperInput): TableKeeper {
+/** Delay after a failure, doubled up to compareEveryMs. */
+const retryMs = 100;
+
+export function keepTable({ dataplane, log, now, compareEveryMs = 5000, onApplied }: KeeperInput): TableKeeper {
   let wanted: Table | undefined;
   let due: Haste | undefined;
   let closed = false;

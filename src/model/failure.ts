@@ -70,3 +70,8 @@ export async function unlessUnreadable<T>(reading: Promise<T>): Promise<T | unde
 export function messageOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
+
+/** Returns the code of an error of Node or of the system, such as ENOENT. */
+export function errorCode(error: unknown): string | undefined {
+  return error instanceof Error && 'code' in error && typeof error.code === 'string' ? error.code : undefined;
+}

@@ -1,6 +1,6 @@
 /** Parses established connections to the virtual server from the output of conntrack and ipvsadm. */
 
-import { isIP, SocketAddress } from 'node:net';
+import { isIP } from 'node:net';
 import { type Address, addressText, parseAddress } from '../address.ts';
 
 export interface Flow {
@@ -45,5 +45,5 @@ export function countEstablished(flows: readonly Flow[]): ReadonlyMap<string, nu
 /** conntrack prints IPv6 addresses shortened or in full, depending on its version. */
 function addressOf(ip: string | undefined, port: string | undefined): Address | undefined {
   if (ip === undefined || port === undefined) return undefined;
-  return parseAddress(isIP(ip) === 6 ? `[${new SocketAddress({ address: ip, family: 'ipv6' }).address}]:${port}` : `${ip}:${port}`);
+  return parseAddress(isIP(ip) === 6 ? `[${ip}]:${port}` : `${ip}:${port}`);
 }

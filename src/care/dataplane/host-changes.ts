@@ -1,10 +1,11 @@
 /** Records what a data plane changed on the host beyond its own table, with the previous values, so that --clean can restore them. */
 
-import { mkdir, open, readFile, rename, rm } from 'node:fs/promises';
+import { readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isRecord, textOf } from '../../model/json.ts';
 import { recordText, storedValue } from '../../model/stored-format.ts';
 import type { Address } from '../address.ts';
+import { writeState } from '../state-file.ts';
 import { serviceName } from './service-names.ts';
 
 export interface HostChanges {
@@ -30,17 +31,8 @@ export async function readChanges(stateDirectory: string, service: Address): Pro
 }
 
 /** Atomic, also across a power failure. Call it before the change. */
-export async function writeChanges(stateDirectory: string, service: Address, changes: HostChanges): Promise<void> {
-  const path = fileOf(stateDirectory, service);
-  await mkdir(stateDirectory, { recursive: true, mode: 0o700 });
-  const file = await open(`${path}.new`, 'w', 0o600);
-  try {
-    await file.writeFile(recordText(changes));
-    await file.sync();
-  } finally {
-    await file.close();
-  }
-  await rename(`${path}.new`, path);
+export function writeChanges(stateDirectory: string, service: Address, changes: HostChanges): Promise<void> {
+  return writeState(fileOf(stateDirectory, service), recordText(changes));
 }
 
 export async function forgetChanges(stateDirectory: string, service: Address): Promise<void> {

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { expandedIpv6, parseInet6, parseLocalTrie } from './network-namespaces.ts';
+import { parseAddress } from '../address.ts';
+import { parseInet6, parseLocalTrie } from './network-namespaces.ts';
 
 test('parseLocalTrie: local addresses without networks and broadcasts', () => {
   const trie = `Main:
@@ -17,8 +18,12 @@ Local:
   expect(parseLocalTrie(trie)).toEqual(['198.51.100.2']);
 });
 
-test('parseInet6 and expandedIpv6 use the same notation', () => {
-  const file = '20010db8000100000000000000000002 02 40 00 80     eth0\n00000000000000000000000000000001 01 80 10 80       lo\n';
-  expect(parseInet6(file)).toEqual([expandedIpv6('2001:db8:1::2'), expandedIpv6('::1')]);
-  expect(expandedIpv6('::ffff:192.0.2.1')).toBe('00000000000000000000ffffc0000201');
+test('parseInet6 uses the notation of parseAddress', () => {
+  const file = [
+    '20010db8000100000000000000000002 02 40 00 80     eth0',
+    '00000000000000000000000000000001 01 80 10 80       lo',
+    '00000000000000000000ffffc0000201 02 40 00 80     eth0',
+  ].join('\n');
+  expect(parseInet6(file)).toEqual(['2001:db8:1::2', '::1', '::ffff:192.0.2.1']);
+  expect(parseInet6(file)).toEqual(['2001:db8:1:0::2', '::1', '::ffff:c000:201'].map((ip) => parseAddress(`[${ip}]:1`)?.ip));
 });

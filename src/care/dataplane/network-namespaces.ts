@@ -1,6 +1,7 @@
 /** Finds the network namespaces of clients whose connections must be cut: pods have their own. */
 
 import { readdir, readFile, readlink } from 'node:fs/promises';
+import { SocketAddress } from 'node:net';
 
 export interface NetworkNamespace {
   /** For nsenter. */
@@ -27,7 +28,7 @@ export async function networkNamespaces(ips: readonly string[], proc = '/proc'):
         ...parseLocalTrie(await readFile(`${proc}/${pid}/net/fib_trie`, 'utf8').catch(() => '')),
         ...parseInet6(await readFile(`${proc}/${pid}/net/if_inet6`, 'utf8').catch(() => '')),
       ]);
-      const its = ips.filter((ip) => addresses.has(isIpv6(ip) ? expandedIpv6(ip) : ip));
+      const its = ips.filter((ip) => addresses.has(ip));
       if (its.length > 0) found.push({ path: `${proc}/${pid}/ns/net`, ips: its });
     }),
   );
@@ -39,28 +40,8 @@ export function parseLocalTrie(text: string): readonly string[] {
   return [...text.matchAll(/\|-- ([0-9.]+)\n\s+\/32 host LOCAL/g)].map(([, ip = '']) => ip);
 }
 
-/** Parses /proc/net/if_inet6: each line starts with 32 hexadecimal digits. */
+/** Parses /proc/net/if_inet6, where each line starts with 32 hexadecimal digits, into the notation of Address. */
 export function parseInet6(text: string): readonly string[] {
-  return [...text.matchAll(/^([0-9a-f]{32}) /gm)].map(([, digits = '']) => digits);
-}
-
-/** `fd00::1` as 32 hexadecimal digits. */
-export function expandedIpv6(ip: string): string {
-  const [head = '', tail] = ip.split('::');
-  const groups = (text: string) => (text === '' ? [] : text.split(':').flatMap(hexGroups));
-  const front = groups(head);
-  const back = tail === undefined ? [] : groups(tail);
-  const zeros = Array.from({ length: Math.max(0, 8 - front.length - back.length) }, () => '0000');
-  return [...front, ...zeros, ...back].join('');
-}
-
-/** One group, or two groups for a trailing IPv4 address. */
-function hexGroups(group: string): readonly string[] {
-  if (!group.includes('.')) return [group.padStart(4, '0')];
-  const [a = 0, b = 0, c = 0, d = 0] = group.split('.').map(Number);
-  return [a * 256 + b, c * 256 + d].map((pair) => pair.toString(16).padStart(4, '0'));
-}
-
-function isIpv6(ip: string): boolean {
-  return ip.includes(':');
+  const lines = [...text.matchAll(/^([0-9a-f]{32}) /gm)];
+  return lines.map(([, digits = '']) => new SocketAddress({ address: digits.replaceAll(/.{4}(?!$)/g, '$&:'), family: 'ipv6' }).address);
 }

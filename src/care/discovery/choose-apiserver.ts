@@ -1,12 +1,11 @@
 /** Chooses the next apiserver and the credentials for it: the first healthy one that did not just fail. */
 
-import { readFile } from 'node:fs/promises';
 import { createSecureContext } from 'node:tls';
 import { Failure } from '../../model/failure.ts';
 import { type Address, addressText } from '../address.ts';
 import type { DiscoverySettings } from '../settings.ts';
 import type { ApiserverAccess } from './connect-apiserver.ts';
-import { readCredentials } from './credentials.ts';
+import { readCredentials, readIfThere } from './credentials.ts';
 
 export interface ChooseInput {
   readonly settings: Pick<DiscoverySettings, 'kubeconfig'>;
@@ -25,7 +24,7 @@ export async function chooseApiserver(input: ChooseInput, failed: ReadonlySet<st
   const { settings, caFile } = input;
   const credentials = await readCredentials(settings.kubeconfig);
   if (credentials === undefined) return { kind: 'wait', why: `${settings.kubeconfig} or a file that it refers to does not exist yet` };
-  const ca = caFile === undefined ? credentials.ca : await readCa(caFile);
+  const ca = caFile === undefined ? credentials.ca : await readIfThere(caFile);
   if (ca === undefined && caFile !== undefined) return { kind: 'wait', why: `${caFile} does not exist yet` };
   if (ca === undefined) {
     throw new Failure('KUBERNETES', `${settings.kubeconfig} has no CA, so apiservers cannot be verified`, {
@@ -37,15 +36,6 @@ export async function chooseApiserver(input: ChooseInput, failed: ReadonlySet<st
   const apiserver = apiservers.find((one) => !failed.has(addressText(one))) ?? apiservers[0];
   if (apiserver === undefined) return { kind: 'wait', why: 'no apiserver is healthy' };
   return { kind: 'connect', access: { apiserver, ca, credentials, serverName: input.serverName } };
-}
-
-async function readCa(file: string): Promise<string | undefined> {
-  try {
-    return await readFile(file, 'utf8');
-  } catch (cause) {
-    if (cause instanceof Error && 'code' in cause && cause.code === 'ENOENT') return undefined;
-    throw new Failure('KUBERNETES', `${file} cannot be read`, { cause, remedy: `check its permissions: ls -l ${file}` });
-  }
 }
 
 function checkCa(ca: string, source: string): void {

@@ -3,7 +3,8 @@
 import { readFile } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { readFirstDocument } from '../../local/read-first-document.ts';
-import { Failure } from '../../model/failure.ts';
+import { errorCode, Failure } from '../../model/failure.ts';
+import { fieldsOf, recordsOf } from '../../model/json.ts';
 import { Secret } from '../../model/secret.ts';
 import { decodeText } from '../../model/text.ts';
 
@@ -22,7 +23,7 @@ export interface Credentials {
 export async function readCredentials(kubeconfig: string): Promise<Credentials | undefined> {
   const text = await readIfThere(kubeconfig);
   if (text === undefined) return undefined;
-  const config = map(await readFirstDocument(text, kubeconfig));
+  const config = fieldsOf(await readFirstDocument(text, kubeconfig));
   const context = named(config.contexts, config['current-context'], 'context');
   const cluster = named(config.clusters, context?.cluster, 'cluster');
   const user = named(config.users, context?.user, 'user');
@@ -66,23 +67,20 @@ async function material(
   return path === undefined ? undefined : ((await readIfThere(resolve(dirname(kubeconfig), path))) ?? missing);
 }
 
-async function readIfThere(path: string): Promise<string | undefined> {
+/** undefined: it does not exist. Throws KUBERNETES. */
+export async function readIfThere(path: string): Promise<string | undefined> {
   try {
     return decodeText(await readFile(path));
   } catch (error) {
-    if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return undefined;
+    if (errorCode(error) === 'ENOENT') return undefined;
     throw new Failure('KUBERNETES', `${path} cannot be read`, { cause: error, remedy: `check its permissions: ls -l ${path}` });
   }
 }
 
 /** Finds an entry of a kubeconfig's list by name; its content is below the entry's kind. */
 function named(list: unknown, name: unknown, kind: string): PlainMap | undefined {
-  const entry = Array.isArray(list) ? list.map(map).find((item) => item.name === name) : undefined;
-  return entry === undefined ? undefined : map(entry[kind]);
-}
-
-function map(value: unknown): PlainMap {
-  return typeof value === 'object' && value !== null && !Array.isArray(value) ? Object.fromEntries(Object.entries(value)) : {};
+  const entry = recordsOf(list).find((item) => item.name === name);
+  return entry === undefined ? undefined : fieldsOf(entry[kind]);
 }
 
 function nonEmpty(value: unknown): string | undefined {

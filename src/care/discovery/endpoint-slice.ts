@@ -1,6 +1,6 @@
 /** Extracts the members from EndpointSlice default/kubernetes, given as unknown JSON. */
 
-import { isRecord } from '../../model/json.ts';
+import { isRecord, listOf } from '../../model/json.ts';
 import { type Address, addressText, parseAddress } from '../address.ts';
 
 export type SliceContent =
@@ -56,5 +56,4 @@ function versionOf(object: unknown): string | undefined {
   return typeof version === 'string' && /^[0-9]{1,20}$/.test(version) ? version : undefined;
 }
 
-const listOf = (value: unknown): readonly unknown[] => (Array.isArray(value) ? value : []);
 const invalidAnswer = (why: string): SliceContent => ({ kind: 'invalidAnswer', why });

@@ -1,6 +1,6 @@
 /** Converts a response or an error into the outcome of a check. */
 
-import { messageOf } from '../../model/failure.ts';
+import { errorCode, messageOf } from '../../model/failure.ts';
 import { serves } from '../../model/serves.ts';
 import type { ProbeResult } from '../judge/probe.ts';
 import type { HealthCheck } from '../settings.ts';
@@ -45,8 +45,4 @@ export function outcomeOfError(error: unknown, what: string): Outcome {
   }
   if (code === 'ETIMEDOUT' || code === 'EPERM' || code === 'EACCES') return { result: 'missed', detail };
   return { result: 'closed', detail };
-}
-
-function errorCode(error: unknown): string | undefined {
-  return error instanceof Error && 'code' in error && typeof error.code === 'string' ? error.code : undefined;
 }

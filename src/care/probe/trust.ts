@@ -2,7 +2,7 @@
 
 import { readFileSync, statSync } from 'node:fs';
 import { createSecureContext, type SecureContext } from 'node:tls';
-import { messageOf } from '../../model/failure.ts';
+import { errorCode, messageOf } from '../../model/failure.ts';
 import type { CareLog } from '../log.ts';
 import type { HealthCheck } from '../settings.ts';
 import type { Identity } from './identity.ts';
@@ -44,7 +44,7 @@ export function openTrust(check: HealthCheck, log: CareLog): Trust {
       } catch (error) {
         // The last good CA stays in use while its file is replaced.
         if (known === undefined) {
-          const why = isMissing(error) ? 'does not exist yet' : `cannot be used: ${messageOf(error)}`;
+          const why = errorCode(error) === 'ENOENT' ? 'does not exist yet' : `cannot be used: ${messageOf(error)}`;
           return unverified(`${check.caFile} ${why}`, identity);
         }
       }
@@ -66,8 +66,4 @@ function openContexts(): (ca: CaFile | undefined, identity: Identity | undefined
     made.set(kind, { version, context });
     return context;
   };
-}
-
-function isMissing(error: unknown): boolean {
-  return error instanceof Error && 'code' in error && error.code === 'ENOENT';
 }

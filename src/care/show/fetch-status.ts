@@ -1,7 +1,7 @@
 /** Fetches the status of the running daemon from its Unix socket. */
 
 import { request } from 'node:http';
-import { Failure, messageOf } from '../../model/failure.ts';
+import { errorCode, Failure, messageOf } from '../../model/failure.ts';
 import { isRecord, parseJson } from '../../model/json.ts';
 import type { CareStatus } from '../status.ts';
 
@@ -40,8 +40,7 @@ function get(socketPath: string, path: string, signal: AbortSignal): Promise<{ s
 }
 
 function unanswered(socket: string, cause: unknown): Failure {
-  const code = cause instanceof Error && 'code' in cause ? cause.code : undefined;
-  switch (code) {
+  switch (errorCode(cause)) {
     case 'ENOENT':
       return new Failure('CARE_STATUS', `trivet care is not running: ${socket} does not exist`, {
         cause,

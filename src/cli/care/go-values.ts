@@ -28,17 +28,8 @@ export function parseBoolean(text: string): boolean | undefined {
 
 /** Parses one CSV line: `a,b`, or `"a,b",c` for values with commas. Ignores surrounding spaces and empty values. */
 export function splitList(text: string): readonly string[] {
-  const values: string[] = [];
-  let value = '';
-  let quoted = false;
-  for (const letter of text) {
-    if (letter === '"') quoted = !quoted;
-    else if (letter === ',' && !quoted) {
-      values.push(value);
-      value = '';
-    } else value += letter;
-  }
-  return [...values, value].map((one) => one.trim()).filter((one) => one !== '');
+  const values = text.match(/(?:"[^"]*"?|[^,"])+/g) ?? [];
+  return values.map((one) => one.replaceAll('"', '').trim()).filter((one) => one !== '');
 }
 
 /** Parses `a=1,b=2`; with a single `=`, commas belong to the value, as in `accept=text/plain,text/html`. undefined: a part has no `=`. */

@@ -1,5 +1,6 @@
 /** Renders `trivet care --help` and docs/reference/care-flags.md from the table of flags. The man page has the same texts. */
 
+import { wrap } from '../wrap.ts';
 import { environmentName, type Flag, flagGroups } from './flags.ts';
 
 export const careUsage = [
@@ -50,13 +51,5 @@ export function written({ name, short, value }: Flag): string {
 }
 
 function hanging(text: string, width: number, indent: number): string {
-  const lines: string[] = [];
-  let line = '';
-  for (const word of text.split(' ')) {
-    if (line !== '' && line.length + word.length + 1 > width) {
-      lines.push(line);
-      line = word;
-    } else line = line === '' ? word : `${line} ${word}`;
-  }
-  return [...lines, line].join(`\n${' '.repeat(indent)}`);
+  return wrap(text, width).join(`\n${' '.repeat(indent)}`);
 }

@@ -1,5 +1,6 @@
 /** The nft data plane: one nftables table, replaced atomically, which keeps working when the daemon stops. */
 
+import { isDeepStrictEqual } from 'node:util';
 import { Failure } from '../../../model/failure.ts';
 import { type Address, addressText } from '../../address.ts';
 import { openFlowCutter } from '../cut-flows.ts';
@@ -10,7 +11,7 @@ import { isLoopback, nftFamily, serviceName } from '../service-names.ts';
 import { ensureLinkWithAddress } from '../vip-address.ts';
 import { chooseRoute, ensureRoute, type VipRoute } from '../vip-route.ts';
 import { type NftSession, type NftSessionOptions, openNftSession } from './nft-session.ts';
-import { expectedTable, readTable, type SeenTable, sameTexts } from './read-table.ts';
+import { expectedTable, readTable, type SeenTable } from './read-table.ts';
 import { renderRules } from './render-rules.ts';
 import { renderTransaction } from './transaction.ts';
 
@@ -86,16 +87,16 @@ function nftTable(session: NftSession, service: Address): NftTable {
     make: async (rules) => {
       const expected = expectedTable(rules);
       const before = readTable((await session.send(listing)).listings[0]);
-      const known = shownAs !== undefined && same(shownAs.expected, expected) ? shownAs.seen : expected;
-      if (before !== undefined && same(before, known)) return [];
-      const kept = before !== undefined && sameTexts(before.frame, known.frame);
+      const known = shownAs !== undefined && isDeepStrictEqual(shownAs.expected, expected) ? shownAs.seen : expected;
+      if (before !== undefined && isDeepStrictEqual(before, known)) return [];
+      const kept = before !== undefined && isDeepStrictEqual(before.frame, known.frame);
       const answer = await session.send(renderTransaction(rules, kept ? 'rules' : 'table'), listing);
       const after = readTable(answer.listings[0]);
       if (answer.errors !== '' || after === undefined)
         throw new Failure('CARE_DATAPLANE', `nft refused the table of ${addressText(service)}: ${answer.errors.split('\n')[0] ?? ''}`);
       const foreign = written && before === undefined ? 'the table was gone' : undefined;
       written = true;
-      if (!same(after, expected)) shownAs = { expected, seen: after };
+      if (!isDeepStrictEqual(after, expected)) shownAs = { expected, seen: after };
       return [
         ...(foreign === undefined ? [] : [foreign]),
         `table ${rules.family} ${rules.table}: ${describe(rules)}`,
@@ -103,10 +104,6 @@ function nftTable(session: NftSession, service: Address): NftTable {
       ];
     },
   };
-}
-
-function same(one: SeenTable, other: SeenTable): boolean {
-  return sameTexts(one.frame, other.frame) && sameTexts(one.rules, other.rules);
 }
 
 function describe({ chains }: ReturnType<typeof renderRules>): string {

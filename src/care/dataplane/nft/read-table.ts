@@ -39,10 +39,6 @@ export function expectedTable({ family, table, chains }: NftRules): SeenTable {
   };
 }
 
-export function sameTexts(one: readonly string[], other: readonly string[]): boolean {
-  return one.length === other.length && one.every((text, index) => text === other[index]);
-}
-
 function frameText(kind: string, value: Readonly<Record<string, unknown>>): string {
   return `${kind} ${canonical(value)}`;
 }

@@ -8,23 +8,15 @@ export interface Connected {
   readonly socket: Socket;
 }
 
-export interface HedgeOptions {
-  /** Delay before the next backend is tried too, in milliseconds. Default 100. */
-  readonly hedgeMs?: number;
-  /** Timeout in milliseconds. Default 5000. */
-  readonly limitMs?: number;
-  /** Cancels all attempts. */
-  readonly signal: AbortSignal;
-}
+/** Delay before the next backend is tried too. */
+const hedgeMs = 100;
+const limitMs = 5000;
 
 /** Bytes that a socket buffers before the other side must wait. */
 export const bufferBytes = 1024 * 1024;
 
 /** Tries the backends in this order; a refusal moves on at once. undefined: none accepted. Closes the slower connections. */
-export function hedgedConnect(
-  backends: readonly Address[],
-  { hedgeMs = 100, limitMs = 5000, signal }: HedgeOptions,
-): Promise<Connected | undefined> {
+export function hedgedConnect(backends: readonly Address[], signal: AbortSignal): Promise<Connected | undefined> {
   return new Promise((resolve) => {
     const pending = new Set<Socket>();
     let next = 0;

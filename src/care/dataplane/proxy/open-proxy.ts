@@ -2,7 +2,7 @@
 
 import { once } from 'node:events';
 import { createServer, type Server, type Socket } from 'node:net';
-import { Failure, messageOf } from '../../../model/failure.ts';
+import { errorCode, Failure, messageOf } from '../../../model/failure.ts';
 import { type Address, addressText } from '../../address.ts';
 import type { Dataplane, DataplaneInput, Table } from '../dataplane.ts';
 import { readChanges } from '../host-changes.ts';
@@ -14,15 +14,8 @@ interface Pair {
   readonly server: Socket;
 }
 
-export interface ProxyOptions {
-  /** Delay before a second backend is tried, in milliseconds. Default 100. */
-  readonly hedgeMs?: number;
-  /** Timeout after which a connection without a backend is reset, in milliseconds. Default 5000. */
-  readonly limitMs?: number;
-}
-
 /** Starts listening with the first table. Connections end with this process. */
-export function openProxy(input: DataplaneInput, options: ProxyOptions = {}): Dataplane {
+export function openProxy(input: DataplaneInput): Dataplane {
   const { service } = input;
   const pairs = new Map<string, Set<Pair>>();
   const waiting = new Set<Socket>();
@@ -43,7 +36,7 @@ export function openProxy(input: DataplaneInput, options: ProxyOptions = {}): Da
     const leave = () => gone.abort();
     client.once('close', leave);
     waiting.add(client);
-    const connected = await hedgedConnect(backends, { ...options, signal: AbortSignal.any([gone.signal, ended.signal]) });
+    const connected = await hedgedConnect(backends, AbortSignal.any([gone.signal, ended.signal]));
     waiting.delete(client);
     client.off('close', leave);
     if (connected === undefined) client.resetAndDestroy();
@@ -139,7 +132,7 @@ async function listen(service: Address, take: (client: Socket) => void): Promise
 }
 
 function notListening(service: Address, error: unknown): Failure {
-  const code = error instanceof Error && 'code' in error ? error.code : undefined;
+  const code = errorCode(error);
   const text = addressText(service);
   if (code === 'EADDRINUSE')
     return new Failure('CARE_DATAPLANE', `port ${service.port} of ${service.ip} is in use: another program listens there`, {
