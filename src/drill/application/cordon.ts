@@ -1,7 +1,7 @@
 /** Cordons a node, and uncordons nodes that a drill has cordoned. */
 
 import type { JsonObject } from '../../model/json.ts';
-import { isObject } from '../../model/json.ts';
+import { fieldsOf, textOf } from '../../model/json.ts';
 import type { ApiCalls } from './api-calls.ts';
 import { applicationLabel } from './objects.ts';
 
@@ -19,9 +19,7 @@ export async function uncordon(api: ApiCalls, node: string, id: string): Promise
 
 /** Returns the id of the drill that has cordoned this node, if any. */
 export function drillOf({ metadata }: JsonObject): string | undefined {
-  if (!isObject(metadata) || !isObject(metadata.annotations)) return undefined;
-  const id = metadata.annotations[applicationLabel];
-  return typeof id === 'string' ? id : undefined;
+  return textOf(fieldsOf(fieldsOf(metadata).annotations)[applicationLabel]);
 }
 
 function pathOf(node: string): string {

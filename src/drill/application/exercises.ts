@@ -2,7 +2,6 @@
 
 import { Failure } from '../../model/failure.ts';
 import { monotonicMs } from '../probes/monotonic.ts';
-import { apiCalls } from './api-calls.ts';
 import { containerPort } from './objects.ts';
 import type { Pod } from './pods.ts';
 import type { Running } from './running.ts';
@@ -54,8 +53,7 @@ export async function selfHealing(application: Running, signal: AbortSignal): Pr
 async function answers({ client, namespace, limits }: Running, pod: Pod, version: string, signal: AbortSignal): Promise<void> {
   const path = `/api/v1/namespaces/${namespace}/pods/http:${pod.name}:${containerPort}/proxy/`;
   const remedy = `kubectl get --raw ${path}; the apiservers must reach pods on ${pod.node ?? 'its node'}`;
-  const api = apiCalls(client, signal);
-  await until(`the pod ${pod.name} answers ${version}`, { ...limits, signal, remedy }, async (): Promise<Attempt<true>> => {
+  await until(`the pod ${pod.name} answers ${version}`, { client, limits, signal, remedy }, async (api): Promise<Attempt<true>> => {
     const text = (await api.get(path))?.text;
     if (typeof text === 'string' && text.startsWith(`hello ${version} `)) return { kind: 'done', value: true };
     return { kind: 'pending', actual: typeof text === 'string' ? `it answers “${text.trim().slice(0, 80)}”` : 'it does not exist' };

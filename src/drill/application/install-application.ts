@@ -3,15 +3,15 @@
 import * as z from 'zod';
 import { Failure } from '../../model/failure.ts';
 import { apiCalls } from './api-calls.ts';
-import type { Application, ApplicationInput, Exercise } from './exercise.ts';
+import type { Application, ApplicationInput } from './exercise.ts';
 import { rollingUpdate, scale, selfHealing } from './exercises.ts';
 import { nodeDrain } from './node-drain.ts';
 import { budgetObject, namespaceObject, serviceObject } from './objects.ts';
-import { readPlace, type Where, whereToRun } from './places.ts';
+import { readPlace, whereToRun } from './places.ts';
 import { readPod } from './pods.ts';
 import { removeApplication, removeApplicationsLeft } from './remove-application.ts';
 import { type Running, running } from './running.ts';
-import { defaultLimits, until, type WaitLimits } from './until.ts';
+import { defaultLimits, retry, type WaitLimits } from './until.ts';
 
 /** The API assigns both when the Service is created. */
 const serviceSchema = z.object({
@@ -29,13 +29,14 @@ export async function installApplication(
   const cordoned = new Set<string>();
   const remove = () => removeApplication(client, { id, cordoned, limits });
   await removeApplicationsLeft(client, signal, limits);
-  const where = { ...(await findNodes(client, signal, limits)), victim };
+  const nodes = await retry('the API lists nodes', { client, limits, signal }, (api) => api.list('/api/v1/nodes'));
+  const where = { ...whereToRun(nodes.map(readPlace)), victim };
   const application = running({ client, id, where, limits, first: { replicas: 2, version: 'v1' } });
   try {
     const addresses = await apply(application, signal);
     return {
       ...addresses,
-      exercise: (exercise, stop) => carryOut(exercise, application, { signal: stop, cordoned }),
+      exercise: (exercise, stop) => carryOut[exercise](application, stop, cordoned),
       replicas: async (stop) => {
         const pods = (await apiCalls(client, stop).list(`/api/v1/namespaces/${application.namespace}/pods`)).map(readPod);
         const { replicas: wanted } = application.wanted();
@@ -51,15 +52,6 @@ export async function installApplication(
     await remove().catch(() => undefined);
     throw error;
   }
-}
-
-async function findNodes(client: ApplicationInput['client'], signal: AbortSignal, limits: WaitLimits): Promise<Where> {
-  const api = apiCalls(client, signal);
-  const nodes = await until('the API lists nodes', { ...limits, signal, remedy: 'trivet status' }, async () => ({
-    kind: 'done',
-    value: await api.list('/api/v1/nodes'),
-  }));
-  return whereToRun(nodes.map(readPlace));
 }
 
 async function apply(application: Running, signal: AbortSignal): Promise<Pick<Application, 'nodePort' | 'clusterIp'>> {
@@ -81,19 +73,4 @@ async function apply(application: Running, signal: AbortSignal): Promise<Pick<Ap
   return { nodePort: ports[0].nodePort, clusterIp: clusterIP };
 }
 
-function carryOut(
-  exercise: Exercise,
-  application: Running,
-  { signal, cordoned }: { readonly signal: AbortSignal; readonly cordoned: Set<string> },
-): Promise<string> {
-  switch (exercise) {
-    case 'scale':
-      return scale(application, signal);
-    case 'rolling-update':
-      return rollingUpdate(application, signal);
-    case 'self-healing':
-      return selfHealing(application, signal);
-    case 'node-drain':
-      return nodeDrain(application, signal, cordoned);
-  }
-}
+const carryOut = { scale, 'rolling-update': rollingUpdate, 'self-healing': selfHealing, 'node-drain': nodeDrain };

@@ -2,7 +2,7 @@
 
 import { Failure } from '../../model/failure.ts';
 import { monotonicMs } from '../probes/monotonic.ts';
-import { type ApiCalls, apiCalls } from './api-calls.ts';
+import type { ApiCalls } from './api-calls.ts';
 import { cordon, uncordon } from './cordon.ts';
 import { type Place, readPlace } from './places.ts';
 import { type Pod, readPod } from './pods.ts';
@@ -65,12 +65,11 @@ async function evictAll(
   node: string,
   signal: AbortSignal,
 ): Promise<{ readonly evicted: number; readonly left: readonly Pod[] }> {
-  const api = apiCalls(client, signal);
   const taken = new Set<string>();
   // A pod that tolerates the cordon returns after every eviction.
   let first: ReadonlySet<string> | undefined;
   const remedy = `kubectl get poddisruptionbudgets -A; kubectl get pods -A --field-selector spec.nodeName=${node}`;
-  return until(`all evictable pods have left ${node}`, { ...limits, signal, remedy }, async () => {
+  return until(`all evictable pods have left ${node}`, { client, limits, signal, remedy }, async (api) => {
     const pods = await podsOn(api, node);
     first ??= new Set(pods.map(({ uid }) => uid));
     const toGo = pods.filter(({ drain, uid }) => drain === 'evictable' && first?.has(uid));

@@ -2,11 +2,12 @@
 
 import type { KubernetesClient } from '../../kubernetes/client.ts';
 import { Failure, messageOf } from '../../model/failure.ts';
+import { fieldsOf, type JsonObject, textOf } from '../../model/json.ts';
 import { apiIsDown, obstaclesOf } from '../run/namespace.ts';
-import { type ApiCalls, apiCalls } from './api-calls.ts';
+import type { ApiCalls } from './api-calls.ts';
 import { drillOf, uncordon } from './cordon.ts';
 import { applicationLabel, namespaceOf } from './objects.ts';
-import { until, type WaitLimits } from './until.ts';
+import { retry, until, type WaitLimits } from './until.ts';
 
 /** Cannot be interrupted. Throws DRILL_EXERCISE with what is left, and how to remove it by hand. */
 export async function removeApplication(
@@ -27,11 +28,7 @@ export async function removeApplication(
 
 /** Removes the applications of drills that were killed. No other drill may run on this cluster. */
 export async function removeApplicationsLeft(client: KubernetesClient, signal: AbortSignal, limits: WaitLimits): Promise<void> {
-  const list = (path: string) =>
-    until('the API lists leftovers of earlier drills', { ...limits, signal, remedy: 'trivet status' }, async () => ({
-      kind: 'done',
-      value: await apiCalls(client, signal).list(path),
-    }));
+  const list = (path: string) => retry('the API lists leftovers of earlier drills', { client, limits, signal }, (api) => api.list(path));
   for (const node of await list('/api/v1/nodes')) {
     const id = drillOf(node);
     const name = nameOf(node);
@@ -43,13 +40,8 @@ export async function removeApplicationsLeft(client: KubernetesClient, signal: A
   }
 }
 
-function nameOf({ metadata }: { readonly metadata?: unknown }): string | undefined {
-  const name = typeof metadata === 'object' && metadata !== null && 'name' in metadata ? metadata.name : undefined;
-  return typeof name === 'string' ? name : undefined;
-}
-
-function isGoing({ metadata }: { readonly metadata?: unknown }): boolean {
-  return typeof metadata === 'object' && metadata !== null && 'deletionTimestamp' in metadata;
+function nameOf({ metadata }: JsonObject): string | undefined {
+  return textOf(fieldsOf(metadata).name);
 }
 
 function uncordonNode(client: KubernetesClient, node: string, id: string, limits: WaitLimits): Promise<void> {
@@ -64,7 +56,7 @@ function removeNamespace(client: KubernetesClient, namespace: string, limits: Wa
   return retried(client, limits, `the namespace ${namespace} is deleted`, `kubectl describe namespace ${namespace}`, async (api) => {
     const object = await api.get(path);
     if (object === undefined) return undefined;
-    if (!isGoing(object)) await api.delete(path);
+    if (fieldsOf(object.metadata).deletionTimestamp === undefined) await api.delete(path);
     // A terminating namespace gets no new pods. Without a grace period, pods on a dead node are deleted too.
     const pods = await api.list(`${path}/pods`);
     if (pods.length === 0 && obstaclesOf(object).includes(apiIsDown)) return undefined;
@@ -85,8 +77,7 @@ function retried(
   work: (api: ApiCalls) => Promise<string | undefined>,
 ): Promise<void> {
   const { signal } = new AbortController();
-  const api = apiCalls(client, signal);
-  return until(what, { ...limits, signal, remedy }, async () => {
+  return until(what, { client, limits, signal, remedy }, async (api) => {
     const missing = await work(api);
     return missing === undefined ? { kind: 'done', value: undefined } : { kind: 'pending', actual: missing };
   });

@@ -1,11 +1,11 @@
 /** Controls the running application: changes it and waits for the result. */
 
 import type { KubernetesClient } from '../../kubernetes/client.ts';
-import { type ApiCalls, apiCalls } from './api-calls.ts';
+import type { ApiCalls } from './api-calls.ts';
 import { deploymentObject, namespaceOf, type Wanted } from './objects.ts';
 import { imageOf, type Where } from './places.ts';
 import { type Pod, readPod, troubles } from './pods.ts';
-import { type Attempt, until, type WaitLimits } from './until.ts';
+import { type Attempt, retry, until, type WaitLimits } from './until.ts';
 
 export interface Running {
   readonly client: KubernetesClient;
@@ -32,9 +32,8 @@ export function running({ client, id, where, limits, first }: RunningInput): Run
   const remedy = `kubectl -n ${namespace} describe pods; kubectl get nodes`;
   let wanted = first;
 
-  const waitReady: Running['waitReady'] = (what, signal, also) => {
-    const api = apiCalls(client, signal);
-    return until(what, { ...limits, signal, remedy }, async (): Promise<Attempt<readonly Pod[]>> => {
+  const waitReady: Running['waitReady'] = (what, signal, also) =>
+    until(what, { client, limits, signal, remedy }, async (api): Promise<Attempt<readonly Pod[]>> => {
       const pods = (await api.list(`/api/v1/namespaces/${namespace}/pods`)).map(readPod);
       const live = pods.filter(({ going }) => !going);
       const serving = live.filter((pod) => pod.ready && pod.image === imageOf(wanted.version));
@@ -44,12 +43,6 @@ export function running({ client, id, where, limits, first }: RunningInput): Run
       const copies = `${serving.length} of ${wanted.replicas} replicas of ${wanted.version} are ready, ${live.length} exist${troubles(pods)}`;
       return { kind: 'pending', actual: missing === undefined ? copies : `${missing}; ${copies}` };
     });
-  };
-
-  const retry: Running['retry'] = (what, signal, call) => {
-    const api = apiCalls(client, signal);
-    return until(what, { ...limits, signal, remedy: 'trivet status' }, async () => ({ kind: 'done', value: await call(api) }));
-  };
 
   return {
     client,
@@ -62,12 +55,12 @@ export function running({ client, id, where, limits, first }: RunningInput): Run
       wanted = { ...wanted, ...change };
       const words = `${wanted.replicas} replicas of ${wanted.version} are ready`;
       const path = `/apis/apps/v1/namespaces/${namespace}/deployments/hello`;
-      await retry(`the API accepts the Deployment until ${words}`, signal, (api) =>
+      await retry(`the API accepts the Deployment until ${words}`, { client, limits, signal }, (api) =>
         api.apply(path, deploymentObject(namespace, where, wanted)),
       );
       return waitReady(words, signal);
     },
     waitReady,
-    retry,
+    retry: (what, signal, call) => retry(what, { client, limits, signal }, call),
   };
 }
