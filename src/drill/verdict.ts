@@ -86,11 +86,7 @@ export function judgeRecording(
   const reasons = excuseOverload(found, overloadOf(recording, fault, window.untilMs)).toSorted(
     (a, b) => weight[a.verdict] - weight[b.verdict],
   );
-  const result = reasons.some(({ verdict }) => verdict === 'fail')
-    ? 'fail'
-    : reasons.some(({ verdict }) => verdict === 'inconclusive')
-      ? 'inconclusive'
-      : 'pass';
+  const result = reasons.map(({ verdict }) => verdict).find((verdict) => verdict !== 'note') ?? 'pass';
   return {
     result,
     reasons,

@@ -1,27 +1,21 @@
 /** Runs drills one after another, each under the lock and from a healthy cluster, and reports each as it ends. */
 
 import type { Drill } from '../../drill/drills/drill.ts';
-import type { ConnectionTimeouts } from '../../drill/probes/api-session.ts';
 import type { DrillContext } from '../../drill/run/context.ts';
 import type { DrillTools } from '../../drill/run/drill-tools.ts';
 import { type PlanOptions, planDrill, refused } from '../../drill/run/plan-drill.ts';
-import { type DrillResult, runDrill } from '../../drill/run/run-drill.ts';
+import { type DrillResult, type RunOptions, runDrill } from '../../drill/run/run-drill.ts';
 import { Failure } from '../../model/failure.ts';
 import type { DrillLock } from '../../operations/runner/drill-lock.ts';
 import { settledStatus } from '../settled-status.ts';
 import type { DrillOutcome } from './drill-summary.ts';
 
-export interface LoopInput {
+export interface LoopInput extends Omit<RunOptions, 'id'> {
   readonly drills: readonly Drill[];
   /** Its signal aborts when `abort` is called. */
   readonly context: DrillContext;
   readonly tools: DrillTools;
   readonly plan: PlanOptions;
-  readonly budgets: ReadonlyMap<string, number>;
-  readonly connectionTimeouts: ConnectionTimeouts;
-  readonly clientsOn?: readonly string[] | undefined;
-  readonly halfRate?: boolean | undefined;
-  readonly url?: string | undefined;
   readonly lock: () => Promise<DrillLock>;
   readonly abort: (why: Failure) => void;
   readonly newId: () => string;
@@ -83,19 +77,7 @@ async function runOne(drill: Drill, input: LoopInput): Promise<DrillResult> {
     const names = plan.victims.map(({ name }) => name);
     // The fault itself breaks the locks of its victims.
     void lock.lost(names).then(input.abort);
-    return await runDrill(
-      plan,
-      context,
-      {
-        id: input.newId(),
-        budgets: input.budgets,
-        connectionTimeouts: input.connectionTimeouts,
-        clientsOn: input.clientsOn,
-        halfRate: input.halfRate,
-        url: input.url,
-      },
-      tools,
-    );
+    return await runDrill(plan, context, { ...input, id: input.newId() }, tools);
   } finally {
     await lock.release();
   }

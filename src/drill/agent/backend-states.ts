@@ -3,6 +3,7 @@
 import { get } from 'node:http';
 import { connect } from 'node:net';
 import { createInterface } from 'node:readline';
+import { text } from 'node:stream/consumers';
 import * as z from 'zod';
 import { fetchStatus } from '../../care/show/fetch-status.ts';
 import { type BalancerBackend, haproxyBackends } from '../../components/balancer/balancer-health.ts';
@@ -17,7 +18,8 @@ const timeoutMs = 1000;
 /** Keyed by the backend's name; undefined if haproxy does not answer. */
 export async function haproxyStates(socketPath: string): Promise<Readonly<Record<string, BackendState>> | undefined> {
   try {
-    const backends = haproxyBackends((await query(socketPath, 'show stat -1 4 -1\n')).split('\n'));
+    const socket = connect({ path: socketPath, signal: AbortSignal.timeout(timeoutMs) }).end('show stat -1 4 -1\n');
+    const backends = haproxyBackends((await text(socket)).split('\n'));
     return backends && Object.fromEntries(backends.map((backend) => [backend.name, stateOf(backend)]));
   } catch {
     return undefined;
@@ -64,17 +66,4 @@ async function careStates(socketPath: string): Promise<Readonly<Record<string, B
 function stateOf({ state, lastCheck }: BalancerBackend): BackendState {
   if (state === 'UP') return lastCheck === '' || /^L\dOK/.test(lastCheck) ? 'UP' : 'SUSPECT';
   return state === 'DRAIN' || state === 'NOLB' ? 'DRAIN' : 'DOWN';
-}
-
-function query(path: string, command: string): Promise<string> {
-  return new Promise((resolve, reject) => {
-    let text = '';
-    const socket = connect({ path, signal: AbortSignal.timeout(timeoutMs) });
-    socket.setEncoding('utf8').on('data', (chunk: string) => {
-      text += chunk;
-    });
-    socket.once('error', reject);
-    socket.once('close', () => resolve(text));
-    socket.end(command);
-  });
 }

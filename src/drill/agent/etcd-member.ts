@@ -1,7 +1,9 @@
 /** Reads an etcd member's status over its gRPC gateway, on one connection. */
 
 import { readFileSync } from 'node:fs';
+import type { IncomingMessage } from 'node:http';
 import { Agent, request } from 'node:https';
+import { json } from 'node:stream/consumers';
 import * as z from 'zod';
 import type { AgentSamples } from './agent-plan.ts';
 
@@ -44,24 +46,8 @@ export function etcdMember({ url, caFile, certFile, keyFile }: NonNullable<Agent
       cert: readFileSync(certFile),
       key: readFileSync(keyFile),
     });
-    const { promise, resolve, reject } = Promise.withResolvers<unknown>();
-    const call = request(new URL(path, url), { agent, method: 'POST', signal: AbortSignal.timeout(timeoutMs) }, (response) => {
-      let text = '';
-      response.setEncoding('utf8').on('data', (chunk: string) => {
-        text += chunk;
-      });
-      response.once('error', reject);
-      response.once('end', () => {
-        try {
-          resolve(JSON.parse(text));
-        } catch (error) {
-          reject(error);
-        }
-      });
-    });
-    call.once('error', reject);
-    call.end('{}');
-    return promise;
+    const call = request(new URL(path, url), { agent, method: 'POST', signal: AbortSignal.timeout(timeoutMs) });
+    return new Promise<IncomingMessage>((resolve, reject) => call.on('response', resolve).on('error', reject).end('{}')).then(json);
   }
 
   async function nameOf(id: string): Promise<string> {

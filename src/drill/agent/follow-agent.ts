@@ -6,10 +6,10 @@ import type { Duplex } from 'node:stream';
 import type { RecordedEvent } from '../../model/event.ts';
 import { monotonicMs } from '../probes/monotonic.ts';
 import { pause } from '../probes/pause.ts';
-import { timeOf } from '../recording/recording.ts';
+import { shiftEvent, timeOf } from '../recording/recording.ts';
 import { type HostClock, hostClock } from './host-clock.ts';
 import type { Observation } from './observation.ts';
-import { type AgentAnswer, type AgentRequest, readAnswer, shiftEvent, shiftObservation } from './protocol.ts';
+import { type AgentAnswer, type AgentRequest, readAnswer, shiftObservation } from './protocol.ts';
 
 export interface FollowInput {
   readonly token: string;

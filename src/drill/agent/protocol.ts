@@ -58,12 +58,6 @@ export function readAnswer(line: string): AgentAnswer {
   return { kind: 'event', n: answer.n, event };
 }
 
-/** Converts the times of an event to another clock. */
-export function shiftEvent(event: RecordedEvent, shift: (ms: number) => number): RecordedEvent {
-  if (event.kind === 'probe') return { ...event, startedMs: shift(event.startedMs), endedMs: shift(event.endedMs) };
-  return { ...event, atMs: shift(event.atMs) };
-}
-
 export function shiftObservation(observation: Observation, shift: (ms: number) => number): Observation {
   return { ...observation, atMs: shift(observation.atMs), sinceMs: shift(observation.sinceMs) };
 }

@@ -5,6 +5,7 @@ import { networkInterfaces } from 'node:os';
 import type { RecordedEvent } from '../../model/event.ts';
 import { monotonicMs } from '../probes/monotonic.ts';
 import { runProbes } from '../probes/run-probes.ts';
+import { shiftEvent } from '../recording/recording.ts';
 import { sampleComputerLoad } from '../samples/computer-load.ts';
 import type { AgentPlan } from './agent-plan.ts';
 import { followCareStates, haproxyStates } from './backend-states.ts';
@@ -12,7 +13,7 @@ import { etcdMember } from './etcd-member.ts';
 import type { Observation } from './observation.ts';
 import { createOutbox } from './outbox.ts';
 import { pollChanges, type When } from './poll-changes.ts';
-import { shiftEvent, shiftObservation } from './protocol.ts';
+import { shiftObservation } from './protocol.ts';
 import { serveOperator } from './serve-operator.ts';
 
 export interface Agent {

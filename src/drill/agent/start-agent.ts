@@ -7,6 +7,7 @@ import { processor } from '../../components/host/architecture.ts';
 import type { Connection } from '../../model/connection.ts';
 import { Failure, messageOf } from '../../model/failure.ts';
 import { Secret } from '../../model/secret.ts';
+import { lastLine } from '../../model/text.ts';
 import type { AgentInput, AgentProgram, RunningAgent } from './agent.ts';
 import type { AgentPlan } from './agent-plan.ts';
 import {
@@ -93,7 +94,7 @@ async function start(
   const port = Number(stdout.trim());
   if (code === 0 && port > 0) return port;
   const { name } = connection.host;
-  throw new Failure('DRILL_AGENT', `the drill agent does not start on ${name}: ${lastLine(stderr)}`, {
+  throw new Failure('DRILL_AGENT', `the drill agent does not start on ${name}: ${lastLine(stderr) || 'no output'}`, {
     host: name,
     remedy: `on ${name}, check that ${drillDirectory} has free space and is not mounted noexec; log: journalctl --unit ${agentUnit(id)}`,
     findings: stderr.trim().split('\n').slice(-5),
@@ -157,8 +158,4 @@ async function remove({ host, id, connect }: AgentInput): Promise<void> {
   } catch {
     // stop() has reported what is missing.
   }
-}
-
-function lastLine(text: string): string {
-  return text.trim().split('\n').at(-1) || 'no output';
 }

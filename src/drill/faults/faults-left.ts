@@ -8,15 +8,14 @@ import { undoByHand } from './recover.ts';
 import { drillsDirectory } from './shell-parts.ts';
 
 /** Returns one sentence for each fault, with the remaining time and how to undo it now. Skips unreachable hosts. */
-export async function faultsLeftOn(connect: Connect, hosts: readonly Host[], signal?: AbortSignal): Promise<readonly string[]> {
+export async function faultsLeftOn(connect: Connect, hosts: readonly Host[]): Promise<readonly string[]> {
   const found = await Promise.all(
     hosts.map(async (host) => {
       try {
-        const connection = await connect(host, signal);
-        const { stdout } = await connection.run(['sh', '-c', script], { timeoutSeconds: 20, ...(signal === undefined ? {} : { signal }) });
+        const connection = await connect(host);
+        const { stdout } = await connection.run(['sh', '-c', script], { timeoutSeconds: 20 });
         return parseFaults(stdout, host);
       } catch {
-        signal?.throwIfAborted();
         return [];
       }
     }),

@@ -3,6 +3,7 @@
 import type { ProbeEvent } from '../probes/probe-event.ts';
 import { readWatchDetail } from '../probes/watch-probe.ts';
 import type { RecordedLine, Recording } from '../recording/recording.ts';
+import { compareLanes } from '../report/chart.ts';
 
 export interface Attempt {
   readonly line: number;
@@ -21,9 +22,6 @@ export interface Lane {
 /** Probe name of events that report delays of the probing process itself. */
 export const ownDelay = 'own delay';
 
-/** Order of probes in reports. Others follow by name. */
-const order = ['new connections', 'linearizable reads', 'writes', 'reused connection', 'watch', 'kubelet', 'application', 'dns'];
-
 /** Ordered by probe, then by place (outside first), then by client. */
 export function lanesOf(lines: readonly RecordedLine[]): readonly Lane[] {
   const lanes = new Map<string, Map<string, { readonly lane: Omit<Lane, 'attempts'>; readonly attempts: Attempt[] }>>();
@@ -40,27 +38,12 @@ export function lanesOf(lines: readonly RecordedLine[]): readonly Lane[] {
   }
   return [...lanes.values()]
     .flatMap((places) => [...places.values()].map(({ lane, attempts }): Lane => ({ ...lane, attempts })))
-    .toSorted(
-      (a, b) => rank(a) - rank(b) || compare(a.probe, b.probe) || place(a) - place(b) || compare(a.from, b.from) || compareClients(a, b),
-    );
-}
-
-function rank({ probe }: Lane): number {
-  const found = order.indexOf(probe);
-  return probe === ownDelay ? order.length + 1 : found === -1 ? order.length : found;
-}
-
-function place({ from }: Lane): number {
-  return from === 'outside' ? 0 : 1;
-}
-
-function compare(a: string, b: string): number {
-  return a < b ? -1 : a > b ? 1 : 0;
+    .toSorted((a, b) => Number(a.probe === ownDelay) - Number(b.probe === ownDelay) || compareLanes(a, b) || compareClients(a, b));
 }
 
 /** Sorts w2 before w10. */
 function compareClients({ client: a = '' }: Lane, { client: b = '' }: Lane): number {
-  return a.length - b.length || compare(a, b);
+  return a.length - b.length || a.localeCompare(b);
 }
 
 /** Times in milliseconds since the recording's start. */

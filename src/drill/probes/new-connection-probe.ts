@@ -14,17 +14,11 @@ type Options = Pace & { readonly from: string; readonly timeoutMs: number };
  * Ends with the pace's signal or maximum.
  */
 export function newConnectionProbe(
-  { endpoints, serverName, ca, resume, dialMs }: ApiTarget,
+  { token: _, ...anonymous }: ApiTarget,
   options: Options,
   emit: (event: ProbeEvent) => void,
 ): Promise<void> {
-  const api = apiDialer({
-    endpoints,
-    ca,
-    ...(serverName !== undefined && { serverName }),
-    ...(resume !== undefined && { resume }),
-    ...(dialMs !== undefined && { dialMs }),
-  });
+  const api = apiDialer(anonymous);
   return startEvery(
     { probe: 'new connections', from: options.from },
     options,

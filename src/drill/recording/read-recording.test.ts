@@ -11,8 +11,9 @@ import { reportHtml } from '../../web/report-html.ts';
 import { judged } from '../report/judged.ts';
 import { textReport } from '../report/text-report.ts';
 import { readRecording } from './read-recording.ts';
-import { drillRecorder, packRecording, sinceStart } from './recorder.ts';
+import { drillRecorder, packRecording } from './recorder.ts';
 import type { Recording } from './recording.ts';
+import { shiftEvent } from './recording.ts';
 
 const testdata = join(import.meta.dirname, '..', 'testdata');
 const pass = readFileSync(join(testdata, 'pass.ndjson'), 'utf8');
@@ -195,7 +196,7 @@ describe('drillRecorder', () => {
       detail: '#0',
       revision: 7,
     };
-    recorder.record(sinceStart(probe, 1000));
+    recorder.record(shiftEvent(probe, (ms) => ms - 1000));
     recorder.record({ kind: 'vip', atMs: 10, owner: undefined });
     recorder.record({ kind: 'read-back', atMs: 20, from: 'outside', writes: [[0, 7]] });
     recorder.end({ atMs: 30.04, complete: true });

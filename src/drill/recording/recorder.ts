@@ -6,7 +6,7 @@ import { gzipSync } from 'node:zlib';
 import { makeDirectory } from '../../local/directories.ts';
 import type { RecordedEvent } from '../../model/event.ts';
 import { Failure, messageOf } from '../../model/failure.ts';
-import { countKey, type RecordingFooter, type RecordingHeader, recordingFormat } from './recording.ts';
+import { countKey, type RecordingFooter, type RecordingHeader, recordingFormat, shiftEvent } from './recording.ts';
 
 export interface DrillRecorder {
   readonly file: string;
@@ -35,7 +35,7 @@ export function drillRecorder(file: string, header: HeaderInput): DrillRecorder 
   return {
     file,
     record(event) {
-      write(rounded(event));
+      write(shiftEvent(event, tenths));
       counts.set(countKey(event), (counts.get(countKey(event)) ?? 0) + 1);
     },
     end({ atMs, complete }) {
@@ -65,18 +65,7 @@ export function packRecording(file: string): string {
   });
 }
 
-/** Converts the times of an event to times since the recording's start. */
-export function sinceStart<E extends RecordedEvent>(event: E, startMs: number): E {
-  if (event.kind === 'probe') return { ...event, startedMs: event.startedMs - startMs, endedMs: event.endedMs - startMs };
-  return { ...event, atMs: event.atMs - startMs };
-}
-
-/** Rounds times to tenths of a millisecond. More digits are noise, and would be a third of the file. */
-function rounded(event: RecordedEvent): RecordedEvent {
-  if (event.kind === 'probe') return { ...event, startedMs: tenths(event.startedMs), endedMs: tenths(event.endedMs) };
-  return { ...event, atMs: tenths(event.atMs) };
-}
-
+/** Rounds a time to tenths of a millisecond. More digits are noise, and would be a third of the file. */
 function tenths(ms: number): number {
   return Math.round(ms * 10) / 10;
 }

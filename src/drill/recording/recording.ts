@@ -46,3 +46,9 @@ export function timeOf(event: RecordedEvent): number {
 export function countKey(event: RecordedEvent): string {
   return event.kind === 'probe' ? `probe ${event.probe}` : event.kind;
 }
+
+/** Changes each time of an event, for example to that of another clock. */
+export function shiftEvent(event: RecordedEvent, shift: (ms: number) => number): RecordedEvent {
+  if (event.kind === 'probe') return { ...event, startedMs: shift(event.startedMs), endedMs: shift(event.endedMs) };
+  return { ...event, atMs: shift(event.atMs) };
+}

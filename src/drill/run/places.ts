@@ -41,7 +41,7 @@ export interface PlacesInput {
   /** For an exercise: addresses of the application and of the cluster DNS. */
   readonly application: ApplicationPlace | undefined;
   /** Names of hosts on which clients run; undefined: see clientHosts(). */
-  readonly clientsOn: readonly string[] | undefined;
+  readonly clientsOn?: readonly string[] | undefined;
   readonly halfRate?: boolean | undefined;
   /** Number of this computer's cores, which the hosts of a lab share. */
   readonly cores: number;

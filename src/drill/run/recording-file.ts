@@ -7,8 +7,8 @@ import type { RecordedEvent } from '../../model/event.ts';
 import { stateOf } from '../judge/judge-times.ts';
 import { ownDelay } from '../judge/lanes.ts';
 import { readWatchDetail } from '../probes/watch-probe.ts';
-import { drillRecorder, type HeaderInput, packRecording, sinceStart } from '../recording/recorder.ts';
-import { timeOf } from '../recording/recording.ts';
+import { drillRecorder, type HeaderInput, packRecording } from '../recording/recorder.ts';
+import { shiftEvent, timeOf } from '../recording/recording.ts';
 
 export interface RecordingFile {
   /** NAME.ndjson */
@@ -75,7 +75,7 @@ function fromStart(events: readonly RecordedEvent[], startMs: number): readonly 
   const states = new Map<string, RecordedEvent>();
   const rest: RecordedEvent[] = [];
   for (const event of events.toSorted((a, b) => timeOf(a) - timeOf(b))) {
-    const own = sinceStart(event, startMs);
+    const own = shiftEvent(event, (ms) => ms - startMs);
     if (own.kind === 'probe') {
       if (own.startedMs >= 0) rest.push(own);
       // A cut counts from the opening of its connection, which is usually before the start.

@@ -127,17 +127,14 @@ async function withClients(ready: Ready): Promise<DrillResult> {
   const { cluster, access, signal, emit } = context;
   const { clock } = tools;
   const places = placesOf({
+    ...options,
     cluster,
     plan,
     access,
     tokens,
     namespace,
     run: options.id,
-    connectionTimeouts: options.connectionTimeouts,
-    clientsOn: options.clientsOn,
-    halfRate: options.halfRate,
     cores: availableParallelism(),
-    url: options.url,
     maximumSeconds: maximumSeconds(plan),
     application: await applicationPlace(ready),
   });
