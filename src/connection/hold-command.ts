@@ -1,5 +1,6 @@
 /** Keeps a command running on a host until it is released or this process ends. */
 
+import { setTimeout as delay } from 'node:timers/promises';
 import type { Held } from '../model/connection.ts';
 import { Failure } from '../model/failure.ts';
 import type { Host } from '../model/host.ts';
@@ -35,7 +36,7 @@ export async function holdCommand({ host, argv, token, start }: HoldInput): Prom
     forced = true;
     await session.end();
   };
-  const firstLine = await firstLineOf(session);
+  const firstLine = await Promise.race([session.firstLine, delay(firstLineMs, undefined, { ref: false })]);
   if (firstLine === undefined) {
     await force();
     throw noLine(host, what, await session.outcome);
@@ -50,14 +51,6 @@ export async function holdCommand({ host, argv, token, start }: HoldInput): Prom
       clearTimeout(late);
     },
   };
-}
-
-async function firstLineOf(session: Session): Promise<string | undefined> {
-  const late = Promise.withResolvers<undefined>();
-  const timer = setTimeout(() => late.resolve(undefined), firstLineMs);
-  const line = await Promise.race([session.firstLine, late.promise]);
-  clearTimeout(timer);
-  return line;
 }
 
 /** Returns 128+15 if the command had to be killed, 255 if the connection broke. */

@@ -10,20 +10,15 @@ export function applyChange(view: View, change: Change): View {
   switch (change.kind) {
     case 'view':
       return change.view;
-    case 'status':
-      return { ...view, status: change.status };
-    case 'vitals':
-      return { ...view, vitals: change.vitals };
-    case 'poll':
-      return { ...view, poll: change.poll };
-    case 'drill':
-      return { ...view, drill: change.drill };
     case 'more':
       return view.drill === undefined ? view : { ...view, drill: drillWith(view.drill, change.more) };
-    case 'recordings':
-      return { ...view, recordings: change.recordings };
     case 'beat':
       return view;
+    default: {
+      // The others replace the part of the view that has their name.
+      const { kind: _, ...part } = change;
+      return { ...view, ...part };
+    }
   }
 }
 

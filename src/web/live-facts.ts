@@ -1,5 +1,6 @@
 /** Updates the cluster's status between two polls from the events of a running drill. */
 
+import { sourceOf } from '../drill/recording/sources.ts';
 import type { ClusterStatus, HostStatus } from '../health/cluster-status.ts';
 import type { RecordedEvent } from '../model/event.ts';
 
@@ -16,32 +17,19 @@ export function liveFacts(): LiveFacts {
   const facts = new Map<string, { readonly event: State; readonly atMs: number }>();
   return {
     take(event, atMs) {
-      const key = keyOf(event);
-      if (key === undefined || (facts.get(key.key)?.atMs ?? 0) > atMs) return;
-      facts.delete(key.key);
+      const key = sourceOf(event);
+      if (!isState(event) || (facts.get(key)?.atMs ?? 0) > atMs) return;
+      facts.delete(key);
       // A hostile recording could name any number of hosts.
-      if (facts.size < 10_000) facts.set(key.key, { event: key.event, atMs });
+      if (facts.size < 10_000) facts.set(key, { event, atMs });
     },
     over: (status, polledAtMs) =>
       [...facts.values()].filter(({ atMs }) => atMs > polledAtMs).reduce((now, { event }) => withFact(now, event), status),
   };
 }
 
-function keyOf(event: RecordedEvent): { readonly key: string; readonly event: State } | undefined {
-  switch (event.kind) {
-    case 'vip':
-      return { key: 'vip', event };
-    case 'leader':
-      return { key: `leader ${event.of}`, event };
-    case 'backend':
-      return { key: `backend ${event.on} ${event.backend}`, event };
-    case 'node':
-      return event.condition === 'Ready' ? { key: `node ${event.node}`, event } : undefined;
-    case 'member':
-      return { key: `member ${event.member}`, event };
-    default:
-      return undefined;
-  }
+function isState(event: RecordedEvent): event is State {
+  return event.kind === 'node' ? event.condition === 'Ready' : ['vip', 'leader', 'backend', 'member'].includes(event.kind);
 }
 
 function withFact(status: ClusterStatus, event: State): ClusterStatus {

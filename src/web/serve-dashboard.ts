@@ -2,6 +2,7 @@
 
 import { once } from 'node:events';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
+import { unescape as decoded } from 'node:querystring';
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
 import type { Judged } from '../drill/report/judged.ts';
@@ -103,20 +104,12 @@ async function answer(request: IncomingMessage, response: ServerResponse, input:
 }
 
 /** A text: why it cannot be shown. */
-async function recordingOf(name: string | undefined, { recording }: ServeInput): Promise<Judged | string | undefined> {
+async function recordingOf(name: string, { recording }: ServeInput): Promise<Judged | string | undefined> {
   try {
-    return name === undefined ? undefined : await recording(name);
+    return await recording(name);
   } catch (error) {
     if (!(error instanceof Failure)) throw error;
     return error.remedy === undefined ? error.message : `${error.message}\nnext: ${error.remedy}`;
-  }
-}
-
-function decoded(part: string): string | undefined {
-  try {
-    return decodeURIComponent(part);
-  } catch {
-    return undefined;
   }
 }
 
