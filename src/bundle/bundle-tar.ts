@@ -1,30 +1,27 @@
 /** Packs a bundle into one tar, and unpacks it into the cache while verifying its files. */
 
-import { createHash, randomUUID } from 'node:crypto';
-import { createReadStream, createWriteStream } from 'node:fs';
-import { access, mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { randomUUID } from 'node:crypto';
+import { createReadStream } from 'node:fs';
+import { mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { pipeline } from 'node:stream/promises';
+import { buffer } from 'node:stream/consumers';
 import { type Extract, extract } from 'tar-stream';
+import { exists } from '../local/exists.ts';
 import type { BundleContents, BundleTrust } from '../model/bundle.ts';
 import type { Emit } from '../model/event.ts';
 import { Failure, messageOf } from '../model/failure.ts';
 import { unpackedDirectory } from './bundle-paths.ts';
-import { invalidBundle, wrongDigest } from './check-files.ts';
+import { invalidBundle, validContents, wrongDigest } from './check-files.ts';
 import { checkTrust, signatureName } from './check-trust.ts';
-import { bytesOf, type Digest, readChunk, sha256 } from './hash-file.ts';
-import { isInside, manifestName, parseManifest } from './parse-manifest.ts';
+import { bytesOf, hashStream, readChunk, sha256 } from './hash-file.ts';
+import { isInside, manifestName } from './parse-manifest.ts';
 import { writeTar } from './write-tar.ts';
 
 /** Writes a reproducible tar of a verified directory, with the manifest and its signature first. */
 export async function packTar(directory: string, file: string, signal?: AbortSignal): Promise<void> {
-  const parsed = parseManifest(await readFile(join(directory, manifestName), 'utf8'));
-  if ('problems' in parsed) throw invalidBundle(directory, parsed.problems);
-  const signed = await access(join(directory, signatureName)).then(
-    () => [signatureName],
-    () => [],
-  );
-  const paths = [manifestName, ...signed, ...parsed.contents.files.map(({ path }) => path).sort()];
+  const { files: listed } = validContents(directory, await readFile(join(directory, manifestName), 'utf8'));
+  const signed = (await exists(join(directory, signatureName))) ? [signatureName] : [];
+  const paths = [manifestName, ...signed, ...listed.map(({ path }) => path).sort()];
   const entries = paths.map((path) => ({ kind: 'file' as const, path, source: join(directory, path), mode: 0o644 }));
   await writeTar(file, entries, signal);
 }
@@ -48,18 +45,13 @@ export async function unpackTar(
   await checkTrust(file, text, trust, () => textIn(file, signatureName, signal));
   const digest = sha256(text);
   const directory = join(unpackedDirectory(), digest);
-  const parsed = parseManifest(text);
-  if ('problems' in parsed) throw invalidBundle(file, parsed.problems);
-  const unpacked = await access(directory).then(
-    () => verify(directory, digest).catch(() => undefined),
-    () => undefined,
-  );
+  const contents = validContents(file, text);
+  const unpacked = (await exists(directory)) ? await verify(directory, digest).catch(() => undefined) : undefined;
   if (unpacked !== undefined) return { directory, contents: unpacked };
   emit?.({ kind: 'progress', task: 'bundle', message: `unpacking ${file}`, usualSeconds: 5 });
   const temporary = `${directory}.${randomUUID()}`;
   try {
-    const problems = await readFiles(file, text, parsed.contents, { signal, to: temporary });
-    if (problems.length > 0) throw invalidBundle(file, problems);
+    await readFiles(file, contents, { signal, to: temporary });
     await writeFile(join(temporary, manifestName), text);
     await rm(directory, { recursive: true, force: true });
     await rename(temporary, directory);
@@ -73,10 +65,9 @@ export async function unpackTar(
 export async function verifyTar(file: string, { signal, trust = {} }: Omit<UnpackOptions, 'emit'>): Promise<BundleContents> {
   const text = await manifestOf(file, signal);
   await checkTrust(file, text, trust, () => textIn(file, signatureName, signal));
-  const parsed = parseManifest(text);
-  const problems = 'problems' in parsed ? parsed.problems : await readFiles(file, text, parsed.contents, { signal, to: undefined });
-  if ('problems' in parsed || problems.length > 0) throw invalidBundle(file, problems);
-  return parsed.contents;
+  const contents = validContents(file, text);
+  await readFiles(file, contents, { signal, to: undefined });
+  return contents;
 }
 
 /** Returns the text of manifest.json, which is the first file of the tar. Throws BUNDLE if there is none. */
@@ -89,12 +80,7 @@ export async function manifestOf(file: string, signal?: AbortSignal): Promise<st
 }
 
 async function textIn(file: string, name: string, signal: AbortSignal | undefined): Promise<string | undefined> {
-  for await (const { path, entry } of files(file, signal)) {
-    if (path !== name) continue;
-    const chunks: Buffer[] = [];
-    for await (const chunk of bytesOf(entry)) chunks.push(chunk);
-    return Buffer.concat(chunks).toString('utf8');
-  }
+  for await (const { path, entry } of files(file, signal)) if (path === name) return (await buffer(bytesOf(entry))).toString('utf8');
   return undefined;
 }
 
@@ -106,41 +92,26 @@ interface ReadOptions {
   readonly to: string | undefined;
 }
 
-async function readFiles(file: string, text: string, contents: BundleContents, { signal, to }: ReadOptions): Promise<readonly string[]> {
+/** Throws BUNDLE with all differences between the files of the tar and its manifest. */
+async function readFiles(file: string, contents: BundleContents, { signal, to }: ReadOptions): Promise<void> {
   const listed = new Map(contents.files.map((one) => [one.path, one]));
   const problems: string[] = [];
   for await (const { path, entry } of files(file, signal)) {
     const expected = listed.get(path);
     if (path === signatureName) continue;
     if (expected === undefined) {
-      const same = path === manifestName && (await readEntry(entry, undefined)).sha256 === sha256(text);
+      const same = path === manifestName && (await hashStream(entry)).sha256 === contents.digest;
       if (!same) problems.push(path === manifestName ? `${manifestName}: appears twice in the archive` : `${path}: not in ${manifestName}`);
       continue;
     }
     listed.delete(path);
-    const digest = await readEntry(entry, to && join(to, path));
+    if (to !== undefined) await mkdir(dirname(join(to, path)), { recursive: true });
+    const digest = await hashStream(entry, to && join(to, path));
     if (digest.bytes !== expected.bytes) problems.push(`${path}: ${digest.bytes} bytes instead of ${expected.bytes}`);
     else if (digest.sha256 !== expected.sha256) problems.push(wrongDigest(expected, digest.sha256));
   }
-  return [...problems, ...[...listed.keys()].map((path) => `${path}: missing`)];
-}
-
-async function readEntry(entry: Entry, to: string | undefined): Promise<Digest> {
-  const hash = createHash('sha256');
-  let bytes = 0;
-  const counted = async function* () {
-    for await (const chunk of bytesOf(entry)) {
-      hash.update(chunk);
-      bytes += chunk.length;
-      if (to !== undefined) yield chunk;
-    }
-  };
-  if (to === undefined) for await (const _ of counted());
-  else {
-    await mkdir(dirname(to), { recursive: true });
-    await pipeline(counted, createWriteStream(to, { highWaterMark: readChunk }));
-  }
-  return { sha256: hash.digest('hex'), bytes };
+  for (const path of listed.keys()) problems.push(`${path}: missing`);
+  if (problems.length > 0) throw invalidBundle(file, problems);
 }
 
 /**

@@ -1,14 +1,14 @@
 /** Builds the OCI image of trivet care for the static pod: the executable, and the programs with which it configures the kernel. */
 
-import { basename, join } from 'node:path';
+import { basename } from 'node:path';
 import type { Architecture } from '../model/bundle.ts';
 import type { CareExecutable } from '../model/cluster.ts';
 import type { BuildContext } from './build-context.ts';
+import { nftLayer } from './bundle-images.ts';
 import { defaultRelease } from './bundle-paths.ts';
 import { cachedPart, type Part } from './cached-part.ts';
 import { writeImageArchive } from './image-archive.ts';
 import { withProgramRoot, writeImageRoot } from './program-root.ts';
-import type { TarEntry } from './write-tar.ts';
 
 export interface CareImageInput {
   readonly executable: CareExecutable;
@@ -22,17 +22,13 @@ export interface CareImageInput {
 const packages = ['nftables', 'conntrack', 'iproute2', 'ipvsadm', 'util-linux', 'libstdc++6', 'libgcc-s1'];
 const programs = ['usr/sbin/nft', 'usr/sbin/conntrack', 'usr/sbin/ipvsadm', 'usr/bin/ip', 'usr/bin/ss', 'usr/bin/nsenter'];
 
-/** Without them nft prints 6 instead of tcp. */
-const protocols = 'icmp 1 ICMP\ntcp 6 TCP\nudp 17 UDP\nipv6-icmp 58 IPv6-ICMP\nsctp 132 SCTP\n';
-
 /** The caller must hold the build lock. */
 export async function writeCareImage(
   context: BuildContext,
   { executable, reference, architecture, output }: CareImageInput,
 ): Promise<void> {
   const root = await careRoot(context, executable, architecture);
-  const files = Object.keys(root.files).map((path): TarEntry => ({ kind: 'file', path, source: join(root.directory, path), mode: 0o755 }));
-  const system = { name: 'system', entries: [{ kind: 'text', path: 'etc/protocols', text: protocols } as const, ...files] };
+  const system = { ...nftLayer(root), name: 'system' };
   const program = {
     name: 'trivet',
     entries: [{ kind: 'file', path: 'usr/local/bin/trivet', source: executable.path, mode: 0o755 } as const],

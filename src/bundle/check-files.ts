@@ -7,7 +7,7 @@ import { Failure } from '../model/failure.ts';
 import { filesBelow } from './cached-part.ts';
 import { signatureName } from './check-trust.ts';
 import { hashFile } from './hash-file.ts';
-import { manifestName } from './parse-manifest.ts';
+import { manifestName, parseManifest } from './parse-manifest.ts';
 import { readStamps } from './verified-stamps.ts';
 
 export interface CheckOptions {
@@ -40,6 +40,13 @@ export async function bundleProblems(directory: string, { files }: BundleContent
 
 export function wrongDigest(file: BundleFile, found: string): string {
   return `${file.path}: SHA-256 is ${found.slice(0, 16)}… instead of ${file.sha256.slice(0, 16)}…`;
+}
+
+/** `text`: the manifest of the bundle at `path`. Throws BUNDLE with all its problems. */
+export function validContents(path: string, text: string): BundleContents {
+  const parsed = parseManifest(text);
+  if ('problems' in parsed) throw invalidBundle(path, parsed.problems);
+  return parsed.contents;
 }
 
 /** Returns the failure with all problems. */

@@ -5,14 +5,14 @@ import { readFile, stat } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import type { Bundle, BundleContents, BundleTrust } from '../model/bundle.ts';
 import type { Emit } from '../model/event.ts';
-import { Failure } from '../model/failure.ts';
+import { errorCode, Failure } from '../model/failure.ts';
 import { fileProblem } from '../model/file-problem.ts';
 import { defaultBundlePath } from './bundle-paths.ts';
 import { unpackTar } from './bundle-tar.ts';
-import { bundleProblems, invalidBundle } from './check-files.ts';
+import { bundleProblems, invalidBundle, validContents } from './check-files.ts';
 import { checkTrust, signatureName } from './check-trust.ts';
 import { packageArchives } from './package-archives.ts';
-import { manifestName, parseManifest } from './parse-manifest.ts';
+import { manifestName } from './parse-manifest.ts';
 
 export interface OpenOptions {
   readonly emit?: Emit;
@@ -48,7 +48,7 @@ export async function openBundle(path: string, options: OpenOptions = {}): Promi
 export async function openContents(path: string, options: Omit<OpenOptions, 'version'> = {}): Promise<VerifiedDirectory> {
   const absolute = resolve(path);
   const found = await stat(absolute).catch((cause: unknown) => {
-    if (!isMissing(cause)) throw unreadable(absolute, cause);
+    if (errorCode(cause) !== 'ENOENT') throw unreadable(absolute, cause);
     throw new Failure('BUNDLE', `there is no bundle at ${absolute}`, {
       remedy: existsSync(join(defaultBundlePath(), manifestName))
         ? `set spec.bundle, or --pkg, to ${defaultBundlePath()}: trivet bundle create has made it`
@@ -66,22 +66,17 @@ export async function verifiedContents(
   { signal, hash = 'if-changed', trust = {} }: OpenOptions,
 ): Promise<BundleContents> {
   const text = await readFile(join(directory, manifestName), 'utf8').catch((cause: unknown) => {
-    if (!isMissing(cause)) throw unreadable(join(directory, manifestName), cause);
+    if (errorCode(cause) !== 'ENOENT') throw unreadable(join(directory, manifestName), cause);
     throw new Failure('BUNDLE', `${directory} is not a bundle: it has no ${manifestName}`, {
       remedy: 'use the directory that `trivet bundle create` has written, or create a new bundle',
       cause,
     });
   });
   await checkTrust(directory, text, trust, () => readFile(join(directory, signatureName), 'utf8').catch(() => undefined));
-  const parsed = parseManifest(text);
-  if ('problems' in parsed) throw invalidBundle(directory, parsed.problems);
-  const problems = await bundleProblems(directory, parsed.contents, { hash, ...(signal && { signal }) });
+  const contents = validContents(directory, text);
+  const problems = await bundleProblems(directory, contents, { hash, ...(signal && { signal }) });
   if (problems.length > 0) throw invalidBundle(directory, problems);
-  return parsed.contents;
-}
-
-function isMissing(error: unknown): boolean {
-  return error instanceof Error && 'code' in error && error.code === 'ENOENT';
+  return contents;
 }
 
 function unreadable(path: string, cause: unknown): Failure {

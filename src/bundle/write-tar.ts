@@ -1,11 +1,9 @@
 /** Writes reproducible tar files: without times, owned by root. */
 
-import { createHash } from 'node:crypto';
-import { createReadStream, createWriteStream } from 'node:fs';
+import { createReadStream } from 'node:fs';
 import { lstat } from 'node:fs/promises';
-import { pipeline } from 'node:stream/promises';
 import { type Pack, pack } from 'tar-stream';
-import { bytesOf, type Digest, readChunk } from './hash-file.ts';
+import { type Digest, hashStream, readChunk } from './hash-file.ts';
 
 export type TarEntry = { readonly path: string } & (
   | { readonly kind: 'directory'; readonly mode?: number }
@@ -17,16 +15,7 @@ export type TarEntry = { readonly path: string } & (
 /** Writes the entries in the given order. Returns the digest of the tar. */
 export async function writeTar(path: string, entries: readonly TarEntry[], signal?: AbortSignal): Promise<Digest> {
   const tar = pack();
-  const hash = createHash('sha256');
-  let bytes = 0;
-  const counted = async function* () {
-    for await (const chunk of bytesOf(tar)) {
-      hash.update(chunk);
-      bytes += chunk.length;
-      yield chunk;
-    }
-  };
-  const writing = pipeline(counted, createWriteStream(path, { highWaterMark: readChunk }), { ...(signal && { signal }) });
+  const writing = hashStream(tar, path, signal);
   const feeding = feed(tar, entries).catch((error: unknown) => {
     tar.destroy(error instanceof Error ? error : new Error(String(error)));
     throw error;
@@ -36,7 +25,7 @@ export async function writeTar(path: string, entries: readonly TarEntry[], signa
   if (signal?.aborted) signal.throwIfAborted();
   if (written.status === 'rejected' && (fed.status === 'fulfilled' || isDiskFull(written.reason))) throw written.reason;
   if (fed.status === 'rejected') throw fed.reason;
-  return { sha256: hash.digest('hex'), bytes };
+  return writing;
 }
 
 /** Whether it is the error of the file system for a full disk or an exhausted quota. */

@@ -1,15 +1,15 @@
 /** Copies a container image from a registry, unchanged, so that it keeps its digest. */
 
 import { readFile } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import * as z from 'zod';
 import type { Architecture } from '../../model/bundle.ts';
 import { Failure } from '../../model/failure.ts';
 import type { BuildContext } from '../build-context.ts';
 import { cachedPart, type Part } from '../cached-part.ts';
 import { hasTool } from '../require-tool.ts';
-import { copyImage } from './copy-image.ts';
-import { type ImagePull, pullImage } from './pull-image.ts';
+import { copyImage, type ImageCopy } from './copy-image.ts';
+import { pullImage } from './pull-image.ts';
 import type { Sources } from './sources.ts';
 
 /** The registry in the names of all images, wherever they come from. */
@@ -28,7 +28,13 @@ export function officialImage(context: BuildContext, sources: Sources, reference
     context.emit({ kind: 'progress', task: 'bundle', message: `downloading the image ${places[0]}` });
     const failures: Failure[] = [];
     for (const place of places) {
-      const failure = await copy(context, { place, tls: sources.tls, architecture, directory });
+      const failure = await fetchImage(context, directory, {
+        source: `docker://${place}`,
+        architecture,
+        options: sources.tls ? [] : ['--src-tls-verify=false'],
+        what: `copy the image ${place}`,
+        remedyFor: (reason) => remedyFor(reason, place),
+      });
       if (failure === undefined) return checkArchitecture(directory, place, architecture);
       failures.push(failure);
     }
@@ -36,22 +42,22 @@ export function officialImage(context: BuildContext, sources: Sources, reference
   });
 }
 
-async function copy(context: BuildContext, pull: ImagePull): Promise<Failure | undefined> {
-  const { place, tls, architecture, directory } = pull;
-  if (!(await hasTool('skopeo')))
-    return pullImage(context, pull).then(
+export type ImageFetch = Pick<ImageCopy, 'source' | 'options' | 'what' | 'remedyFor'> & { readonly architecture: Architecture };
+
+/** Copies an image into a directory with skopeo; without it, from a registry with curl. Returns a failure as copyImage() does. */
+export async function fetchImage(
+  context: BuildContext,
+  directory: string,
+  { architecture, ...copy }: ImageFetch,
+): Promise<Failure | undefined> {
+  const [, place] = copy.source.split(/^docker:\/\//);
+  if (place !== undefined && !(await hasTool('skopeo')))
+    return pullImage(context, { place, tls: !copy.options.includes('--src-tls-verify=false'), architecture, directory }).then(
       () => undefined,
       (error: unknown) => (error instanceof Failure && error.code === 'BUNDLE_BUILD' ? error : Promise.reject(error)),
     );
-  return copyImage(context, {
-    source: `docker://${place}`,
-    target: `dir:${directory}`,
-    platform: ['--override-os', 'linux', '--override-arch', architecture],
-    options: tls ? [] : ['--src-tls-verify=false'],
-    what: `copy the image ${place}`,
-    scratch: dirname(directory),
-    remedyFor: (reason) => remedyFor(reason, place),
-  });
+  const platform = ['--override-os', 'linux', '--override-arch', architecture];
+  return copyImage(context, { ...copy, platform, target: `dir:${directory}`, scratch: context.parts });
 }
 
 function remedyFor(reason: string, place: string): string {

@@ -12,11 +12,9 @@ import { fieldsOf, listOf, parseJson, recordsOf } from '../../model/json.ts';
 import { type BuildContext, runBuildTool } from '../build-context.ts';
 import { cachedPart } from '../cached-part.ts';
 import { hashFile } from '../hash-file.ts';
-import { hasTool, requireTool } from '../require-tool.ts';
-import { copyImage, type ImageCopy } from './copy-image.ts';
+import { requireTool } from '../require-tool.ts';
 import type { CopiedImage } from './oci-archive.ts';
-import { checkArchitecture, officialImage } from './official-image.ts';
-import { pullImage } from './pull-image.ts';
+import { checkArchitecture, fetchImage, type ImageFetch, officialImage } from './official-image.ts';
 import { hasOwnRegistry, type Sources } from './sources.ts';
 
 export interface ImageOrigin {
@@ -107,29 +105,13 @@ async function imagesOfTar(
   return images;
 }
 
-async function copied(
-  context: BuildContext,
-  reference: string,
-  key: string,
-  { architecture, ...copy }: Pick<ImageCopy, 'source' | 'options' | 'remedyFor'> & Pick<ImageOrigin, 'architecture'>,
-): Promise<CopiedImage> {
+async function copied(context: BuildContext, reference: string, key: string, copy: Omit<ImageFetch, 'what'>): Promise<CopiedImage> {
+  const { architecture, source } = copy;
   const part = await cachedPart(context.parts, 'image', [key, architecture], async (directory) => {
-    const [, place] = copy.source.split(/^docker:\/\//);
-    if (place === undefined) await requireTool('skopeo', 'to read archives of images', context);
+    if (!source.startsWith('docker://')) await requireTool('skopeo', 'to read archives of images', context);
     context.emit({ kind: 'progress', task: 'bundle', message: `copying the image ${reference}` });
-    const platform = ['--override-os', 'linux', '--override-arch', architecture];
-    if (place !== undefined && !(await hasTool('skopeo')))
-      await pullImage(context, { place, tls: !copy.options.includes('--src-tls-verify=false'), architecture, directory });
-    else {
-      const failure = await copyImage(context, {
-        ...copy,
-        platform,
-        target: `dir:${directory}`,
-        what: `copy the image ${reference}`,
-        scratch: context.parts,
-      });
-      if (failure !== undefined) throw failure;
-    }
+    const failure = await fetchImage(context, directory, { ...copy, what: `copy the image ${reference}` });
+    if (failure !== undefined) throw failure;
     await checkArchitecture(
       directory,
       reference,
