@@ -2,7 +2,7 @@
 
 import type { Draft, DraftEtcd } from './draft.ts';
 import { describeEndpoint } from './etcd-endpoint.ts';
-import { evenArithmetic, manyMembers } from './even-arithmetic.ts';
+import { oddCount } from './even-arithmetic.ts';
 import { describeValue, type Finding, type Meaning, type Path } from './finding.ts';
 
 const nothing: Meaning = { findings: [], warnings: [] };
@@ -34,7 +34,7 @@ function hosted(draft: Draft, etcd: DraftEtcd, allowEven: boolean): Meaning {
     const none: Finding = { path: etcd.path, at: 'value', message: 'no host has the role etcd', expected };
     return { ...nothing, findings: files.length === 0 ? [none] : files };
   }
-  const counted = count(members.length, 'etcd members', members.at(-1)?.path ?? etcd.path, allowEven);
+  const counted = oddCount(members.length, 'etcd members', { path: members.at(-1)?.path ?? etcd.path, code: 'EVEN_ETCD' }, allowEven);
   return { ...counted, findings: [...files, ...counted.findings] };
 }
 
@@ -54,7 +54,7 @@ function userProvided({ profile }: Draft, { endpoints, ...etcd }: DraftEtcd, all
   const timing =
     profile === 'good-lan' ? ['profile good-lan does not change your own etcd: its heartbeat and election timeout stay as they are.'] : [];
   // A malformed endpoint may be the one too many.
-  const counted = wrong.length > 0 ? nothing : count(texts.length, 'etcd endpoints', path, allowEven);
+  const counted = wrong.length > 0 ? nothing : oddCount(texts.length, 'etcd endpoints', { path, code: 'EVEN_ETCD' }, allowEven);
   const quota: Finding = {
     path: ['spec', 'etcd', 'quota'],
     at: 'key',
@@ -88,12 +88,4 @@ function wrongEndpoint(text: unknown, before: readonly unknown[], path: Path): r
   });
   if (same === -1) return [];
   return [{ path, at: 'value', message: `${text} is already endpoint ${same + 1}`, expected: 'each member once' }];
-}
-
-function count(members: number, what: string, path: Path, allowEven: boolean): Meaning {
-  if (members % 2 === 1) return members > 7 ? { ...nothing, warnings: [manyMembers(members, what)] } : nothing;
-  const arithmetic = evenArithmetic(members, what);
-  if (allowEven) return { ...nothing, warnings: [arithmetic] };
-  const expected = `${members - 1} or ${members + 1}; --allow-even accepts ${members}`;
-  return { ...nothing, findings: [{ path, at: 'value', message: arithmetic, expected, code: 'EVEN_ETCD' }] };
 }

@@ -1,5 +1,6 @@
 /** Raw kubeadm configuration: its types, and that it does not set what the cluster file has a key for, nor Docker. */
 
+import { listOf } from '../model/json.ts';
 import type { Draft } from './draft.ts';
 import { type Finding, formatPath, type Meaning, type Path } from './finding.ts';
 import { kubeadmShapeFindings } from './kubeadm-shapes.ts';
@@ -76,8 +77,7 @@ function quantityFindings(kubeadm: Draft['kubeadm']): readonly Finding[] {
 /** The kubelet's probes, and nodes that join, have no credentials. */
 function anonymousFindings(kubeadm: Draft['kubeadm']): readonly Finding[] {
   const path: Path = ['clusterConfiguration', 'apiServer', 'extraArgs'];
-  const list = valueAt(path, kubeadm);
-  return (Array.isArray(list) ? list : []).flatMap((item: unknown, index): readonly Finding[] => {
+  return listOf(valueAt(path, kubeadm)).flatMap((item: unknown, index): readonly Finding[] => {
     const { name, value } = record(item);
     // The spellings that Go accepts.
     if (name !== 'anonymous-auth' || !/^(false|f|0)$/i.test(String(value))) return [];
@@ -107,8 +107,8 @@ function boundApiserverFindings(kubeadm: Draft['kubeadm'], scheme: string): read
   );
   const path: Path = ['clusterConfiguration', 'apiServer', 'extraArgs'];
   const message = `with ${scheme} each apiserver listens on its host's internalAddress only; leave bind-address out`;
-  const bound = argumentNames(valueAt(path, kubeadm)).flatMap((name, index): readonly Finding[] =>
-    name === 'bind-address' ? [{ path: place([...path, index]), at: 'value', message, expected: '' }] : [],
+  const bound = listOf(valueAt(path, kubeadm)).flatMap((item, index): readonly Finding[] =>
+    record(item).name === 'bind-address' ? [{ path: place([...path, index]), at: 'value', message, expected: '' }] : [],
   );
   return [...patches, ...bound];
 }
@@ -135,17 +135,11 @@ function mountedTwice({ kubeadm, controlPlaneFiles }: Draft): readonly Finding[]
   );
   const volumes = ['apiServer', 'controllerManager', 'scheduler'].flatMap((component) => {
     const path: Path = ['clusterConfiguration', component, 'extraVolumes'];
-    const list = valueAt(path, kubeadm);
-    return (Array.isArray(list) ? list : []).flatMap((volume: unknown, index): readonly Finding[] => {
+    return listOf(valueAt(path, kubeadm)).flatMap((volume: unknown, index): readonly Finding[] => {
       const { mountPath } = record(volume);
       const message = `trivet mounts the files of spec.kubernetes.files itself; leave out the volume for ${String(mountPath)}`;
       return controlPlaneFiles.includes(mountPath) ? [{ path: place([...path, index]), at: 'value', message, expected: '' }] : [];
     });
   });
   return [...same, ...volumes];
-}
-
-/** The names of a list of {name, value}. */
-function argumentNames(list: unknown): readonly unknown[] {
-  return Array.isArray(list) ? list.map((item: unknown) => record(item).name) : [];
 }

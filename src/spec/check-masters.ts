@@ -1,8 +1,8 @@
 /** The number of control-plane nodes. With stacked etcd each has a member, so it should be odd. */
 
 import type { Draft } from './draft.ts';
-import { evenArithmetic, manyMembers } from './even-arithmetic.ts';
-import type { Finding, Meaning } from './finding.ts';
+import { oddCount } from './even-arithmetic.ts';
+import type { Meaning } from './finding.ts';
 
 export function masterFindings(draft: Draft, allowEven: boolean): Meaning {
   const nothing = { findings: [], warnings: [] };
@@ -16,15 +16,5 @@ export function masterFindings(draft: Draft, allowEven: boolean): Meaning {
   }
   // With external etcd the control-plane nodes have no votes: any number works.
   if (!stacked) return nothing;
-  if (count % 2 === 1) return count > 7 ? { ...nothing, warnings: [manyMembers(count, 'control-plane nodes')] } : nothing;
-  const arithmetic = evenArithmetic(count, 'control-plane nodes');
-  if (allowEven) return { ...nothing, warnings: [arithmetic] };
-  const finding: Finding = {
-    path: masters.at(-1)?.path ?? ['spec', 'hosts'],
-    at: 'value',
-    message: arithmetic,
-    expected: `${count - 1} or ${count + 1}; --allow-even accepts ${count}`,
-    code: 'EVEN_MASTERS',
-  };
-  return { ...nothing, findings: [finding] };
+  return oddCount(count, 'control-plane nodes', { path: masters.at(-1)?.path ?? ['spec', 'hosts'], code: 'EVEN_MASTERS' }, allowEven);
 }

@@ -1,6 +1,7 @@
 /** A client URL of the user's own etcd. */
 
 import { isHostAddress, parseIpv4 } from '../model/ipv4.ts';
+import { isDomain } from './schema-values.ts';
 
 export type EtcdEndpoint =
   | {
@@ -10,13 +11,11 @@ export type EtcdEndpoint =
     }
   | { readonly kind: 'wrong'; readonly message?: string; readonly suggestion?: string };
 
-const namePattern = /^(?=.{1,253}$)[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?(\.[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?)*$/;
-
 /** `https://192.0.2.31:2379`, without a path. */
 export function describeEndpoint(text: string): EtcdEndpoint {
   const [, scheme = '', host = '', portText, rest = ''] = /^(?:([a-z]+):\/\/)?([^/:[\]]*)(?::(\d{1,5}))?(\/?.*)$/i.exec(text) ?? [];
   const number = parseIpv4(host);
-  const isHost = number !== undefined || (namePattern.test(host) && !/^[\d.]+$/.test(host));
+  const isHost = number !== undefined || isDomain(host);
   const port = Number(portText ?? 2379);
   if (!isHost || port < 1 || port > 65535) return { kind: 'wrong' };
   if (number !== undefined && !isHostAddress(number)) {

@@ -1,6 +1,7 @@
 /** Describes the keys of the cluster file, from the schema that parses it. */
 
 import type { JsonObject } from '../model/json.ts';
+import { isObject } from '../model/json.ts';
 import { clusterJsonSchema } from './json-schema.ts';
 
 export interface ExplainedKey {
@@ -76,7 +77,5 @@ function choicesOf(schema: JsonObject): readonly string[] {
 }
 
 function objectOf(value: unknown): JsonObject {
-  const isObject = (candidate: unknown): candidate is JsonObject =>
-    typeof candidate === 'object' && candidate !== null && !Array.isArray(candidate);
   return isObject(value) ? value : {};
 }

@@ -13,19 +13,14 @@ import {
   port,
   qualifiedPattern,
   state,
+  storedPasswords,
   text,
 } from './schema-values.ts';
 
 const passwordText = '{env: VARIABLE}, {file: PATH} or {prompt: true}';
 const password = z
   .union(
-    [
-      z.strictObject({
-        env: text('the name of an environment variable', /^[A-Za-z_]\w*$/).describe('Environment variable with the password.'),
-      }),
-      z.strictObject({ file: path().describe('File with the password in its first line.') }),
-      z.strictObject({ prompt: z.literal(true).describe('Ask for the password on the terminal.') }),
-    ],
+    [...storedPasswords, z.strictObject({ prompt: z.literal(true).describe('Ask for the password on the terminal.') })],
     expects(passwordText),
   )
   .describe('Source of the password for SSH and sudo.');

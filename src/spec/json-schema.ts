@@ -2,11 +2,11 @@
 
 import * as z from 'zod';
 import type { JsonObject } from '../model/json.ts';
+import { isObject } from '../model/json.ts';
 import { clusterSchema } from './cluster-schema.ts';
 
 export function clusterJsonSchema(): JsonObject {
   // Passthrough maps have a custom type; their metadata describes them.
   const schema: unknown = JSON.parse(JSON.stringify(z.toJSONSchema(clusterSchema, { io: 'input', unrepresentable: 'any' })));
-  const isObject = (value: unknown): value is JsonObject => typeof value === 'object' && value !== null && !Array.isArray(value);
   return isObject(schema) ? schema : {};
 }

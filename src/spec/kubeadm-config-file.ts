@@ -2,6 +2,7 @@
 
 import { parseIpv4 } from '../model/ipv4.ts';
 import type { Finding, Path } from './finding.ts';
+import { kubeadmSections } from './kubeadm-shapes.ts';
 import { placer } from './parse-cluster-file.ts';
 import type { Problem } from './problem.ts';
 import { readYaml, type YamlDocument } from './read-yaml.ts';
@@ -20,14 +21,6 @@ export interface KubeadmConfigFile {
   readonly place: (finding: Finding) => Problem | undefined;
 }
 
-const sections: Readonly<Record<string, string>> = {
-  ClusterConfiguration: 'clusterConfiguration',
-  InitConfiguration: 'initConfiguration',
-  JoinConfiguration: 'joinConfiguration',
-  KubeletConfiguration: 'kubeletConfiguration',
-  KubeProxyConfiguration: 'kubeProxyConfiguration',
-};
-
 type Source = { readonly document: YamlDocument; readonly path: Path };
 
 export function readKubeadmConfig(text: string, file: string): KubeadmConfigFile {
@@ -40,10 +33,10 @@ export function readKubeadmConfig(text: string, file: string): KubeadmConfigFile
   for (const document of yaml.documents) {
     if (document.value === null) continue;
     const { apiVersion, kind, ...content } = record(document.value);
-    const section = typeof kind === 'string' && Object.hasOwn(sections, kind) ? sections[kind] : undefined;
+    const section = typeof kind === 'string' && Object.hasOwn(kubeadmSections, kind) ? kubeadmSections[kind] : undefined;
     const wrong = (path: Path, message: string, expected: string) =>
       problems.push(toProblem(document.locate(path, 'value'), path.join('.'), message, expected));
-    if (section === undefined) wrong(['kind'], 'an unknown kind', `one of ${Object.keys(sections).join(', ')}`);
+    if (section === undefined) wrong(['kind'], 'an unknown kind', `one of ${Object.keys(kubeadmSections).join(', ')}`);
     else if (kubeadm[section] !== undefined) wrong(['kind'], `a second ${kind}`, 'one document of each kind');
     else {
       if (!section.startsWith('kube') && apiVersion !== 'kubeadm.k8s.io/v1beta4') {

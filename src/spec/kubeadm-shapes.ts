@@ -5,17 +5,18 @@ import { describeValue, type Finding, type Path } from './finding.ts';
 import { kubeadmFields } from './kubeadm-fields.ts';
 import { record } from './record.ts';
 
-const kinds: Readonly<Record<string, string>> = {
-  clusterConfiguration: 'ClusterConfiguration',
-  initConfiguration: 'InitConfiguration',
-  joinConfiguration: 'JoinConfiguration',
-  kubeletConfiguration: 'KubeletConfiguration',
-  kubeProxyConfiguration: 'KubeProxyConfiguration',
+/** The key below spec.kubernetes.kubeadm for each kind of document. */
+export const kubeadmSections: Readonly<Record<string, string>> = {
+  ClusterConfiguration: 'clusterConfiguration',
+  InitConfiguration: 'initConfiguration',
+  JoinConfiguration: 'joinConfiguration',
+  KubeletConfiguration: 'kubeletConfiguration',
+  KubeProxyConfiguration: 'kubeProxyConfiguration',
 };
 
 /** `kubeadm`: the value of spec.kubernetes.kubeadm. Paths begin there. */
 export function kubeadmShapeFindings(kubeadm: Readonly<Record<string, unknown>>): readonly Finding[] {
-  return Object.entries(kinds).flatMap(([section, kind]) => fieldFindings(record(kubeadm[section]), kind, [section]));
+  return Object.entries(kubeadmSections).flatMap(([kind, section]) => fieldFindings(record(kubeadm[section]), kind, [section]));
 }
 
 function fieldFindings(value: Readonly<Record<string, unknown>>, kind: string, path: Path): readonly Finding[] {

@@ -2,7 +2,7 @@
 
 import * as z from 'zod';
 import { isPublicKey } from '../model/public-key.ts';
-import { expects, list, map, orNone, path, text } from './schema-values.ts';
+import { expects, list, map, orNone, path, storedPasswords, text } from './schema-values.ts';
 
 const digestText = 'sha256: and 64 hexadecimal digits';
 const keyText = "minisign's public key, 56 characters that begin with RW";
@@ -32,17 +32,7 @@ const passwordText = '{env: VARIABLE} or {file: PATH}';
 export const login = z.strictObject(
   {
     username: text('a user name without a colon', /^[^\p{Cc}:]+$/u).describe('User name.'),
-    password: z
-      .union(
-        [
-          z.strictObject({
-            env: text('the name of an environment variable', /^[A-Za-z_]\w*$/).describe('Environment variable with the password.'),
-          }),
-          z.strictObject({ file: path().describe('File with the password in its first line.') }),
-        ],
-        expects(passwordText),
-      )
-      .describe('Source of the password or token.'),
+    password: z.union(storedPasswords, expects(passwordText)).describe('Source of the password or token.'),
   },
   map('a map with username and password'),
 );

@@ -3,6 +3,7 @@
 import * as z from 'zod';
 import { parseIpv4, parseSubnet } from '../model/ipv4.ts';
 import type { JsonObject } from '../model/json.ts';
+import { isObject } from '../model/json.ts';
 
 export const expects = (expected: string) => ({ error: expected });
 
@@ -16,6 +17,12 @@ export const dnsLabel = () => text('a name of lower-case letters, digits and -, 
 /** Adopted nodes may have names with dots. */
 export const nodeName = () => text('a name of lower-case letters, digits and -, at most 63 characters', domainPattern);
 export const path = () => text('a path');
+export const storedPasswords = [
+  z.strictObject({
+    env: text('the name of an environment variable', /^[A-Za-z_]\w*$/).describe('Environment variable with the password.'),
+  }),
+  z.strictObject({ file: path().describe('File with the password in its first line.') }),
+] as const;
 export const integer = (expected: string, least: number, most: number) =>
   z.number(expects(expected)).int(expects(expected)).min(least, expects(expected)).max(most, expects(expected));
 export const port = () => integer('a port, 1–65535', 1, 65535);
@@ -31,7 +38,7 @@ export function wholeSize(size: string): string {
 }
 
 const isIpv4 = (value: string) => parseIpv4(value) !== undefined;
-const isDomain = (value: string) => domainPattern.test(value) && !/^[\d.]+$/.test(value);
+export const isDomain = (value: string) => domainPattern.test(value) && !/^[\d.]+$/.test(value);
 const addressText = 'an IPv4 address such as 192.0.2.11';
 export const address = () => z.string(expects(addressText)).refine(isIpv4, expects(addressText)).meta({ format: 'ipv4' });
 const domainText = 'a DNS name such as apiserver.cluster.local';
@@ -53,10 +60,9 @@ export const map = (expected = 'a map') => ({
 });
 export const list = expects('a list');
 
-const isJsonObject = (value: unknown): value is JsonObject => typeof value === 'object' && value !== null && !Array.isArray(value);
 export const passthrough = (kind: string) =>
   z
-    .custom<JsonObject>(isJsonObject, expects(`a map of ${kind} fields`))
+    .custom<JsonObject>(isObject, expects(`a map of ${kind} fields`))
     .default({})
     .meta({
       type: 'object',

@@ -2,6 +2,7 @@
 
 import type { ClusterSpec, EtcdOptions } from '../model/cluster-spec.ts';
 import type { Host, Role, Ssh, Taint } from '../model/host.ts';
+import { taintOf } from './import/taint-text.ts';
 import { record } from './record.ts';
 import { labelPattern } from './schema-values.ts';
 
@@ -121,11 +122,7 @@ function ownLabels(labels: Readonly<Record<string, string>>): Readonly<Record<st
 }
 
 function ownTaints(taints: readonly string[]): readonly Taint[] {
-  return taints.flatMap((taint) => {
-    const [, key = '', value, effect] = /^([^=:]+)(?:=([^:]*))?:(.*)$/.exec(taint) ?? [];
-    if (/(^|\.)kubernetes\.io\//.test(key)) return [];
-    return effect === 'NoSchedule' || effect === 'PreferNoSchedule' || effect === 'NoExecute' ? [{ key, value, effect }] : [];
-  });
+  return taints.flatMap((text) => taintOf(text) ?? []).filter(({ key }) => !/(^|\.)kubernetes\.io\//.test(key));
 }
 
 function clusterName(given: string): string {

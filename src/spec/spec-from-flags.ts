@@ -5,27 +5,17 @@ import { homedir } from 'node:os';
 import { resolve } from 'node:path';
 import { decodeText } from '../model/text.ts';
 import { defaultScheme, everyScheme, schemeOfShortForm } from '../schemes/schemes.ts';
-import { absolutePath, type SshDefaults } from './cluster-spec.ts';
+import { absolutePath } from './cluster-spec.ts';
 import { flagProblem, givenByFlag, problemOfFlag } from './flag-problem.ts';
 import { type FlagHost, hostAddresses } from './host-addresses.ts';
 import type { KubeadmConfigFile } from './kubeadm-config-file.ts';
+import type { ParseOptions } from './parse-cluster-file.ts';
 import type { Problem, SpecResult } from './problem.ts';
 import type { SpecFlags } from './spec-flags.ts';
 import { dockerReason, isDocker } from './unsupported.ts';
 
-export interface FlagOptions {
-  /** Absolute; relative paths in flags start here. */
-  readonly directory: string;
-  /** Accept an even number of control-plane nodes, with a warning. Default false. */
-  readonly allowEven?: boolean;
-  /** The value of ~; default: the operator's home. */
-  readonly home?: string;
-  /** The user and the port if no flag names them. Default: root and 22. */
-  readonly sshDefaults?: SshDefaults | undefined;
-}
-
 /** Never throws because of the flags. */
-export async function specFromFlags(flags: SpecFlags, options: FlagOptions): Promise<SpecResult> {
+export async function specFromFlags(flags: SpecFlags, options: Omit<ParseOptions, 'path'>): Promise<SpecResult> {
   const { home = homedir(), allowEven = false, sshDefaults } = options;
   const context = { directory: resolve(options.directory), home, allowEven, sshDefaults };
   const problems: Problem[] = [...contradictions(flags)];

@@ -1,8 +1,10 @@
 /** Reads the file or the folder that the operator names, and for an inventory the variables beside it. Nothing else is opened. */
 
-import { open, readdir, readFile, stat } from 'node:fs/promises';
+import { createReadStream } from 'node:fs';
+import { readdir, readFile, stat } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
-import { Failure } from '../../model/failure.ts';
+import { buffer } from 'node:stream/consumers';
+import { errorCode, Failure } from '../../model/failure.ts';
 import { fileProblem } from '../../model/file-problem.ts';
 import { decodeText } from '../../model/text.ts';
 import { isVariableFile } from './ansible-inventory.ts';
@@ -82,8 +84,8 @@ async function companions(folder: string, path: string): Promise<readonly Source
 async function variableFiles(folder: string, path: string): Promise<readonly SourceFile[]> {
   const found: SourceFile[] = [];
   for (const kind of variableFolders) {
-    const names = await readdir(join(folder, kind), { recursive: true }).catch(
-      (error: unknown) => missing(error) ?? unreadable(kind, error),
+    const names = await readdir(join(folder, kind), { recursive: true }).catch((error: unknown) =>
+      ['ENOENT', 'ENOTDIR'].includes(errorCode(error) ?? '') ? [] : unreadable(kind, error),
     );
     // A symbolic link to a folder, as in kubespray's inventory/local, is read too.
     for (const name of names.toSorted()) {
@@ -126,27 +128,11 @@ async function readSmallText(path: string): Promise<string | undefined> {
 
 /** Also of pipes and devices, which have no size. */
 async function readText(absolute: string, shown: string): Promise<string> {
-  const file = await open(absolute, 'r').catch((error: unknown) => unreadable(shown, error));
-  try {
-    const buffer = Buffer.alloc(mostBytes + 1);
-    let length = 0;
-    for (;;) {
-      const { bytesRead } = await file.read(buffer, length, buffer.length - length, null);
-      length += bytesRead;
-      if (bytesRead === 0 || length === buffer.length) break;
-    }
-    if (length > mostBytes) throw refusal(`${shown} is larger than ${mostBytes} bytes`);
-    const text = decodeText(buffer.subarray(0, length));
-    if (text.includes('\0')) throw refusal(`${shown} is not a text`);
-    return text;
-  } finally {
-    await file.close();
-  }
-}
-
-/** An empty list if there is no such folder. */
-function missing(error: unknown): string[] | undefined {
-  return error instanceof Error && 'code' in error && ['ENOENT', 'ENOTDIR'].includes(String(error.code)) ? [] : undefined;
+  const bytes = await buffer(createReadStream(absolute, { end: mostBytes })).catch((error: unknown) => unreadable(shown, error));
+  if (bytes.length > mostBytes) throw refusal(`${shown} is larger than ${mostBytes} bytes`);
+  const text = decodeText(bytes);
+  if (text.includes('\0')) throw refusal(`${shown} is not a text`);
+  return text;
 }
 
 function refusal(message: string): Failure {
