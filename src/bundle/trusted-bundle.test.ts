@@ -1,5 +1,5 @@
 import { generateKeyPairSync, sign } from 'node:crypto';
-import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
@@ -110,4 +110,24 @@ test('mergeBundles: does not delete a corrupt bundle', async () => {
   await writeFile(join(bundle, sampleContents.kube.path), 'other');
   await expect(mergeBundles([bundle], { output: join(scratch, 'new'), emit: () => undefined })).rejects.toMatchObject({ code: 'BUNDLE' });
   expect(await readFile(join(bundle, sampleContents.kube.path), 'utf8')).toBe('other');
+});
+
+test('mergeBundles: keeps a directory that has the manifest.json of another program', async () => {
+  const output = join(scratch, 'site');
+  await mkdir(join(output, 'images'), { recursive: true });
+  await writeFile(join(output, 'manifest.json'), '{"name":"shop"}');
+  await writeFile(join(output, 'index.html'), 'mine');
+  await expect(mergeBundles([bundle], { output, emit: () => undefined })).rejects.toMatchObject({
+    code: 'BUNDLE_BUILD',
+    message: `${output} is not empty and does not contain a bundle`,
+  });
+  expect((await readdir(output)).sort()).toEqual(['images', 'index.html', 'manifest.json']);
+});
+
+test.for(['manifest.json', 'binaries'])('mergeBundles: replaces a bundle whose %s is damaged', async (name) => {
+  const output = join(scratch, 'damaged');
+  await writeSampleBundle(output);
+  await (name === 'binaries' ? rm(join(output, name), { recursive: true }) : writeFile(join(output, name), ''));
+  await mergeBundles([bundle], { output, emit: () => undefined });
+  await expect(verifyBundle(output)).resolves.toBeDefined();
 });

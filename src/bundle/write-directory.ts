@@ -1,6 +1,6 @@
 /** Writes a bundle to a directory: to a temporary one, which is verified and then renamed. */
 
-import { constants, copyFile, mkdir, readdir, rename, rm, writeFile } from 'node:fs/promises';
+import { constants, copyFile, mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { makeDirectory } from '../local/directories.ts';
 import { Failure } from '../model/failure.ts';
@@ -72,6 +72,9 @@ async function checkReplaceable(output: string): Promise<void> {
     const reason = error.code === 'ENOTDIR' ? 'exists and is not a directory' : fileProblem(error);
     throw new Failure('BUNDLE_BUILD', `${output} ${reason}`, { remedy: 'choose another --output', cause: error });
   });
-  if (entries.length === 0 || entries.includes(manifestName)) return;
+  if (entries.length === 0) return;
+  // Web sites and saved images have a manifest.json too. In a damaged bundle, either it or the programs are recognisable.
+  const manifest = await readFile(join(output, manifestName), 'utf8').catch(() => '');
+  if (manifest.includes('"pauseImage"') || (entries.includes(manifestName) && entries.includes('binaries'))) return;
   throw new Failure('BUNDLE_BUILD', `${output} is not empty and does not contain a bundle`, { remedy: 'choose another --output' });
 }
