@@ -1,5 +1,5 @@
 import { generateKeyPairSync, sign } from 'node:crypto';
-import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, readdir, readFile, rm, truncate, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
@@ -10,6 +10,7 @@ import { mergeBundles } from './merge-bundles.ts';
 import { openBundle } from './open-bundle.ts';
 import { sampleContents, sampleManifest, writeSampleBundle } from './sample-bundle.ts';
 import { verifyBundle } from './verify-bundle.ts';
+import { writeTar } from './write-tar.ts';
 
 let scratch = '';
 let bundle = '';
@@ -130,4 +131,27 @@ test.for(['manifest.json', 'binaries'])('mergeBundles: replaces a bundle whose %
   await (name === 'binaries' ? rm(join(output, name), { recursive: true }) : writeFile(join(output, name), ''));
   await mergeBundles([bundle], { output, emit: () => undefined });
   await expect(verifyBundle(output)).resolves.toBeDefined();
+});
+
+test('mergeBundles: keeps the files that a user has put into a bundle', async () => {
+  const output = join(scratch, 'used');
+  await writeSampleBundle(output);
+  await writeFile(join(output, 'images', 'shop.tar'), 'mine');
+  await expect(mergeBundles([bundle], { output, emit: () => undefined })).rejects.toMatchObject({
+    message: `${output} has files that are not part of a bundle: images/shop.tar`,
+  });
+  expect(await readFile(join(output, 'images', 'shop.tar'), 'utf8')).toBe('mine');
+});
+
+test('mergeBundles: replaces a tar only if it is a bundle, even a truncated one', async () => {
+  const merge = () => mergeBundles([bundle], { output: tar, emit: () => undefined });
+  await writeFile(join(scratch, 'saved'), '[{"RepoTags":["shop:1"]}]');
+  await writeTar(tar, [{ kind: 'file', path: 'manifest.json', source: join(scratch, 'saved'), mode: 0o644 }]);
+  const saved = await readFile(tar);
+  await expect(merge()).rejects.toMatchObject({ message: `${tar} exists and is not a bundle` });
+  expect(await readFile(tar)).toEqual(saved);
+  await packTar(bundle, tar);
+  await truncate(tar, (await readFile(tar)).length - 2000);
+  await merge();
+  await expect(verifyBundle(tar)).resolves.toBeDefined();
 });

@@ -3,18 +3,22 @@
 import { readFile, rename, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { makeDirectory } from '../local/directories.ts';
+import { exists } from '../local/exists.ts';
+import { Failure } from '../model/failure.ts';
 import type { BuildContext } from './build-context.ts';
 import { unpackedDirectory } from './bundle-paths.ts';
-import { packTar } from './bundle-tar.ts';
+import { manifestOf, packTar } from './bundle-tar.ts';
 import type { CombinedFiles } from './combine-versions.ts';
 import { sha256 } from './hash-file.ts';
 import { openContents, type VerifiedDirectory } from './open-bundle.ts';
-import { manifestName } from './parse-manifest.ts';
+import { manifestName, parseManifest } from './parse-manifest.ts';
 import { writeDirectory } from './write-directory.ts';
 
 /** `output`: an absolute path; a tar if it ends in .tar. Replaces only another bundle. */
 export async function writeBundle(context: BuildContext, output: string, { manifest, files }: CombinedFiles): Promise<VerifiedDirectory> {
   const asTar = output.endsWith('.tar');
+  if (asTar && (await exists(output)) && 'problems' in parseManifest(await manifestOf(output).catch(() => '')))
+    throw new Failure('BUNDLE_BUILD', `${output} exists and is not a bundle`, { remedy: 'choose another --output, or delete it' });
   // A tar is packed from the directory that it would be unpacked into.
   const directory = asTar ? join(unpackedDirectory(), sha256(manifest)) : output;
   const bundle = (await current(context, directory, manifest)) ?? (await writeDirectory(context, directory, manifest, files));

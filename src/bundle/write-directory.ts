@@ -5,9 +5,12 @@ import { basename, dirname, join } from 'node:path';
 import { makeDirectory } from '../local/directories.ts';
 import { Failure } from '../model/failure.ts';
 import { fileProblem } from '../model/file-problem.ts';
+import { listed } from '../model/text.ts';
 import type { BuildContext } from './build-context.ts';
+import { filesBelow } from './cached-part.ts';
+import { signatureName } from './check-trust.ts';
 import { openContents, type VerifiedDirectory } from './open-bundle.ts';
-import { manifestName } from './parse-manifest.ts';
+import { manifestName, parseManifest } from './parse-manifest.ts';
 import type { SourceFile } from './source-file.ts';
 
 /** Replaces an existing bundle or an empty directory. Throws BUNDLE_BUILD for anything else. */
@@ -17,7 +20,7 @@ export async function writeDirectory(
   manifest: string,
   files: readonly SourceFile[],
 ): Promise<VerifiedDirectory> {
-  await checkReplaceable(output);
+  await checkReplaceable(output, files);
   context.emit({ kind: 'progress', task: 'bundle', message: `writing ${output}`, usualSeconds: 3 });
   const parent = dirname(output);
   makeDirectory(parent);
@@ -66,15 +69,22 @@ async function replace(output: string, by: string): Promise<void> {
   await rm(old, { recursive: true, force: true });
 }
 
-async function checkReplaceable(output: string): Promise<void> {
+async function checkReplaceable(output: string, files: readonly SourceFile[]): Promise<void> {
   const entries = await readdir(output).catch((error: NodeJS.ErrnoException): string[] => {
     if (error.code === 'ENOENT') return [];
     const reason = error.code === 'ENOTDIR' ? 'exists and is not a directory' : fileProblem(error);
     throw new Failure('BUNDLE_BUILD', `${output} ${reason}`, { remedy: 'choose another --output', cause: error });
   });
   if (entries.length === 0) return;
-  // Web sites and saved images have a manifest.json too. In a damaged bundle, either it or the programs are recognisable.
-  const manifest = await readFile(join(output, manifestName), 'utf8').catch(() => '');
-  if (manifest.includes('"pauseImage"') || (entries.includes(manifestName) && entries.includes('binaries'))) return;
-  throw new Failure('BUNDLE_BUILD', `${output} is not empty and does not contain a bundle`, { remedy: 'choose another --output' });
+  const present = entries.includes(manifestName) ? await filesBelow(output) : [];
+  const parsed = parseManifest(await readFile(join(output, manifestName), 'utf8').catch(() => ''));
+  // Web sites have a manifest.json too. A bundle with a damaged one is recognised by the files of the new one.
+  const own = ('contents' in parsed ? parsed.contents.files : files.map(({ file }) => file)).map(({ path }) => path);
+  if ('problems' in parsed && !present.some((path) => own.includes(path)))
+    throw new Failure('BUNDLE_BUILD', `${output} is not empty and does not contain a bundle`, { remedy: 'choose another --output' });
+  const others = present.filter((path) => ![manifestName, signatureName, ...own].includes(path));
+  if (others.length === 0) return;
+  throw new Failure('BUNDLE_BUILD', `${output} has files that are not part of a bundle: ${listed(others, 5)}`, {
+    remedy: 'move them elsewhere, as the whole directory is replaced; or choose another --output',
+  });
 }
