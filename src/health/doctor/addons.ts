@@ -1,9 +1,6 @@
 /** Subjects: DNS, kube-proxy and aggregated APIs run, and bootstrap tokens expire. */
 
-import { problemsOf, type Subject } from './subject.ts';
-
-const { error } = problemsOf('addons');
-const tokens = problemsOf('join-tokens');
+import { error, type Subject, warning } from './subject.ts';
 
 export const addons: Subject = {
   means: 'Pods cannot resolve names or reach Services, at least on some nodes.',
@@ -29,7 +26,7 @@ export const aggregatedApis: Subject = {
   see: 'kubectl get apiservices',
   judge: ({ objects: { deadApis } }) =>
     deadApis.map(({ name, why }) =>
-      problemsOf('aggregated-apis').warning(
+      warning(
         undefined,
         `the API ${name} is unavailable (${why})`,
         `repair the pods of its Service; if its program is gone for good: kubectl delete apiservice ${name}`,
@@ -44,7 +41,7 @@ export const joinTokens: Subject = {
     eternalTokens === 0
       ? []
       : [
-          tokens.warning(
+          warning(
             undefined,
             `${eternalTokens === 1 ? 'a bootstrap token never expires' : `${eternalTokens} bootstrap tokens never expire`}`,
             'kubeadm token list; kubeadm token delete ID: kubeadm token create makes one for a day when it is needed',

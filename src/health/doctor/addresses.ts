@@ -1,12 +1,8 @@
 /** Subjects: the ranges of pods and Services cover nothing that the hosts need, and Services are reachable from the hosts. */
 
 import { ownSubnets } from '../../components/host/network.ts';
-import type { Problem } from '../../model/check.ts';
 import { subnetContains } from '../../model/ipv4.ts';
-import { type Examined, problemsOf, type Subject } from './subject.ts';
-
-const ranges = problemsOf('address-ranges');
-const routes = problemsOf('routes');
+import { type Examined, type Finding, type Subject, warning } from './subject.ts';
 
 export const addressRanges: Subject = {
   means: 'Packets to these addresses go to pods or Services instead.',
@@ -41,11 +37,11 @@ export const addressRanges: Subject = {
         'the range of a running cluster cannot be changed: give the other address up, or build a new cluster with network.serviceSubnet and podSubnet';
       return [
         ...(covered(address)
-          ? [ranges.warning(undefined, `the endpoint ${address} is in ${range}: a Service may get the same address`, remedy)]
+          ? [warning(undefined, `the endpoint ${address} is in ${range}: a Service may get the same address`, remedy)]
           : []),
         ...[...needed, ...subnets]
           .filter((each) => covered(each.address))
-          .map((each): Problem => ranges.warning(each.host, `${each.what} (${each.address}) is in ${range}`, remedy)),
+          .map((each): Finding => warning(each.host, `${each.what} (${each.address}) is in ${range}`, remedy)),
       ];
     });
   },
@@ -71,7 +67,7 @@ export const defaultRoute: Subject = {
     hosts
       .filter(({ isNode, text }) => isNode && text('default-route') === 'known')
       .map(({ host }) =>
-        routes.warning(
+        warning(
           host.name,
           'there is no default route',
           'ip route add default via GATEWAY, and in the network configuration; without a gateway: ip route add default dev INTERFACE',

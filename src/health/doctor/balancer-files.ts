@@ -1,15 +1,12 @@
 /** Subject: load balancers that were set up by hand know every control-plane node, detect dead ones, and keep idle connections. */
 
-import type { Problem } from '../../model/check.ts';
 import { masters } from '../../model/cluster.ts';
 import type { Host } from '../../model/host.ts';
 import { plural } from '../../model/text.ts';
 import { type HaproxyBackend, haproxyBackends, haproxyText } from './haproxy-file.ts';
 import { nginxText, nginxUpstreams } from './nginx-file.ts';
 import { type HostPort, hostPort, type ServerPool } from './server-pool.ts';
-import { type Examined, type ExaminedHost, problemsOf, type Subject } from './subject.ts';
-
-const { error, warning } = problemsOf('balancer-files');
+import { type Examined, type ExaminedHost, error, type Finding, type Subject, warning } from './subject.ts';
 
 export const balancerFiles: Subject = {
   means: 'Connections to the API fail or break although healthy apiservers exist.',
@@ -120,7 +117,7 @@ function targetOf({ host: name }: HostPort, { on, examined: { cluster, survey },
   return owner ?? masters(cluster).find((host) => others(host).includes(address)) ?? name;
 }
 
-function poolProblems({ servers, idleSeconds }: ServerPool, balancer: Balancer): readonly Problem[] {
+function poolProblems({ servers, idleSeconds }: ServerPool, balancer: Balancer): readonly Finding[] {
   const { on, examined, program } = balancer;
   const { file, keepIdle } = programs[program];
   const targets = servers.map((server) => targetOf(server, balancer));
@@ -129,7 +126,7 @@ function poolProblems({ servers, idleSeconds }: ServerPool, balancer: Balancer):
     .join(', ');
   const extra = Array.from(new Set(targets.filter((target) => typeof target === 'string'))).join(', ');
   const { name } = on.host;
-  const found: Problem[] = [];
+  const found: Finding[] = [];
   if (missing !== '') found.push(error(name, `${program} does not know the control-plane node ${missing}`, `add it to ${file}`));
   if (extra !== '') {
     found.push(error(name, `${program} still sends connections to ${extra}, which is not a control-plane node`, `remove it from ${file}`));
@@ -146,11 +143,11 @@ function haproxyTraps(
   { servers, boundHosts, checksAnswer, isLastResort }: HaproxyBackend,
   on: ExaminedHost,
   { cluster }: Examined,
-): readonly Problem[] {
+): readonly Finding[] {
   const { name } = on.host;
   const { address } = cluster.endpoint;
   const detection = Math.max(...servers.map(({ isChecked, detectionSeconds }) => (isChecked ? detectionSeconds : 0)));
-  const found: Problem[] = [];
+  const found: Finding[] = [];
   if (!isLastResort && servers.some(({ isChecked }) => !isChecked)) {
     const message = 'haproxy does not check its servers: a part of all connections goes to a dead apiserver';
     found.push(error(name, message, 'add "check" to each server line'));

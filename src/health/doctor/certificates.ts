@@ -2,13 +2,9 @@
 
 import { X509Certificate } from 'node:crypto';
 import { lackedNames } from '../../components/certificates/host-certificates.ts';
-import type { Problem } from '../../model/check.ts';
 import { certifiedNames, isAdopted } from '../../model/cluster.ts';
 import { makePrivate } from './fixes.ts';
-import { type Examined, type ExaminedHost, problemsOf, type Subject } from './subject.ts';
-
-const names = problemsOf('certificate-names');
-const keys = problemsOf('keys');
+import { type Examined, type ExaminedHost, error, type Finding, type Subject } from './subject.ts';
 
 const pki = '/etc/kubernetes/pki';
 const kubeletCertificate = '/var/lib/kubelet/pki/kubelet-client-current.pem';
@@ -35,7 +31,7 @@ for file in /etc/kubernetes/*.conf; do sed -n "s|^ *client-certificate-data: |in
         ...(missing.length === 0
           ? []
           : [
-              names.error(
+              error(
                 host.name,
                 `the apiserver's certificate is not valid for ${missing.join(', ')}`,
                 !isAdopted(cluster) && !missing.includes(host.internalAddress)
@@ -46,7 +42,7 @@ for file in /etc/kubernetes/*.conf; do sed -n "s|^ *client-certificate-data: |in
         ...(node === undefined || node === host.name || !hosts.some((other) => other.host.name === node)
           ? []
           : [
-              names.error(
+              error(
                 host.name,
                 `the kubelet has the certificate of the node ${node}: its files were copied from there`,
                 `on that host: rm /etc/kubernetes/kubelet.conf ${kubeletCertificate}, then join it again`,
@@ -69,7 +65,7 @@ export const keyFiles: Subject = {
   judge: ({ hosts }) => [...differentKeys(hosts), ...hosts.flatMap(readableKeys)],
 };
 
-function differentKeys(hosts: Examined['hosts']): readonly Problem[] {
+function differentKeys(hosts: Examined['hosts']): readonly Finding[] {
   const control = hosts.filter(({ isMaster }) => isMaster);
   return sharedFiles.flatMap((path) => {
     const digests = control.flatMap(({ host, lines }) => {
@@ -81,7 +77,7 @@ function differentKeys(hosts: Examined['hosts']): readonly Problem[] {
     return others
       .flat()
       .map(({ name }) =>
-        keys.error(
+        error(
           name,
           `${path} differs from that of ${most?.map((each) => each.name).join(', ')}`,
           `copy it, with its key, from ${most?.[0]?.name}, and restart the static pods`,
@@ -90,14 +86,12 @@ function differentKeys(hosts: Examined['hosts']): readonly Problem[] {
   });
 }
 
-function readableKeys({ host, lines }: ExaminedHost): readonly Problem[] {
+function readableKeys({ host, lines }: ExaminedHost): readonly Finding[] {
   return lines('modes').flatMap((line) => {
     const [mode = '', path = ''] = line.split(' ');
     // The group may be an operator's choice.
     if (mode.endsWith('0')) return [];
-    return [
-      keys.error(host.name, `every user of the host can read ${path} (mode ${mode})`, `chmod 600 ${path}`, { fix: makePrivate(path) }),
-    ];
+    return [error(host.name, `every user of the host can read ${path} (mode ${mode})`, `chmod 600 ${path}`, { fix: makePrivate(path) })];
   });
 }
 

@@ -8,12 +8,9 @@ import { dnsDrift, dnsRecord, kubeProxyPatch } from '../../components/kubeadm-ad
 import { isPatched } from '../../components/kubeadm-addons/strategic-patch.ts';
 import { taintText } from '../../components/nodes/node-labels.ts';
 import { manifestPath } from '../../components/pod-network/network-manifest.ts';
-import type { Problem } from '../../model/check.ts';
 import { isAdopted } from '../../model/cluster.ts';
 import { fieldsOf, textOf } from '../../model/json.ts';
-import { type Examined, problemsOf, type Subject } from './subject.ts';
-
-const { warning } = problemsOf('drift');
+import { type Examined, type Finding, type Subject, warning } from './subject.ts';
 
 const lists = ['deployments', 'daemonsets'].map((kind, index) => {
   const name = index === 0 ? '?fieldSelector=metadata.name%3Dcoredns' : '';
@@ -31,7 +28,7 @@ export const drift: Subject = {
   judge: (examined) => [...(isAdopted(examined.cluster) ? [] : addonDrift(examined)), ...networkDrift(examined), ...nodeDrift(examined)],
 };
 
-function addonDrift({ cluster, hosts }: Examined): readonly Problem[] {
+function addonDrift({ cluster, hosts }: Examined): readonly Finding[] {
   const text = hosts.map((host) => host.text('addons')).find((one) => one.includes('"DaemonSetList"')) ?? '';
   const { dnsDeployment, dnsDaemonSet, kubeProxy } = parseWorkloads(text);
   const dns = cluster.dns.as === 'deployment' ? dnsDeployment : dnsDaemonSet;
@@ -71,7 +68,7 @@ function readConfig(text: string | undefined) {
 }
 
 /** A host that applied an earlier manifest still has its copy: the closest one counts. */
-function networkDrift({ hosts }: Examined): readonly Problem[] {
+function networkDrift({ hosts }: Examined): readonly Finding[] {
   const compared = hosts
     .map((host) => ({ name: host.host.name, lines: host.lines('network-manifest') }))
     .filter(({ lines }) => lines.length > 0);
@@ -86,7 +83,7 @@ function networkDrift({ hosts }: Examined): readonly Problem[] {
   ];
 }
 
-function nodeDrift({ cluster, facts }: Examined): readonly Problem[] {
+function nodeDrift({ cluster, facts }: Examined): readonly Finding[] {
   const known = new Map(facts.nodes.map((node) => [node.name, node]));
   return cluster.hosts.flatMap(({ name, labels, taints }) => {
     const node = known.get(name);

@@ -1,10 +1,7 @@
 /** Subject: kubeconfigs, cluster-info, kube-proxy and kubeadm agree on the endpoint. */
 
-import type { Problem } from '../../model/check.ts';
 import { masters } from '../../model/cluster.ts';
-import { type Examined, type ExaminedHost, problemsOf, type Subject } from './subject.ts';
-
-const { warning } = problemsOf('endpoint-agreement');
+import { type Examined, type ExaminedHost, type Finding, type Subject, warning } from './subject.ts';
 
 export const endpointAgreement: Subject = {
   means: 'Some clients do not use the highly available endpoint: they lose the API with one host.',
@@ -13,7 +10,7 @@ export const endpointAgreement: Subject = {
   judge: (examined) => [...singleHost(examined), ...objects(examined), ...examined.hosts.flatMap((host) => files(host, examined))],
 };
 
-function singleHost({ cluster, objects: { controlPlaneEndpoint } }: Examined): readonly Problem[] {
+function singleHost({ cluster, objects: { controlPlaneEndpoint } }: Examined): readonly Finding[] {
   const control = masters(cluster);
   const only = control.find(({ internalAddress, address }) => [internalAddress, address].includes(cluster.endpoint.address));
   const add = 'choose an address that no single host has, and move the clients to it';
@@ -33,7 +30,7 @@ function singleHost({ cluster, objects: { controlPlaneEndpoint } }: Examined): r
   ];
 }
 
-function objects({ cluster, objects: found }: Examined): readonly Problem[] {
+function objects({ cluster, objects: found }: Examined): readonly Finding[] {
   const places = [
     {
       what: 'the ConfigMap cluster-info in kube-public, which joining hosts read,',
@@ -56,7 +53,7 @@ function objects({ cluster, objects: found }: Examined): readonly Problem[] {
     .map(({ what, server, edit }) => warning(undefined, `${what} names ${server}, not the endpoint ${urlOf(cluster)}`, edit));
 }
 
-function files({ host, isMaster, lines }: ExaminedHost, { cluster }: Examined): readonly Problem[] {
+function files({ host, isMaster, lines }: ExaminedHost, { cluster }: Examined): readonly Finding[] {
   return lines('servers').flatMap((line) => {
     const [, path = '', server = ''] = /^(\S+?):\s*server:\s*"?([^"\s]+)/.exec(line) ?? [];
     const own = [host.name, host.internalAddress, host.address, '127.0.0.1', 'localhost'];

@@ -1,12 +1,8 @@
 /** Subjects: etcd accepts writes, has room, and its disk is fast enough. */
 
 import { defaultQuota } from '../../components/etcd/etcd-alarms.ts';
-import type { Problem } from '../../model/check.ts';
 import { podsOf } from './static-pods.ts';
-import { type Examined, problemsOf, type Subject } from './subject.ts';
-
-const state = problemsOf('etcd-state');
-const disk = problemsOf('etcd-disk');
+import { type Examined, type Finding, type Subject, warning } from './subject.ts';
 
 const defragment = 'trivet etcd defrag frees what is unused; spec.etcd.quota sets the limit';
 
@@ -15,17 +11,13 @@ export const etcdState: Subject = {
   see: 'trivet etcd status',
   // The alarms are among the checks of status.
   judge: (examined) =>
-    examined.facts.members.flatMap((member): readonly Problem[] => {
+    examined.facts.members.flatMap((member): readonly Finding[] => {
       const { name, dbBytes, dbBytesInUse } = member;
       const quota = quotaOf(member, examined);
       if (dbBytes < 0.8 * quota) return [];
       const unused = dbBytes - dbBytesInUse > dbBytes / 3 ? `, ${megabytes(dbBytes - dbBytesInUse)} of it unused` : '';
       return [
-        state.warning(
-          name,
-          `the database has ${megabytes(dbBytes)}${unused}, and etcd refuses writes from ${megabytes(quota)}`,
-          defragment,
-        ),
+        warning(name, `the database has ${megabytes(dbBytes)}${unused}, and etcd refuses writes from ${megabytes(quota)}`, defragment),
       ];
     }),
 };
@@ -58,7 +50,7 @@ export const etcdDisk: Subject = {
       const slowest = buckets.find(({ count }) => count >= 0.95 * all)?.upTo ?? 0;
       if (all < enoughWrites || slowest <= slowSeconds) return [];
       return [
-        disk.warning(
+        warning(
           host.name,
           `5 % of etcd's writes take longer than ${Math.round((buckets.findLast(({ count }) => count < 0.95 * all)?.upTo ?? 0) * 1000)} ms to reach the disk`,
           'give /var/lib/etcd a disk of its own, an SSD; find out what else writes there: iostat -x 1',

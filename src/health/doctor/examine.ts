@@ -22,7 +22,7 @@ import { portsBetweenHosts } from './ports.ts';
 import type { Examined, ExaminedHost } from './subject.ts';
 
 export async function examine(input: CheckInput, reads: Readonly<Record<string, string>>): Promise<Examined> {
-  const { cluster, hosts, read, now = Date.now } = input;
+  const { cluster, hosts, read } = input;
   const [facts, examined, surveyed] = await Promise.all([
     clusterFacts(input),
     Promise.all(hosts.map((host) => unlessUnreadable(examineHost(cluster, host, read, reads)))),
@@ -43,7 +43,7 @@ export async function examine(input: CheckInput, reads: Readonly<Record<string, 
     vipAnswer: undefined,
     unreadable: [],
   };
-  return { cluster, hosts: answered, facts, objects: objects ?? nothingRead, survey, now: now() };
+  return { cluster, hosts: answered, facts, objects: objects ?? nothingRead, survey };
 }
 
 async function examineHost(

@@ -1,13 +1,12 @@
 /** For tests: what doctor reads from three control-plane nodes and a worker. */
 
 import { bind, clusterFile, specOf } from '../../../test/fake-host/rehearsal.ts';
-import type { Problem } from '../../model/check.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import type { ClusterFacts } from '../cluster-facts.ts';
 import type { HostHealth } from '../host-health.ts';
 import { healthySurvey } from '../preflight/healthy-survey.ts';
 import { type ClusterObjects, nothingRead } from './cluster-objects.ts';
-import type { Examined, ExaminedHost, Subject } from './subject.ts';
+import type { Examined, ExaminedHost, Finding, Subject } from './subject.ts';
 
 export const examinedCluster = bind(specOf(clusterFile({ masters: 3, workers: 1 })), undefined);
 
@@ -18,7 +17,6 @@ export interface Seen {
   readonly objects?: Partial<ClusterObjects>;
   readonly cluster?: Cluster;
   readonly survey?: Partial<Examined['survey']>;
-  readonly now?: number;
 }
 
 const health: HostHealth = {
@@ -31,7 +29,7 @@ const health: HostHealth = {
   kernel: { unit: 'by-hand', missing: [] },
 };
 
-export function examined({ texts = {}, facts = {}, objects = {}, cluster = examinedCluster, survey = {}, now = 0 }: Seen): Examined {
+export function examined({ texts = {}, facts = {}, objects = {}, cluster = examinedCluster, survey = {} }: Seen): Examined {
   const names = cluster.hosts.map(({ name }) => name);
   const nodes = names.map((name) => ({
     name,
@@ -66,11 +64,10 @@ export function examined({ texts = {}, facts = {}, objects = {}, cluster = exami
     },
     objects: { ...nothingRead, ...objects },
     survey: { ...healthySurvey({}, cluster), ...survey },
-    now,
   };
 }
 
 /** `m1: message`, as status prints it. */
 export function found({ judge }: Subject, seen: Seen): readonly string[] {
-  return judge(examined(seen)).map(({ host, message }: Problem) => (host === undefined ? message : `${host}: ${message}`));
+  return judge(examined(seen)).map(({ host, message }: Finding) => (host === undefined ? message : `${host}: ${message}`));
 }

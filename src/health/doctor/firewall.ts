@@ -1,11 +1,7 @@
 /** Subjects: no firewall drops the packets of pods or VRRP, and none deletes the rules of others when it is reloaded. */
 
 import { activeFirewalls } from '../../components/host/host-settings.ts';
-import { problemsOf, type Subject } from './subject.ts';
-
-const forward = problemsOf('forwarding');
-const vrrp = problemsOf('vrrp-filter');
-const reload = problemsOf('firewall-reload');
+import { error, type Subject, warning } from './subject.ts';
 
 /** A chain that the kernel calls, with its rules. */
 interface BaseChain {
@@ -37,7 +33,7 @@ grep -vE '^\\S+ (kube-proxy|trivet)' | while read -r family table chain; do echo
       const by = lines('firewalls');
       const chain = blocking.name.replace(' (legacy)', '');
       return [
-        forward.error(
+        error(
           host.name,
           `the firewall drops forwarded packets (${blocking.name}${by.length === 0 ? '' : `, probably by ${by.join(' or ')}`}): pods get none from other nodes`,
           `nft insert rule ${chain} ip saddr ${cluster.network.podSubnet} accept; nft insert rule ${chain} ip daddr ${cluster.network.podSubnet} accept; and in the configuration of the firewall`,
@@ -67,7 +63,7 @@ export const vrrpFilter: Subject = {
       const chain = named ?? silent;
       if (chain === undefined) return [];
       return [
-        vrrp.error(
+        error(
           host.name,
           `the firewall drops VRRP, IP protocol 112 (${chain.name})`,
           `nft insert rule ${chain.name} ip protocol 112 accept; and in the configuration of the firewall`,
@@ -85,7 +81,7 @@ export const firewallReload: Subject = {
     hosts
       .filter(({ isNode, text }) => isNode && text('flushing-nftables') !== '')
       .map(({ host }) =>
-        reload.warning(
+        warning(
           host.name,
           'nftables.service is enabled, and /etc/nftables.conf deletes the rules of all programs (flush ruleset)',
           'in /etc/nftables.conf, replace "flush ruleset" by "table inet filter; delete table inet filter"; or: systemctl disable nftables',

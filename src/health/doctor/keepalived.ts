@@ -1,10 +1,7 @@
 /** Subject: the keepalived files of all hosts fit together, and move the address when the host that holds it can no longer serve. */
 
-import type { Problem } from '../../model/check.ts';
 import { byHand, keepalivedReads, parseKeepalived, type VrrpInstance } from './keepalived-file.ts';
-import { type Examined, type ExaminedHost, problemsOf, type Subject } from './subject.ts';
-
-const { error, warning } = problemsOf('keepalived');
+import { type Examined, type ExaminedHost, error, type Finding, type Subject, warning } from './subject.ts';
 
 const edit = 'correct /etc/keepalived/keepalived.conf there, then: systemctl reload keepalived';
 
@@ -52,7 +49,7 @@ const shared: readonly (readonly [what: string, value: (member: Member) => strin
   ['virtual_ipaddress', ({ instance }) => instance.addresses.toSorted().join(' ')],
 ];
 
-function disagreements(address: string, members: readonly Member[]): readonly Problem[] {
+function disagreements(address: string, members: readonly Member[]): readonly Finding[] {
   const different = shared.flatMap(([what, value]) => {
     const values = Map.groupBy(members, value);
     if (values.size === 1) return [];
@@ -84,9 +81,9 @@ function disagreements(address: string, members: readonly Member[]): readonly Pr
   ];
 }
 
-function ownTraps({ on, instance }: Member, members: readonly Member[], { cluster, survey }: Examined): readonly Problem[] {
+function ownTraps({ on, instance }: Member, members: readonly Member[], { cluster, survey }: Examined): readonly Finding[] {
   const { name } = on.host;
-  const found: Problem[] = [];
+  const found: Finding[] = [];
   const network = survey.hosts.find(({ host }) => host === on.host)?.network;
   if (network !== undefined && network.interfaces.length > 0 && !['', ...network.interfaces].includes(instance.interface)) {
     found.push(
@@ -122,7 +119,7 @@ function ownTraps({ on, instance }: Member, members: readonly Member[], { cluste
 }
 
 /** Whether the address leaves a host whose apiserver has failed. */
-function checkTraps({ on, instance }: Member, members: readonly Member[]): readonly Problem[] {
+function checkTraps({ on, instance }: Member, members: readonly Member[]): readonly Finding[] {
   const { name } = on.host;
   if (instance.checks.length === 0 && !instance.tracksFile && instance.undefinedScripts.length === 0) {
     return [
@@ -168,7 +165,7 @@ function checkTraps({ on, instance }: Member, members: readonly Member[]): reado
 const goodCheck = 'script "/usr/bin/curl -sfk --max-time 2 -o /dev/null https://127.0.0.1:6443/readyz"';
 
 /** Where the scheme knows no virtual IP, the check virtual-ip reports nothing. */
-function holderProblems(address: string, members: readonly Member[], { survey }: Examined): readonly Problem[] {
+function holderProblems(address: string, members: readonly Member[], { survey }: Examined): readonly Finding[] {
   const holders = survey.hosts.filter(({ network }) => network?.addresses.includes(address)).map(({ host }) => host.name);
   if (holders.length === 1) return [];
   return holders.length === 0

@@ -2,13 +2,7 @@
 
 import { swapAtBoot, withoutSwap } from '../../components/host/swap.ts';
 import { flagsInFiles, kubeletFlagFiles, removedSince } from '../../components/kubelet/removed-flags.ts';
-import type { Problem } from '../../model/check.ts';
-import { problemsOf, type Subject } from './subject.ts';
-
-const swaps = problemsOf('swap');
-const flags = problemsOf('kubelet-flags');
-const runtime = problemsOf('container-runtime');
-const packages = problemsOf('package-holds');
+import { error, type Finding, type Subject, warning } from './subject.ts';
 
 export const swap: Subject = {
   means: 'The kubelet does not start while swap is on.',
@@ -19,13 +13,13 @@ export const swap: Subject = {
     'kubelet-config': 'cat /var/lib/kubelet/config.yaml',
   },
   judge: ({ hosts }) =>
-    hosts.flatMap(({ host, isNode, lines, text }): readonly Problem[] => {
+    hosts.flatMap(({ host, isNode, lines, text }): readonly Finding[] => {
       if (!isNode || /^failSwapOn: *false/m.test(text('kubelet-config'))) return [];
       const on = lines('swaps').map((line) => line.split(/\s+/)[0] ?? '');
       const sources = lines('swap-at-boot');
       const remedy = withoutSwap(sources);
-      if (on.length > 0) return [swaps.error(host.name, `swap is on (${on.join(', ')}): the kubelet will not start again`, remedy)];
-      return sources.length === 0 ? [] : [swaps.warning(host.name, `swap returns at the next boot (${sources.join(', ')})`, remedy)];
+      if (on.length > 0) return [error(host.name, `swap is on (${on.join(', ')}): the kubelet will not start again`, remedy)];
+      return sources.length === 0 ? [] : [warning(host.name, `swap returns at the next boot (${sources.join(', ')})`, remedy)];
     }),
 };
 
@@ -42,9 +36,7 @@ export const kubeletFlags: Subject = {
         const [, file = '', flag = ''] = /^(\S+?):--(\S+)$/.exec(line) ?? [];
         const removed = removedSince(flag, version);
         if (removed === undefined) return [];
-        return [
-          flags.error(host.name, `${file} sets --${flag}, which the kubelet no longer has since ${removed}`, `remove it from ${file}`),
-        ];
+        return [error(host.name, `${file} sets --${flag}, which the kubelet no longer has since ${removed}`, `remove it from ${file}`)];
       });
     }),
 };
@@ -54,7 +46,7 @@ export const containerRuntime: Subject = {
   see: 'grep -nE "SystemdCgroup|sandbox" /etc/containerd/config.toml; grep cgroupDriver /var/lib/kubelet/config.yaml',
   reads: { 'containerd-config': "grep -hE '^ *(SystemdCgroup|sandbox_image|sandbox) *=' /etc/containerd/config.toml" },
   judge: ({ hosts, facts }) =>
-    hosts.flatMap(({ host, isNode, text }): readonly Problem[] => {
+    hosts.flatMap(({ host, isNode, text }): readonly Finding[] => {
       const version = facts.nodes.find(({ name }) => name === host.name)?.runtimeVersion ?? '';
       if (!isNode || !version.startsWith('containerd://')) return [];
       // containerd 2 tells the kubelet its driver.
@@ -63,7 +55,7 @@ export const containerRuntime: Subject = {
       return [
         ...(systemd && !/SystemdCgroup *= *true/.test(config)
           ? [
-              runtime.error(
+              error(
                 host.name,
                 'the kubelet uses the cgroup driver systemd, and containerd cgroupfs',
                 'set SystemdCgroup = true in /etc/containerd/config.toml; systemctl restart containerd',
@@ -72,7 +64,7 @@ export const containerRuntime: Subject = {
           : []),
         ...(config.includes('"k8s.gcr.io/')
           ? [
-              runtime.warning(
+              warning(
                 host.name,
                 'containerd gets the pause image from k8s.gcr.io, which has been frozen since 2023',
                 'use registry.k8s.io/pause in /etc/containerd/config.toml; systemctl restart containerd',
@@ -93,6 +85,6 @@ export const packageHolds: Subject = {
       const free = lines('packages').flatMap((line) => (line.startsWith('install installed ') ? [line.split(' ')[2] ?? ''] : []));
       return free.length === 0
         ? []
-        : [packages.warning(host.name, `the packages ${free.join(' and ')} are not held back`, `apt-mark hold ${free.join(' ')}`)];
+        : [warning(host.name, `the packages ${free.join(' and ')} are not held back`, `apt-mark hold ${free.join(' ')}`)];
     }),
 };

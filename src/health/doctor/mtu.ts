@@ -1,8 +1,6 @@
 /** Subject: the nodes of a network agree on the size of a packet. */
 
-import { problemsOf, type Subject } from './subject.ts';
-
-const { warning } = problemsOf('mtu');
+import { type Subject, warning } from './subject.ts';
 
 /** The hosts' own connections settle on the smaller size, and a router reports it. Pods in one network learn nothing of it. */
 export const mtu: Subject = {

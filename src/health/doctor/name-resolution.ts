@@ -1,11 +1,7 @@
 /** Subjects: every host knows the endpoint's name, and has a name server that pods can use too. */
 
-import type { Problem } from '../../model/check.ts';
 import { addEndpointName } from './fixes.ts';
-import { problemsOf, type Subject } from './subject.ts';
-
-const name = problemsOf('endpoint-name');
-const servers = problemsOf('name-servers');
+import { error, type Finding, type Subject, warning } from './subject.ts';
 
 export const endpointName: Subject = {
   means: 'Kubelets, kube-proxy and kubectl on that host cannot find the API, at the latest after their next restart.',
@@ -18,7 +14,7 @@ export const endpointName: Subject = {
   judge: ({ cluster, hosts }) => {
     const { domain, address } = cluster.endpoint;
     if (/^[\d.]+$/.test(domain)) return [];
-    return hosts.flatMap(({ host, isMaster, isNode, lines }): readonly Problem[] => {
+    return hosts.flatMap(({ host, isMaster, isNode, lines }): readonly Finding[] => {
       if (!isNode) return [];
       const found = lines('endpoint-addresses');
       const inDns = domain === address;
@@ -30,10 +26,10 @@ export const endpointName: Subject = {
       );
       const managed = lines('managed-hosts-file');
       return [
-        ...(found.length === 0 ? [name.error(host.name, `cannot resolve the endpoint's name ${domain}`, line, fix)] : []),
+        ...(found.length === 0 ? [error(host.name, `cannot resolve the endpoint's name ${domain}`, line, fix)] : []),
         ...(wrong.length > 0 && cluster.scheme.address.kind !== 'user'
           ? [
-              name.error(
+              error(
                 host.name,
                 `${domain} resolves to ${wrong.join(', ')} instead of ${address}`,
                 `correct its line in /etc/hosts: ${address} ${domain}`,
@@ -42,7 +38,7 @@ export const endpointName: Subject = {
           : []),
         ...(managed.length > 0 && managed.slice(1).every((count) => /(^|:)0$/.test(count))
           ? [
-              name.warning(
+              warning(
                 host.name,
                 `cloud-init rewrites /etc/hosts at every boot, without ${domain}`,
                 "echo 'manage_etc_hosts: false' > /etc/cloud/cloud.cfg.d/99-hosts.cfg",
@@ -70,9 +66,9 @@ export const nameServers: Subject = {
       const own = named.filter((address) => address.startsWith('127.') || address === '::1');
       const remedy =
         'name a server that pods can reach in /etc/resolv.conf, or in the Corefile: kubectl -n kube-system edit configmap coredns';
-      if (named.length === 0) return [servers.error(host.name, 'there is no name server in the resolv.conf that pods get', remedy)];
+      if (named.length === 0) return [error(host.name, 'there is no name server in the resolv.conf that pods get', remedy)];
       if (own.length > 0)
-        return [servers.error(host.name, `the name server ${own.join(', ')} is the host itself, which pods cannot reach`, remedy)];
+        return [error(host.name, `the name server ${own.join(', ')} is the host itself, which pods cannot reach`, remedy)];
       return [];
     });
   },

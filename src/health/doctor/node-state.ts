@@ -1,10 +1,7 @@
 /** Subject: no node is short of something, cordoned, or known by the virtual IP. */
 
-import type { Problem } from '../../model/check.ts';
 import { byHand, parseKeepalived } from './keepalived-file.ts';
-import { type Examined, problemsOf, type Subject } from './subject.ts';
-
-const { error, warning } = problemsOf('node-state');
+import { type Examined, error, type Finding, type Subject, warning } from './subject.ts';
 
 const meanings: Readonly<Record<string, string>> = {
   MemoryPressure: 'is short of memory: pods are evicted',
@@ -17,7 +14,7 @@ export const nodeState: Subject = {
   means: 'The node runs no new pods, or evicts those that it has.',
   see: 'kubectl describe node NAME',
   judge: ({ facts, cluster, hosts }) =>
-    facts.nodes.flatMap(({ name, cordoned, pressures, internalAddress }): readonly Problem[] => [
+    facts.nodes.flatMap(({ name, cordoned, pressures, internalAddress }): readonly Finding[] => [
       ...pressures.map((pressure) =>
         error(
           name,

@@ -6,9 +6,7 @@ import type { Fact } from '../../model/fact.ts';
 import type { Host } from '../../model/host.ts';
 import { serves } from '../../model/serves.ts';
 import { healthOf } from '../cluster-judges.ts';
-import { problemsOf, type Subject } from './subject.ts';
-
-const { error } = problemsOf('ports');
+import { error, type Subject } from './subject.ts';
 
 const uses: Readonly<Record<string, string>> = { 6443: 'apiserver', 10250: 'kubelet', 2379: 'etcd clients', 2380: 'etcd members' };
 

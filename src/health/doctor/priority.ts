@@ -1,9 +1,7 @@
 /** Subject: the control plane comes before pods, and a slow etcd restarts no apiserver. */
 
 import { comesFirst, priorityProgram } from '../../components/priority/priority.ts';
-import { problemsOf, type Subject } from './subject.ts';
-
-const { warning } = problemsOf('priority');
+import { type Subject, warning } from './subject.ts';
 
 export const priority: Subject = {
   means: 'Busy pods can starve the control plane or the kubelet of this host, so that healthy components are restarted.',

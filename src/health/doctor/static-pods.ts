@@ -1,10 +1,7 @@
 /** Subject: the static pods of the control-plane nodes are complete, unique and configured alike. */
 
 import { shellFunctions } from '../../components/shell-program.ts';
-import type { Problem } from '../../model/check.ts';
-import { type Examined, type ExaminedHost, problemsOf, type Subject } from './subject.ts';
-
-const { error, warning } = problemsOf('static-pods');
+import { type Examined, type ExaminedHost, error, type Finding, type Subject, warning } from './subject.ts';
 
 export interface StaticPod {
   /** The file's name. */
@@ -50,7 +47,7 @@ export function podsOf({ lines }: Pick<ExaminedHost, 'lines'>): readonly StaticP
   });
 }
 
-function incomplete({ host }: ExaminedHost, pods: readonly StaticPod[]): readonly Problem[] {
+function incomplete({ host }: ExaminedHost, pods: readonly StaticPod[]): readonly Finding[] {
   const twice = [...Map.groupBy(pods, ({ name }) => name)].filter(([name, same]) => name !== '' && same.length > 1);
   const missing = components.filter((name) => !pods.some((pod) => pod.name === name));
   return [
@@ -72,7 +69,7 @@ function incomplete({ host }: ExaminedHost, pods: readonly StaticPod[]): readonl
 }
 
 /** Found where the addresses of the first node were replaced by the virtual IP in all files. */
-function wrongAddresses({ host }: ExaminedHost, pods: readonly StaticPod[], { cluster }: Examined): readonly Problem[] {
+function wrongAddresses({ host }: ExaminedHost, pods: readonly StaticPod[], { cluster }: Examined): readonly Finding[] {
   const { address } = cluster.endpoint;
   if (address === host.internalAddress || address.startsWith('127.')) return [];
   const flags = pods.flatMap((pod) => pod.flags.map((flag) => ({ ...pod, flag })));
@@ -91,7 +88,7 @@ function wrongAddresses({ host }: ExaminedHost, pods: readonly StaticPod[], { cl
     );
 }
 
-function differences(control: readonly { readonly on: ExaminedHost; readonly pods: readonly StaticPod[] }[]): readonly Problem[] {
+function differences(control: readonly { readonly on: ExaminedHost; readonly pods: readonly StaticPod[] }[]): readonly Finding[] {
   return components.flatMap((name) => {
     const all = control.flatMap(({ on, pods }) => {
       const pod = pods.find((each) => each.name === name);

@@ -1,6 +1,6 @@
 /** A subject of `trivet doctor`: what it reads on each host, and a pure judgement of what all hosts printed. */
 
-import type { Judge, Problem, Severity } from '../../model/check.ts';
+import type { Problem, Severity } from '../../model/check.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import type { Host } from '../../model/host.ts';
 import type { ClusterFacts } from '../cluster-facts.ts';
@@ -17,7 +17,7 @@ export interface Subject {
    * host's internal address.
    */
   readonly reads?: Readonly<Record<string, string>>;
-  readonly judge: Judge<Examined>;
+  judge: (examined: Examined) => readonly Finding[];
 }
 
 export interface ExaminedHost {
@@ -39,23 +39,20 @@ export interface Examined {
   readonly objects: ClusterObjects;
   /** The facts that preflight's checks judge too. */
   readonly survey: Survey;
-  /** Milliseconds since 1970 by the operator's clock. */
-  readonly now: number;
 }
 
-type More = Pick<Problem, 'fix' | 'code'>;
+/** A problem without its check, which is the subject's name in subjects.ts. */
+export type Finding = Omit<Problem, 'check'>;
 
-/** Returns functions that create the problems of one check. */
-export function problemsOf(check: string) {
-  const problem =
-    (severity: Severity) =>
-    (host: string | undefined, message: string, remedy: string, more: More = {}): Problem => ({
-      severity,
-      check,
-      ...(host === undefined ? {} : { host }),
-      message,
-      remedy,
-      ...more,
-    });
-  return { error: problem('error'), warning: problem('warning') };
-}
+const finding =
+  (severity: Severity) =>
+  (host: string | undefined, message: string, remedy: string, more: Pick<Problem, 'fix'> = {}): Finding => ({
+    severity,
+    ...(host === undefined ? {} : { host }),
+    message,
+    remedy,
+    ...more,
+  });
+
+export const error = finding('error');
+export const warning = finding('warning');

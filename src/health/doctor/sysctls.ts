@@ -1,10 +1,7 @@
 /** Subject: the sysctls that Kubernetes needs are set, and stay so after a boot. */
 
-import type { Problem } from '../../model/check.ts';
 import { setSysctl } from './fixes.ts';
-import { problemsOf, type Subject } from './subject.ts';
-
-const { error, warning } = problemsOf('sysctls');
+import { error, type Finding, type Subject, warning } from './subject.ts';
 
 const wanted = ['net.ipv4.ip_forward', 'net.bridge.bridge-nf-call-iptables'];
 
@@ -23,7 +20,7 @@ for directory in etc run usr/local/lib usr/lib; do [ ! -e $directory/sysctl.d/$n
       const health = facts.hosts.get(host.name);
       // There, the check kernel-state reports the current values.
       const kept = typeof health === 'object' && health.kernel.unit === 'active';
-      return wanted.flatMap((name): readonly Problem[] => {
+      return wanted.flatMap((name): readonly Finding[] => {
         const value = lines('sysctl-values')
           .find((line) => line.startsWith(`${name} `))
           ?.slice(name.length + 1);

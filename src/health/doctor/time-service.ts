@@ -1,9 +1,7 @@
 /** Subject: a time service runs on every host. */
 
 import { activeUnits } from '../../components/host/active-units.ts';
-import { problemsOf, type Subject } from './subject.ts';
-
-const { warning } = problemsOf('time-service');
+import { type Subject, warning } from './subject.ts';
 
 export const timeService: Subject = {
   means: 'The clock will drift: certificates and tokens are refused, and leaders change without a reason.',

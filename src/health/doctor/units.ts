@@ -1,9 +1,7 @@
 /** Subject: the services of the cluster run, and start at boot. */
 
 import { runUnit } from './fixes.ts';
-import { problemsOf, type Subject } from './subject.ts';
-
-const { error, warning } = problemsOf('units');
+import { error, type Subject, warning } from './subject.ts';
 
 /** Other checks report these when they are stopped. */
 const known = ['containerd', 'kubelet', 'keepalived', 'trivet-kernel-state', 'trivet-balancer', 'trivet-care'].map(

@@ -1,10 +1,7 @@
 /** Subject: the versions of all components may work together. */
 
-import type { Problem } from '../../model/check.ts';
 import { podsOf } from './static-pods.ts';
-import { type Examined, problemsOf, type Subject } from './subject.ts';
-
-const { error, warning } = problemsOf('versions');
+import { type Examined, error, type Finding, type Subject, warning } from './subject.ts';
 
 export const versions: Subject = {
   means: 'Kubernetes does not support this combination: pods may not start, and upgrades may fail.',
@@ -20,7 +17,7 @@ function apiserversOf({ hosts }: Examined) {
   });
 }
 
-function controlPlane(examined: Examined): readonly Problem[] {
+function controlPlane(examined: Examined): readonly Finding[] {
   const apiservers = apiserversOf(examined);
   const groups = [...Map.groupBy(apiservers, ({ version }) => version)];
   const oldest = Math.min(...apiservers.map(({ version }) => minor(version)));
@@ -50,7 +47,7 @@ function controlPlane(examined: Examined): readonly Problem[] {
   ];
 }
 
-function kubelets(examined: Examined): readonly Problem[] {
+function kubelets(examined: Examined): readonly Finding[] {
   const apiservers = apiserversOf(examined).map(({ version }) => minor(version));
   if (apiservers.length === 0) return [];
   const [oldest, newest] = [Math.min(...apiservers), Math.max(...apiservers)];
@@ -77,7 +74,7 @@ function kubelets(examined: Examined): readonly Problem[] {
   });
 }
 
-function etcd({ facts: { members } }: Examined): readonly Problem[] {
+function etcd({ facts: { members } }: Examined): readonly Finding[] {
   const groups = [
     ...Map.groupBy(
       members.filter(({ version }) => version !== ''),

@@ -1,9 +1,7 @@
 /** Subject: no other cluster on the network uses the same virtual router id. */
 
 import { parseKeepalived } from './keepalived-file.ts';
-import { problemsOf, type Subject } from './subject.ts';
-
-const { error } = problemsOf('virtual-router');
+import { error, type Subject } from './subject.ts';
 
 export const virtualRouter: Subject = {
   means: 'Two clusters take part in one election: the address of one of them disappears, or moves back and forth.',
