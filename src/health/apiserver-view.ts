@@ -4,9 +4,9 @@ import { maintenanceMark } from '../components/host/maintenance-record.ts';
 import { briefListFunction, listSeconds, parseList } from '../components/kubeadm/api-list.ts';
 import { shortLists } from '../components/kubeadm/short-lists.ts';
 import { type ClusterNode, nodeOf } from '../components/nodes/cluster-nodes.ts';
-import type { KubeNode } from '../model/api-objects.ts';
+import type { KubeNode, Lease } from '../model/api-objects.ts';
 import type { Fact } from '../model/fact.ts';
-import { type LeaderLease, parseLeases } from './leader-leases.ts';
+import { type LeaderLease, leadersOf } from './leader-leases.ts';
 
 export interface NodeDetail extends ClusterNode {
   /** v1.34.4, as the running kubelet reports it. */
@@ -47,12 +47,12 @@ export function apiserverView(address: string): Fact<ApiserverView> {
     timeoutSeconds: listSeconds,
     shared: shortLists(address, ['/api/v1/nodes', `/${leases}`], true),
     parse: ({ stdout }) => {
-      const now = stdout.split('\n', 1)[0] ?? '';
+      const now = Number(stdout.split('\n', 1)[0]) * 1000;
       const nodes = parseList<KubeNode>(stdout);
-      const held = parseList(stdout, 1);
+      const held = parseList<Lease>(stdout, 1);
       return {
         nodes: nodes.kind === 'listed' ? nodes.items.map(detailOf) : [],
-        leaders: held.kind === 'listed' ? parseLeases(`${now}\n${JSON.stringify(held)}`) : [],
+        leaders: held.kind === 'listed' ? leadersOf(held.items, now) : [],
         ...(nodes.kind === 'busy' ? { busy: nodes.reason } : {}),
       };
     },

@@ -20,13 +20,8 @@ export interface LeaderLease {
 
 const kinds = ['kube-controller-manager', 'kube-scheduler'] as const;
 
-/** Both leases. The first line is the host's time in seconds; then a list of leases as JSON, or one lease, or nothing. */
-export function parseLeases(stdout: string): readonly LeaderLease[] {
-  const end = stdout.indexOf('\n');
-  const now = Number(stdout.slice(0, end)) * 1000;
-  const json = stdout.slice(end + 1).trim();
-  const list: Partial<Lease> & { items?: readonly Lease[] } = json === '' ? {} : JSON.parse(json);
-  const leases = list.items ?? [list];
+/** Both leases. `now`: the host's time, in milliseconds since 1970. */
+export function leadersOf(leases: readonly Lease[], now: number): readonly LeaderLease[] {
   return kinds.map((of) => {
     const spec = leases.find((lease) => lease.metadata?.name === of)?.spec ?? {};
     const renewedSecondsAgo = spec.renewTime === undefined ? undefined : Math.max(0, (now - Date.parse(spec.renewTime)) / 1000);

@@ -2,8 +2,9 @@
 
 import { parse } from 'yaml';
 import { jsonLines, ownApiCurl, ownApiserver } from '../../components/kubeadm/api-curl.ts';
+import { type AddonWorkloads, parseWorkloads } from '../../components/kubeadm-addons/addon-workloads.ts';
 import type { Fact } from '../../model/fact.ts';
-import { fieldsOf, recordsOf, textOf } from '../../model/json.ts';
+import { fieldsOf, type JsonObject, recordsOf, textOf } from '../../model/json.ts';
 import { podCounts, whyUnready } from '../../model/readiness.ts';
 
 export interface Workload {
@@ -22,6 +23,9 @@ export interface ClusterObjects {
   readonly clusterInfoServer: string | undefined;
   readonly kubeProxyServer: string | undefined;
   readonly corefile: string | undefined;
+  /** Users edit it by hand, so it may be anything. */
+  readonly kubeProxyConfig: JsonObject | undefined;
+  readonly addons: AddonWorkloads;
   /** Deployments and DaemonSets in kube-system. */
   readonly workloads: readonly Workload[];
   /** Aggregated APIs that are unavailable. */
@@ -29,18 +33,6 @@ export interface ClusterObjects {
   /** Bootstrap tokens that never expire. */
   readonly eternalTokens: number;
 }
-
-export const nothingRead: ClusterObjects = {
-  controlPlaneEndpoint: undefined,
-  podSubnet: undefined,
-  serviceSubnet: undefined,
-  clusterInfoServer: undefined,
-  kubeProxyServer: undefined,
-  corefile: undefined,
-  workloads: [],
-  deadApis: [],
-  eternalTokens: 0,
-};
 
 const paths = [
   'api/v1/namespaces/kube-public/configmaps/cluster-info',
@@ -72,6 +64,7 @@ export function parseObjects(stdout: string): ClusterObjects {
   const data = (name: string) => fieldsOf(objects.find(({ metadata }) => fieldsOf(metadata).name === name)?.data);
   const configuration = fieldsOf(yaml(data('kubeadm-config').ClusterConfiguration));
   const networking = fieldsOf(configuration.networking);
+  const proxy = yaml(data('kube-proxy')['config.conf']);
   const known = data('kubeadm-config').ClusterConfiguration !== undefined;
   const count = (key: string) => Number(new RegExp(`(\\d+) "${key}":`).exec(stdout)?.[1] ?? 0);
   return {
@@ -81,6 +74,8 @@ export function parseObjects(stdout: string): ClusterObjects {
     clusterInfoServer: serverIn(data('cluster-info').kubeconfig),
     kubeProxyServer: serverIn(data('kube-proxy')['kubeconfig.conf']),
     corefile: textOf(data('coredns').Corefile),
+    kubeProxyConfig: proxy === undefined || proxy === null ? undefined : Object(proxy),
+    addons: parseWorkloads(stdout),
     workloads: objects.flatMap(({ kind, items }) =>
       (kind === 'DeploymentList' || kind === 'DaemonSetList') && Array.isArray(items) ? items.map(workload) : [],
     ),

@@ -1,43 +1,28 @@
 /** Subject: what was changed in the cluster by hand, and differs from the cluster file. trivet leaves it alone. */
 
-import { parse } from 'yaml';
-import { jsonLines, ownApiCurl, ownApiserver } from '../../components/kubeadm/api-curl.ts';
 import { kubectl } from '../../components/kubeadm/kubectl.ts';
-import { parseWorkloads } from '../../components/kubeadm-addons/addon-workloads.ts';
 import { dnsDrift, dnsRecord, kubeProxyPatch } from '../../components/kubeadm-addons/dns.ts';
 import { isPatched } from '../../components/kubeadm-addons/strategic-patch.ts';
 import { taintText } from '../../components/nodes/node-labels.ts';
 import { manifestPath } from '../../components/pod-network/network-manifest.ts';
 import { isAdopted } from '../../model/cluster.ts';
-import { fieldsOf, textOf } from '../../model/json.ts';
 import { type Examined, type Finding, type Subject, warning } from './subject.ts';
-
-const lists = ['deployments', 'daemonsets'].map((kind, index) => {
-  const name = index === 0 ? '?fieldSelector=metadata.name%3Dcoredns' : '';
-  return `'${ownApiserver}/apis/apps/v1/namespaces/kube-system/${kind}${name}'`;
-});
 
 export const drift: Subject = {
   means:
     'The cluster differs from the cluster file. trivet leaves changes made by hand alone, so a new cluster from this file would not have them.',
   see: 'kubectl -n kube-system get deployment/coredns daemonset/kube-proxy -o yaml; kubectl get nodes --show-labels',
   reads: {
-    addons: `test -s /etc/kubernetes/admin.conf && (set -- "$3"; ${ownApiCurl} -w '\\n' ${lists.join(' ')} ${ownApiserver}/api/v1/namespaces/kube-system/configmaps/kube-proxy)`,
     'network-manifest': `test -s ${manifestPath} && echo compared && timeout 10 ${kubectl} diff --server-side --force-conflicts -f ${manifestPath} | sed -n 's|^diff .*/||p'`,
   },
   judge: (examined) => [...(isAdopted(examined.cluster) ? [] : addonDrift(examined)), ...networkDrift(examined), ...nodeDrift(examined)],
 };
 
-function addonDrift({ cluster, hosts }: Examined): readonly Finding[] {
-  const text = hosts.map((host) => host.text('addons')).find((one) => one.includes('"DaemonSetList"')) ?? '';
-  const { dnsDeployment, dnsDaemonSet, kubeProxy } = parseWorkloads(text);
+function addonDrift({ cluster, objects: { addons, kubeProxyConfig: live } }: Examined): readonly Finding[] {
+  const { dnsDeployment, dnsDaemonSet, kubeProxy } = addons;
   const dns = cluster.dns.as === 'deployment' ? dnsDeployment : dnsDaemonSet;
-  const config = jsonLines(text)
-    .map((object) => textOf(fieldsOf(fieldsOf(object).data)['config.conf']))
-    .find((one) => one !== undefined);
   const again = `to apply the file again: kubectl -n kube-system annotate --overwrite ${cluster.dns.as}/coredns ${dnsRecord}=; trivet up`;
   const fields = dns === undefined ? [] : dnsDrift(cluster, dns.spec);
-  const live = readConfig(config);
   const keys = Object.entries(cluster.kubernetes.kubeadm.kubeProxy).flatMap(([key, value]) =>
     live === undefined || isPatched(live[key], value) ? [] : [key],
   );
@@ -56,15 +41,6 @@ function addonDrift({ cluster, hosts }: Examined): readonly Finding[] {
           ),
         ]),
   ];
-}
-
-/** Users edit it by hand, so it may be anything. */
-function readConfig(text: string | undefined) {
-  try {
-    return parse(text ?? '') ?? undefined;
-  } catch {
-    return undefined;
-  }
 }
 
 /** A host that applied an earlier manifest still has its copy: the closest one counts. */

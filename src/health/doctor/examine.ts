@@ -1,7 +1,6 @@
 /** Gathers what doctor's subjects judge: two round trips to each host. */
 
 import { hostCapacity } from '../../components/host/capacity.ts';
-import { hostClock } from '../../components/host/clock.ts';
 import { clusterTraces } from '../../components/host/cluster-traces.ts';
 import { hostIdentity } from '../../components/host/identity.ts';
 import { hostNetwork } from '../../components/host/network.ts';
@@ -15,8 +14,9 @@ import type { Host } from '../../model/host.ts';
 import { serves } from '../../model/serves.ts';
 import { clusterFacts } from '../cluster-facts.ts';
 import { healthOf } from '../cluster-judges.ts';
+import { readClock } from '../preflight/gather-survey.ts';
 import type { Survey, SurveyedHost } from '../preflight/survey.ts';
-import { clusterObjects, nothingRead } from './cluster-objects.ts';
+import { clusterObjects, parseObjects } from './cluster-objects.ts';
 import { byHand } from './keepalived-file.ts';
 import { portsBetweenHosts } from './ports.ts';
 import type { Examined, ExaminedHost } from './subject.ts';
@@ -43,7 +43,7 @@ export async function examine(input: CheckInput, reads: Readonly<Record<string, 
     vipAnswer: undefined,
     unreadable: [],
   };
-  return { cluster, hosts: answered, facts, objects: objects ?? nothingRead, survey };
+  return { cluster, hosts: answered, facts, objects: objects ?? parseObjects(''), survey };
 }
 
 async function examineHost(
@@ -71,28 +71,12 @@ async function examineHost(
 
 /** Marked as a host of this cluster, whoever set it up: the checks ask less of those than of new ones. */
 async function surveyHost({ cluster, read, now = Date.now }: CheckInput, host: Host): Promise<SurveyedHost> {
-  const before = now();
-  const [identity, capacity, network, traces, there] = await Promise.all([
+  const [identity, capacity, network, traces, clock] = await Promise.all([
     read(host, hostIdentity),
     read(host, hostCapacity),
     read(host, hostNetwork),
     read(host, clusterTraces),
-    read(host, hostClock),
+    readClock(now, (fact) => read(host, fact)),
   ]);
-  const after = now();
-  return {
-    host,
-    identity,
-    clock: there === undefined ? undefined : { offsetMs: there - (before + after) / 2, uncertaintyMs: (after - before) / 2 },
-    capacity,
-    network,
-    traces: { ...traces, hasReceipt: true, clusterName: cluster.name },
-    kernel: undefined,
-    listeners: undefined,
-    built: undefined,
-    endpoint: undefined,
-    keepalived: undefined,
-    hostsFile: undefined,
-    reach: undefined,
-  };
+  return { host, identity, clock, capacity, network, traces: { ...traces, hasReceipt: true, clusterName: cluster.name } };
 }

@@ -5,7 +5,7 @@ import type { Cluster } from '../../model/cluster.ts';
 import type { ClusterFacts } from '../cluster-facts.ts';
 import type { HostHealth } from '../host-health.ts';
 import { healthySurvey } from '../preflight/healthy-survey.ts';
-import { type ClusterObjects, nothingRead } from './cluster-objects.ts';
+import { type ClusterObjects, parseObjects } from './cluster-objects.ts';
 import type { Examined, ExaminedHost, Finding, Subject } from './subject.ts';
 
 export const examinedCluster = bind(specOf(clusterFile({ masters: 3, workers: 1 })), undefined);
@@ -62,7 +62,7 @@ export function examined({ texts = {}, facts = {}, objects = {}, cluster = exami
       balancers: new Map(),
       ...facts,
     },
-    objects: { ...nothingRead, ...objects },
+    objects: { ...parseObjects(''), ...objects },
     survey: { ...healthySurvey({}, cluster), ...survey },
   };
 }

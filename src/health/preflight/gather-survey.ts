@@ -127,7 +127,7 @@ async function surveyed(
   const { resolvConf } = cluster.kubernetes.kubeadm.kubelet;
   const [tools, clock, capacity, network, kernel, listeners, hosts, reach, settings, keepalived, built, endpoint] = await Promise.all([
     rejoins(cluster, host) ? undefined : read(installedTools),
-    readClock(input, read),
+    readClock(input.now, read),
     isNode(host) && cluster.directories && !belongs(cluster, await traces) ? read(capacityWith(cluster.directories)) : read(hostCapacity),
     read(hostNetwork),
     readUnlessKnown(hostKernel),
@@ -178,7 +178,7 @@ async function readEtcd(cluster: Cluster, host: Host, read: Read): Promise<Pick<
   return { etcdState, etcdMembers: await read(etcdMembers(memberAccess([clientUrl(host)]))) };
 }
 
-async function readClock({ now }: GatherInput, read: Read): Promise<ClockReading | undefined> {
+export async function readClock(now: () => number, read: Read): Promise<ClockReading | undefined> {
   const before = now();
   const there = await read(hostClock);
   const after = now();

@@ -35,18 +35,18 @@ export interface SurveyedHost {
   readonly tools?: InstalledTools | undefined;
   readonly clock: ClockReading | undefined;
   readonly capacity: HostCapacity | undefined;
-  readonly kernel: HostKernel | undefined;
+  readonly kernel?: HostKernel | undefined;
   readonly network: HostNetwork | undefined;
-  readonly listeners: readonly Listener[] | undefined;
+  readonly listeners?: readonly Listener[] | undefined;
   readonly traces: ClusterTraces | undefined;
-  readonly built: EndpointAsBuilt | undefined;
+  readonly built?: EndpointAsBuilt | undefined;
   /** Only for nodes, where the endpoint is the user's load balancer. */
-  readonly endpoint: EndpointSeen | undefined;
+  readonly endpoint?: EndpointSeen | undefined;
   /** Only for hosts that may hold the virtual IP. */
-  readonly keepalived: KeepalivedFound | undefined;
-  readonly hostsFile: readonly HostsEntry[] | undefined;
+  readonly keepalived?: KeepalivedFound | undefined;
+  readonly hostsFile?: readonly HostsEntry[] | undefined;
   /** Outcomes of connections to the ports of other hosts: see neededPorts(). */
-  readonly reach: readonly Reach[] | undefined;
+  readonly reach?: readonly Reach[] | undefined;
   /** Only for hosts that are new in the cluster. */
   readonly settings?: HostSettings | undefined;
   /** For hosts of external etcd. */
