@@ -8,13 +8,14 @@ import { type BackupRequest, takeBackup } from '../components/backup/take-backup
 import { clusterTraces } from '../components/host/cluster-traces.ts';
 import { factReader } from '../engine/fact-reader.ts';
 import { runOperation } from '../engine/run-operation.ts';
+import { masters } from '../model/cluster.ts';
 import type { ReadFact } from '../model/fact.ts';
 import { Failure } from '../model/failure.ts';
 import type { Host } from '../model/host.ts';
 import { type Operation, parallel, type Stage } from '../model/operation.ts';
 import type { Site } from './decision.ts';
 import { refuseOtherCluster } from './guard/file-fits.ts';
-import { fromControlPlane, withoutOthers } from './restore/reachable.ts';
+import { fromControlPlane } from './restore/reachable.ts';
 import { saveDisk } from './restore/save-disk.ts';
 import { compareStates, diskToSave, type ReadableDisk, survivingDisks } from './restore/surviving-disks.ts';
 
@@ -29,7 +30,7 @@ export async function backUpNow(site: Site, operator: string): Promise<NewBackup
   const at = new Date();
   refuseUserEtcd(site.cluster.etcd.name);
   const before = await fromControlPlane(site, storedBackups);
-  const cluster = withoutOthers(site.cluster, before);
+  const cluster = { ...site.cluster, skipped: masters(site.cluster).filter((host) => !before.has(host)) };
   const read = factReader({ connect, signal, mode: 'apply' });
   await refuseOtherCluster({ ...cluster, hosts: [...before.keys()] }, read);
   const disk = diskToSave(await survivingDisks(cluster, read, emit), undefined);

@@ -18,8 +18,8 @@ export async function endpointCheck(options: EndpointCheckOptions): Promise<void
   const progress: Emit = (event) => {
     if (event.kind === 'progress') process.stderr.write(`${event.message}\n`);
   };
-  await withCluster(options, { bundle: false }, async ({ cluster, connect, signal }) => {
-    const report = await checkEndpoint({ cluster, connect, signal, emit: progress, idle: options.idle });
+  await withCluster(options, { bundle: false }, async (session) => {
+    const report = await checkEndpoint({ ...session, emit: progress }, options.idle);
     await printResult(options.output, { data: report, text: () => endpointText(report) });
     if (!report.good) process.exitCode = 1;
   });

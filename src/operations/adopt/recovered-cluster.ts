@@ -6,7 +6,7 @@ import { foundCluster } from '../../components/nodes/found-cluster.ts';
 import { factReader } from '../../engine/fact-reader.ts';
 import { masters } from '../../model/cluster.ts';
 import type { ClusterSpec } from '../../model/cluster-spec.ts';
-import { Failure } from '../../model/failure.ts';
+import { unlessUnreadable } from '../../model/failure.ts';
 import { parseClusterFile } from '../../spec/parse-cluster-file.ts';
 import { problemsFailure } from '../../spec/problem.ts';
 import type { Site } from '../decision.ts';
@@ -31,7 +31,7 @@ export async function recoveredCluster(
   const [{ file }, ...records] = await Promise.all([
     read(master, foundCluster),
     // Each has the record, unless the move was killed while it was written.
-    ...masters(found).map((host) => read(host, moveRecord).catch(ignoreUnreachable)),
+    ...masters(found).map((host) => unlessUnreadable(read(host, moveRecord))),
   ]);
   const record = records.find((one) => one !== undefined);
   // During a move, the kept file is the one from before it, and an adopted cluster may have none yet.
@@ -50,11 +50,6 @@ export async function recoveredCluster(
     },
     notes: [...(record === undefined ? [] : movingNotes(record)), ...missingFiles(result.spec)],
   };
-}
-
-function ignoreUnreachable(error: unknown): undefined {
-  if (!(error instanceof Failure) || error.code === 'INTERRUPTED') throw error;
-  return undefined;
 }
 
 function movingNotes(record: MoveRecord): readonly string[] {

@@ -3,10 +3,7 @@
 import { endpointAsBuilt } from '../../components/host/endpoint-as-built.ts';
 import { storedSettings } from '../../components/settings/cluster-settings.ts';
 import { factReader } from '../../engine/fact-reader.ts';
-import type { ClusterSpec } from '../../model/cluster-spec.ts';
-import type { ReadFact } from '../../model/fact.ts';
-import { Failure } from '../../model/failure.ts';
-import type { Host } from '../../model/host.ts';
+import { valueOrReason } from '../../health/cluster-facts.ts';
 import type { Site } from '../decision.ts';
 import { findControlPlaneNode } from '../kubeconfig/find-control-plane-node.ts';
 import { type Adoption, adoptedCluster } from './adopted-cluster.ts';
@@ -29,17 +26,8 @@ export async function surveyCluster(
   const [{ complete: stored }, { certificate }, hosts] = await Promise.all([
     read(master, storedSettings),
     read(master, endpointAsBuilt(master.internalAddress)),
-    Promise.all(found.hosts.map((host) => surveyHost(host, found, read))),
+    Promise.all(found.hosts.map(async (host) => ({ host, software: await valueOrReason(read(host, ownSoftware(found.endpoint))) }))),
   ]);
   refuseOtherApiservers(found, hosts);
   return { ...adoptedCluster({ found, stored, certificate, directory, lab }), hosts };
-}
-
-async function surveyHost(host: Host, { endpoint }: ClusterSpec, read: ReadFact): Promise<Surveyed> {
-  try {
-    return { host, software: await read(host, ownSoftware(endpoint)) };
-  } catch (error) {
-    if (!(error instanceof Failure) || error.code === 'INTERRUPTED') throw error;
-    return { host, software: error.message };
-  }
 }

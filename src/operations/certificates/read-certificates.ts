@@ -7,9 +7,10 @@ import { factReader } from '../../engine/fact-reader.ts';
 import { formatSshCommand } from '../../local/ssh-login.ts';
 import type { Problem } from '../../model/check.ts';
 import type { Cluster } from '../../model/cluster.ts';
-import { Failure, isUnreachable } from '../../model/failure.ts';
+import { Failure } from '../../model/failure.ts';
 import type { Host } from '../../model/host.ts';
 import type { Site } from '../decision.ts';
+import { readEach } from '../read-each.ts';
 
 export interface ClusterCertificates {
   /** By host name. */
@@ -21,22 +22,9 @@ export interface ClusterCertificates {
 /** Throws KUBERNETES_UNREACHABLE if no host answers, KUBERNETES if no host has certificates, and the failure of a host that rejects the login. */
 export async function readCertificates(cluster: Cluster, site: Pick<Site, 'connect' | 'signal'>): Promise<ClusterCertificates> {
   const read = factReader({ ...site, mode: 'apply' });
-  const hosts = new Map<string, HostCertificates>();
-  const unreachable: ClusterCertificates['unreachable'][number][] = [];
-  const found = await Promise.all(
-    cluster.hosts.map(async (host) => {
-      try {
-        return { host, seen: await read(host, hostCertificates(cluster, host)) };
-      } catch (error) {
-        if (!isUnreachable(error)) throw error;
-        return { host, message: error.message };
-      }
-    }),
-  );
-  for (const { host, seen, message } of found) {
-    if (seen === undefined) unreachable.push({ host, message });
-    else if (seen.certificates.length > 0) hosts.set(host.name, seen);
-  }
+  const each = await readEach(cluster.hosts, (host) => read(host, hostCertificates(cluster, host)));
+  const hosts = new Map([...each.found].flatMap(([{ name }, seen]) => (seen.certificates.length === 0 ? [] : [[name, seen] as const])));
+  const unreachable = Array.from(each.unreachable, ([host, { message }]) => ({ host, message }));
   const [first] = unreachable;
   if (first !== undefined && unreachable.length === cluster.hosts.length) {
     throw new Failure('KUBERNETES_UNREACHABLE', 'no host of the cluster can be reached', {

@@ -3,7 +3,7 @@
 import { hostsFile } from '../../components/host/hosts-file.ts';
 import { factReader } from '../../engine/fact-reader.ts';
 import { nodes } from '../../model/cluster.ts';
-import { Failure } from '../../model/failure.ts';
+import { unlessUnreadable } from '../../model/failure.ts';
 import type { Site } from '../decision.ts';
 
 const candidates = ['apiserver.cluster.local', 'apiserver.trivet.local'];
@@ -18,15 +18,8 @@ export async function freeEndpointName({
   signal,
 }: Pick<Site, 'cluster' | 'connect' | 'signal'>): Promise<string | undefined> {
   const read = factReader({ connect, signal, mode: 'apply' });
-  const files = await Promise.all(
-    nodes(cluster).map((host) =>
-      read(host, hostsFile).catch((error: unknown) => {
-        // Preflight reports it, with the others.
-        if (!(error instanceof Failure) || error.code === 'INTERRUPTED') throw error;
-        return [];
-      }),
-    ),
-  );
-  const taken = new Set(files.flat().flatMap(({ ours, names }) => (ours ? [] : names)));
+  // Preflight reports a host that cannot be read, with the others.
+  const files = await Promise.all(nodes(cluster).map((host) => unlessUnreadable(read(host, hostsFile))));
+  const taken = new Set(files.flatMap((entries = []) => entries).flatMap(({ ours, names }) => (ours ? [] : names)));
   return taken.has(cluster.endpoint.domain) ? candidates.find((name) => !taken.has(name)) : undefined;
 }

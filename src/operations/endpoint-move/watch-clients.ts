@@ -1,10 +1,11 @@
 /** Watches during a move that the nodes can open connections to the API, and reports those that cannot. */
 
 import { shellProgram } from '../../components/shell-program.ts';
-import type { Connect, Held } from '../../model/connection.ts';
-import { Failure, isUnreachable } from '../../model/failure.ts';
+import type { Connect } from '../../model/connection.ts';
+import { Failure } from '../../model/failure.ts';
 import type { Host } from '../../model/host.ts';
 import type { RunWatch } from '../../model/operation.ts';
+import { readEach } from '../read-each.ts';
 
 export interface WatchInput {
   /** Those that have joined. */
@@ -28,19 +29,13 @@ export async function watchClients({ hosts, budgetSeconds = usualBudgetSeconds, 
   const [watched, kubeconfig] = workers.length > 0 ? [workers, '/etc/kubernetes/kubelet.conf'] : [control, '/etc/kubernetes/admin.conf'];
   const program = shellProgram('components/endpoint-move/watch-clients.sh', { budget: budgetSeconds, kubeconfig });
   const argv = ['bash', '-c', program, 'watch-clients'];
-  const watching = watched.slice(0, atMost).map(async (host): Promise<Held | undefined> => {
-    try {
-      const held = await (await connect(host, signal)).hold(argv);
-      void held.ended.then((code) => (code === 3 ? lost.resolve(unserved(host, budgetSeconds)) : undefined));
-      return held;
-    } catch (error) {
-      // The move itself reports it.
-      if (isUnreachable(error)) return undefined;
-      throw error;
-    }
+  // The move itself reports a host that is off.
+  const { found } = await readEach(watched.slice(0, atMost), async (host) => {
+    const held = await (await connect(host, signal)).hold(argv);
+    void held.ended.then((code) => (code === 3 ? lost.resolve(unserved(host, budgetSeconds)) : undefined));
+    return held;
   });
-  const watches = await Promise.all(watching);
-  return { lost: lost.promise, release: async () => void (await Promise.allSettled(watches.map((held) => held?.release()))) };
+  return { lost: lost.promise, release: async () => void (await Promise.allSettled(Array.from(found.values(), (held) => held.release()))) };
 }
 
 function unserved({ name }: Host, seconds: number): Failure {

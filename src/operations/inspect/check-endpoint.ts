@@ -1,35 +1,22 @@
 /** Finds which apiservers each node reaches, and how long an idle connection stays open. */
 
 import { endpointAsBuilt } from '../../components/host/endpoint-as-built.ts';
+import { factReader } from '../../engine/fact-reader.ts';
 import { type IdleConnection, idleConnection } from '../../health/idle-connection.ts';
 import { endpointSeen } from '../../health/preflight/endpoint-seen.ts';
 import { enoughTries } from '../../health/preflight/judge-endpoint.ts';
 import { type Cluster, masters, nodes, workers } from '../../model/cluster.ts';
-import type { Connect } from '../../model/connection.ts';
 import type { Emit } from '../../model/event.ts';
 import type { Fact } from '../../model/fact.ts';
-import { Failure } from '../../model/failure.ts';
+import { Failure, isHostFailure } from '../../model/failure.ts';
 import type { Host } from '../../model/host.ts';
+import type { Site } from '../decision.ts';
 import { type EndpointReport, endpointReport } from './endpoint-report.ts';
 
-interface GatherInput {
-  readonly cluster: Cluster;
-  readonly connect: Connect;
-  readonly signal: AbortSignal;
-  readonly emit: Emit;
-  readonly idle: number | undefined;
-}
-
-export async function checkEndpoint({ cluster, connect, signal, emit, idle }: GatherInput): Promise<EndpointReport> {
-  const readFrom = async <T>(host: Host, fact: Fact<T>): Promise<T | Failure> => {
-    try {
-      const connection = await connect(host, signal);
-      return fact.parse(await connection.run(fact.argv, { timeoutSeconds: fact.timeoutSeconds ?? 30, signal }));
-    } catch (error) {
-      if (error instanceof Failure && error.code !== 'INTERRUPTED') return error;
-      throw error;
-    }
-  };
+export async function checkEndpoint({ cluster, connect, signal, emit }: Site, idle: number | undefined): Promise<EndpointReport> {
+  const read = factReader({ connect, signal, mode: 'apply' });
+  const readFrom: ReadFrom = (host, fact) =>
+    read(host, fact).catch((error: unknown) => (isHostFailure(error) ? error : Promise.reject(error)));
   const [seen, built] = await Promise.all([
     Promise.all(
       nodes(cluster).map(async (host) => ({

@@ -3,7 +3,7 @@
 import { readSections, sections } from '../../components/host/sections.ts';
 import { kubectl } from '../../components/kubeadm/kubectl.ts';
 import type { Connect } from '../../model/connection.ts';
-import { Failure } from '../../model/failure.ts';
+import { Failure, unlessUnreadable } from '../../model/failure.ts';
 import type { Host } from '../../model/host.ts';
 
 /** A file of the archive. */
@@ -79,12 +79,7 @@ export async function kubernetesReport(hosts: readonly Host[], connect: Connect,
     addons: `${kubectl} -n kube-system get configmaps -l trivet.dev/addon-record -o 'jsonpath={.items[*].data.record}'`,
   });
   for (const host of hosts) {
-    const result = await connect(host, signal)
-      .then((connection) => connection.run(argv, { timeoutSeconds: 90, signal }))
-      .catch((error: unknown) => {
-        if (!(error instanceof Failure) || error.code === 'INTERRUPTED') throw error;
-        return undefined;
-      });
+    const result = await unlessUnreadable(connect(host, signal).then((connection) => connection.run(argv, { timeoutSeconds: 90, signal })));
     const read = readSections(result?.stdout ?? '');
     if (read('objects') === '') continue;
     return [

@@ -1,6 +1,6 @@
 /** Decides whether hosts can leave a running cluster, and what that means for etcd's quorum. */
 
-import { moveRecord } from '../../components/endpoint-move/move-record.ts';
+import { recordedMove } from '../../components/endpoint-move/move-record.ts';
 import { type EtcdMember, memberAt } from '../../components/etcd/etcd-members.ts';
 import { vipBalancers } from '../../components/fencing/balancer-fencing.ts';
 import { hostClock } from '../../components/host/clock.ts';
@@ -11,13 +11,15 @@ import { type LivingCluster, livingCluster } from '../../components/nodes/living
 import { formatFindings } from '../../health/preflight/format-findings.ts';
 import { type Cluster, etcdHosts, type LeavingHost, masters, nodes } from '../../model/cluster.ts';
 import type { ReadFact } from '../../model/fact.ts';
-import { Failure, isUnreachable } from '../../model/failure.ts';
+import { Failure } from '../../model/failure.ts';
 import type { Host, Role } from '../../model/host.ts';
 import type { MembershipChange } from '../../model/membership.ts';
 import { unknownHost } from '../../model/unknown-host.ts';
 import { expiredOnControlPlane } from '../expired-on-control-plane.ts';
 import { refuseOtherCluster } from '../guard/file-fits.ts';
+import { readEach } from '../read-each.ts';
 import { refuseUnreachableCluster } from '../refuse-unreachable-cluster.ts';
+import { stateOf } from '../skipped-hosts.ts';
 import { refuseRunningHosts } from './refuse-running-hosts.ts';
 import { refuseSilentBalancers } from './refuse-silent-balancers.ts';
 import { refuseWrongMachines } from './refuse-wrong-machines.ts';
@@ -48,15 +50,13 @@ export async function planRemoval(cluster: Cluster, request: RemovalRequest, rea
   const { names, drainSeconds, joining = [], joinsFirst = false } = request;
   const listed = names.flatMap((name) => cluster.hosts.filter((host) => host.name === name));
   const others = cluster.hosts.filter((host) => !listed.includes(host));
-  const reach = new Map(await Promise.all(cluster.hosts.map(async (host) => [host, await reaches(host, read)] as const)));
-  const skipped = others.filter((host) => !reach.get(host));
-  if (![...reach.values()].includes(true)) await refuseUnreachableCluster(cluster, read);
-  await refuseOtherCluster({ ...cluster, hosts: cluster.hosts.filter((host) => reach.get(host)) }, read);
-  const moving = await isMoving(
-    masters(cluster).filter((host) => reach.get(host)),
-    read,
-  );
-  if (moving && (joining.length > 0 || listed.length < names.length || listed.some((host) => reach.get(host)))) throw whileMoving();
+  const { found: reached } = await readEach(cluster.hosts, (host) => read(host, kubernetesState));
+  const skipped = others.filter((host) => !reached.has(host));
+  if (reached.size === 0) await refuseUnreachableCluster(cluster, read);
+  const running = { ...cluster, hosts: [...reached.keys()] };
+  await refuseOtherCluster(running, read);
+  const moving = (await recordedMove(running, read)) !== undefined;
+  if (moving && (joining.length > 0 || listed.length < names.length || listed.some((host) => reached.has(host)))) throw whileMoving();
   const staying = { ...cluster, hosts: others, skipped };
   if (masters(staying).length === 0) throw lastControlPlane(cluster, names);
   if (cluster.etcd.name === 'hosted' && etcdHosts(staying).length === 0) throw lastMember(names.join(' and '));
@@ -81,26 +81,12 @@ export async function planRemoval(cluster: Cluster, request: RemovalRequest, rea
   return { cluster: result, leaving, quorum: quorumWithout(cluster, living.members, found, request), moving };
 }
 
-async function isMoving(control: readonly Host[], read: ReadFact): Promise<boolean> {
-  return (await Promise.all(control.map((host) => read(host, moveRecord)))).some((record) => record !== undefined);
-}
-
 /** The steps for the hosts that stay would treat one of the two endpoints as a leftover. A dead host must go first: a move needs every host. */
 function whileMoving(): Failure {
   return new Failure('PREFLIGHT', 'the endpoint of this cluster is being moved, or its former endpoint is kept; nothing was changed', {
     remedy:
       'complete it: trivet endpoint move, or trivet endpoint retire; or go back: trivet endpoint rollback. If a host is gone for good: trivet remove HOST works while it is off',
   });
-}
-
-async function reaches(host: Host, read: ReadFact): Promise<boolean> {
-  try {
-    await read(host, kubernetesState);
-    return true;
-  } catch (error) {
-    if (isUnreachable(error)) return false;
-    throw error;
-  }
 }
 
 /** False if the other control-plane nodes have not joined yet. */
@@ -145,7 +131,8 @@ async function removalTime({ cluster, host, master }: Leaver, read: ReadFact): P
 
 async function stateOfLeaving(leaver: Leaver, read: ReadFact): Promise<LeavingHost> {
   const { cluster, host, drainSeconds } = leaver;
-  if (!(await reaches(host, read))) return { host, state: 'unreachable', drainSeconds: 0, ...(await removalTime(leaver, read)) };
+  if ((await stateOf(host, read)) === 'unreachable')
+    return { host, state: 'unreachable', drainSeconds: 0, ...(await removalTime(leaver, read)) };
   const [state, traces] = await Promise.all([read(host, kubernetesState), read(host, clusterTraces)]);
   // Its line may be gone.
   await refuseOtherCluster({ ...cluster, hosts: [host] }, read);

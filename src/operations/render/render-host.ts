@@ -3,7 +3,7 @@
 import { ownFiles } from '../../components/hooks/hooks.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import type { Fact, ReadFact } from '../../model/fact.ts';
-import { isHostFailure } from '../../model/failure.ts';
+import { unlessUnreadable } from '../../model/failure.ts';
 import type { Host } from '../../model/host.ts';
 import type { Operation } from '../../model/operation.ts';
 import { hostsOfPhase, type Phase } from '../../model/phase.ts';
@@ -69,7 +69,8 @@ function reader(cluster: Cluster, rendered: Host, readFact: ReadFact | undefined
   const assumed: { readonly about: string; readonly text: string }[] = [];
   const read = async <T>(host: Host, fact: Fact<T>): Promise<T> => {
     const text = assumption(host, fact.name);
-    const result = text === undefined || readFact === undefined ? undefined : await tryRead(readFact, host, fact);
+    const real = async (from: ReadFact) => ({ value: fact.instead ?? (await from(host, fact)) });
+    const result = text === undefined || readFact === undefined ? undefined : await unlessUnreadable(real(readFact));
     if (result !== undefined) return result.value;
     if (text !== undefined) assumed.push({ about: host.name, text });
     const assumedResult = assumeResult(cluster, host, fact.name, rendered !== first);
@@ -77,15 +78,6 @@ function reader(cluster: Cluster, rendered: Host, readFact: ReadFact | undefined
     return fact.parse(assumedResult ?? { code: 1, stdout: '', stderr: '' });
   };
   return { read, assumed };
-}
-
-async function tryRead<T>(readFact: ReadFact, host: Host, fact: Fact<T>): Promise<{ readonly value: T } | undefined> {
-  try {
-    return { value: fact.instead ?? (await readFact(host, fact)) };
-  } catch (error) {
-    if (isHostFailure(error)) return undefined;
-    throw error;
-  }
 }
 
 function fileOf(phase: Phase, { action }: Step, removed: ReadonlySet<string>): readonly RenderedFile[] {

@@ -15,7 +15,7 @@ import { type Exemptions, everyCheck, type Guarded, guarded } from '../guard/gua
 import { twoEtcds } from '../guard/other-authorities.ts';
 import { refuse, runPreflight } from '../preflight/run-preflight.ts';
 import { refuseUnreachableCluster } from '../refuse-unreachable-cluster.ts';
-import { stateOf } from '../skipped-hosts.ts';
+import { withoutSilent } from '../security/secrets.ts';
 import { type AfterRestore, decideAfterRestore } from './after-restore.ts';
 import { chooseSource } from './choose-source.ts';
 import { judgeRestore, type RestoreDecision, restoreId, stateOfSurvey, unfinishedRestore } from './judge-restore.ts';
@@ -90,9 +90,8 @@ export const decideRestore = guarded(
 export const decideDeleteOldData = guarded(
   async (site, _: undefined, read): Promise<Guarded<undefined>> => {
     const members = site.cluster.hosts.filter((host) => dataDirectory(site.cluster, host) !== undefined);
-    const states = await Promise.all(members.map((host) => stateOf(host, read)));
     // A restore with dead hosts may need the space.
-    const cluster = { ...site.cluster, skipped: members.filter((_, index) => states[index] === 'unreachable') };
+    const cluster = await withoutSilent(site.cluster, members, read);
     return {
       operation: deleteOldData,
       cluster,

@@ -18,9 +18,9 @@ import { nodesAt } from '../../components/nodes/cluster-nodes.ts';
 import { hostScript } from '../../local/host-script.ts';
 import { type Cluster, masters } from '../../model/cluster.ts';
 import type { Fact, ReadFact } from '../../model/fact.ts';
-import { isUnreachable } from '../../model/failure.ts';
 import type { Host } from '../../model/host.ts';
 import { majority, quorumOf } from '../../model/quorum.ts';
+import { readEach } from '../read-each.ts';
 
 /** The file system of a directory that may not exist yet. */
 export interface Disk {
@@ -63,8 +63,8 @@ export interface RestoreSurvey {
 
 /** Throws if a host refuses the login. */
 export async function surveyRestore(cluster: Cluster, read: ReadFact): Promise<RestoreSurvey> {
-  const entries = await Promise.all(cluster.hosts.map(async (host) => [host, await factsOf(cluster, host, read)] as const));
-  const hosts = new Map(entries);
+  const { found } = await readEach(cluster.hosts, (host) => factsOf(cluster, host, read));
+  const hosts = new Map(cluster.hosts.map((host) => [host, found.get(host)]));
   // A member that lost its data may have created an empty cluster of its own: the one with the newest state knows the real members.
   const revision = (host: Host) => hosts.get(host)?.etcd.revision ?? 0;
   const answering = cluster.hosts
@@ -100,28 +100,22 @@ async function unlistedMasters(cluster: Cluster, complete: readonly Host[], read
     .map(({ name, internalAddress }) => `${name} (${internalAddress})`);
 }
 
-/** Returns undefined for an unreachable host. */
-async function factsOf(cluster: Cluster, host: Host, read: ReadFact): Promise<HostFacts | undefined> {
+async function factsOf(cluster: Cluster, host: Host, read: ReadFact): Promise<HostFacts> {
   const isMaster = masters(cluster).includes(host);
-  try {
-    const manifest = await readEtcdManifest(cluster, host, read);
-    const data = manifest?.kind === 'member' ? manifest.member.data : dataDirectory(cluster, host);
-    const [kubernetes, traces, restore, backups, etcd, hasMemberConfig, kubernetesVersion, disks, runtime] = await Promise.all([
-      read(host, kubernetesState),
-      read(host, clusterTraces),
-      read(host, restoreState(data)),
-      isMaster ? read(host, storedBackups) : [],
-      isMaster || data !== undefined ? read(host, etcdRevision(cluster.etcd.access(cluster, host), data)) : noEtcd,
-      cluster.etcd.name === 'hosted' && data !== undefined ? read(host, memberConfig) : false,
-      isMaster ? read(host, apiserverVersion) : undefined,
-      isMaster || data !== undefined ? read(host, freeSpace([backupDirectory, ...(data === undefined ? [] : [data])])) : [],
-      isMaster && host.adopted ? read(host, otherRuntime) : undefined,
-    ]);
-    return { kubernetes, traces, restore, backups, etcd, hasMemberConfig, kubernetesVersion, disks, manifest, otherRuntime: runtime };
-  } catch (error) {
-    if (isUnreachable(error)) return undefined;
-    throw error;
-  }
+  const manifest = await readEtcdManifest(cluster, host, read);
+  const data = manifest?.kind === 'member' ? manifest.member.data : dataDirectory(cluster, host);
+  const [kubernetes, traces, restore, backups, etcd, hasMemberConfig, kubernetesVersion, disks, runtime] = await Promise.all([
+    read(host, kubernetesState),
+    read(host, clusterTraces),
+    read(host, restoreState(data)),
+    isMaster ? read(host, storedBackups) : [],
+    isMaster || data !== undefined ? read(host, etcdRevision(cluster.etcd.access(cluster, host), data)) : noEtcd,
+    cluster.etcd.name === 'hosted' && data !== undefined ? read(host, memberConfig) : false,
+    isMaster ? read(host, apiserverVersion) : undefined,
+    isMaster || data !== undefined ? read(host, freeSpace([backupDirectory, ...(data === undefined ? [] : [data])])) : [],
+    isMaster && host.adopted ? read(host, otherRuntime) : undefined,
+  ]);
+  return { kubernetes, traces, restore, backups, etcd, hasMemberConfig, kubernetesVersion, disks, manifest, otherRuntime: runtime };
 }
 
 const noEtcd: EtcdRevision = { answers: false, revision: undefined };

@@ -8,9 +8,9 @@ import { membersSeenBy } from '../../components/etcd/members-seen-by.ts';
 import { type Cluster, reachableHosts } from '../../model/cluster.ts';
 import type { Emit } from '../../model/event.ts';
 import type { ReadFact } from '../../model/fact.ts';
-import { isUnreachable } from '../../model/failure.ts';
 import type { Host } from '../../model/host.ts';
 import { quorumOf } from '../../model/quorum.ts';
+import { readEach } from '../read-each.ts';
 
 export type ReadableDisk = MemberDisk & { readonly state: DiskState };
 
@@ -26,7 +26,8 @@ export interface Survivors {
  */
 export async function survivingDisks(cluster: Cluster, read: ReadFact, emit: Emit): Promise<Survivors> {
   const hosts = reachableHosts(cluster, cluster.hosts).filter((host) => dataDirectory(cluster, host) !== undefined);
-  const states = (await Promise.all(hosts.map((host) => stateOf(cluster, host, read)))).flat();
+  const { found } = await readEach(hosts, (host) => read(host, etcdRevision(cluster.etcd.access(cluster, host), undefined)));
+  const states = Array.from(found, ([host, { answers, revision = 0 }]) => ({ host, answers, revision }));
   const answering = states.filter(({ answers }) => answers).toSorted((one, other) => other.revision - one.revision);
   const members = await membersSeenBy(
     cluster,
@@ -88,16 +89,6 @@ export function compareStates(one: State, other: State): number {
 function compareLogs(one: State, other: State): number | undefined {
   const [first, second] = [one.disk?.log, other.disk?.log];
   return first === undefined || first.members !== second?.members ? undefined : first.term - second.term || first.index - second.index;
-}
-
-async function stateOf(cluster: Cluster, host: Host, read: ReadFact) {
-  try {
-    const { answers, revision = 0 } = await read(host, etcdRevision(cluster.etcd.access(cluster, host), undefined));
-    return [{ host, answers, revision }];
-  } catch (error) {
-    if (isUnreachable(error)) return [];
-    throw error;
-  }
 }
 
 async function diskOf(cluster: Cluster, host: Host, read: ReadFact): Promise<MemberDisk | undefined> {
