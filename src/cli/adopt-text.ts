@@ -2,6 +2,7 @@
 
 import { masters } from '../model/cluster.ts';
 import type { ClusterSpec } from '../model/cluster-spec.ts';
+import { fieldsOf, listOf } from '../model/json.ts';
 import type { Surveyed } from '../operations/adopt/own-software.ts';
 import type { AdoptReport } from '../operations/adopt/survey-cluster.ts';
 
@@ -71,8 +72,8 @@ function podNetworkOf(hosts: readonly Surveyed[]): string {
 
 /** Files on the control-plane nodes that its pods mount, such as an audit policy. */
 function mountedFiles({ kubernetes: { kubeadm } }: ClusterSpec): readonly string[] {
-  const lists = ['apiServer', 'controllerManager', 'scheduler'].map((component) => record(kubeadm.cluster[component]).extraVolumes);
-  const paths = lists.flatMap((list) => (Array.isArray(list) ? list.map((volume: unknown) => String(record(volume).hostPath)) : []));
+  const lists = ['apiServer', 'controllerManager', 'scheduler'].map((component) => fieldsOf(kubeadm.cluster[component]).extraVolumes);
+  const paths = lists.flatMap((list) => listOf(list).map((volume) => String(fieldsOf(volume).hostPath)));
   return [...new Set(paths)];
 }
 
@@ -84,8 +85,4 @@ function etcdFiles({ etcdOptions: etcd, hosts }: ClusterSpec): readonly string[]
     (key) => `scp ${master.ssh.user}@${master.address}:${onHosts[key]} ${etcd[key]}`,
   );
   return ['copy the certificates of etcd to this computer, before trivet plan:', ...copies.map((copy) => `  ${copy}`)];
-}
-
-function record(value: unknown): Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null ? { ...value } : {};
 }

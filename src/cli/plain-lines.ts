@@ -1,7 +1,8 @@
 /** Renders a run's events as plain lines for logs, pipes and CI. Each line has its time, so that a hang can be found afterwards. */
 
 import type { Event } from '../model/event.ts';
-import { count, duration, messageLine } from './run-view.ts';
+import { plural } from '../model/text.ts';
+import { duration, messageLine } from './run-view.ts';
 
 type PhaseEvent = Extract<Event, { kind: 'phase' }>;
 
@@ -37,7 +38,7 @@ export function plainLines({ verbose }: { readonly verbose: boolean }): (event: 
     if (phase?.shown !== true && (event.state === 'finished' || event.seconds === 0)) return [];
     const changed = phase?.changed ?? 0;
     // A step that has not finished may have changed something too.
-    const changes = changed === 0 && event.state !== 'finished' ? '' : `${count(changed, 'change')}, `;
+    const changes = changed === 0 && event.state !== 'finished' ? '' : `${plural(changed, 'change')}, `;
     return [`${event.phase}: ${event.state}, ${changes}${duration(event.seconds ?? 0)}`];
   };
   const stepLines = (event: Extract<Event, { kind: 'step' }>): readonly string[] => {

@@ -1,6 +1,7 @@
 /** Builds the view of a run from its events: permanent lines, and live lines for current activity. */
 
 import type { Event } from '../model/event.ts';
+import { plural } from '../model/text.ts';
 
 export type Tone = 'busy' | 'good' | 'bad' | 'warning' | 'quiet';
 
@@ -45,7 +46,7 @@ export function runView({ verbose }: { readonly verbose: boolean }): RunView {
     phases.delete(event.phase);
     const idle = phase === undefined || phase.changed + phase.waited + phase.failed === 0;
     if (event.state === 'finished' && idle && !verbose) return [];
-    const changes = phase === undefined || phase.changed === 0 ? '' : `${count(phase.changed, 'change')}, `;
+    const changes = phase === undefined || phase.changed === 0 ? '' : `${plural(phase.changed, 'change')}, `;
     const tone = event.state === 'finished' ? 'good' : 'bad';
     return [{ tone, depth: 0, text: phaseText(event), tail: `${changes}${duration(event.seconds ?? 0)}` }];
   };
@@ -129,10 +130,6 @@ export function messageLine(event: Event): readonly ViewLine[] {
 
 export function phaseText(event: Extract<Event, { kind: 'phase' }>): string {
   return `${event.phase.padEnd(22)} ${event.summary}`;
-}
-
-export function count(n: number, noun: string): string {
-  return `${n} ${noun}${n === 1 ? '' : 's'}`;
 }
 
 /** 0.34 s, 7 s, 83 s, 5 min. */

@@ -8,7 +8,8 @@ import type { Host } from '../model/host.ts';
 export function memberProblems(controlPlane: readonly Host[], members: readonly MemberDetail[]): readonly Problem[] {
   const problem = (message: string, remedy: string): Problem => ({ severity: 'error', check: 'etcd', message, remedy });
   // A member that has never started has no name yet.
-  const isOf = (member: MemberDetail, host: Host) => member.name === host.name || addressOf(member.peerUrl) === host.internalAddress;
+  const isOf = (member: MemberDetail, host: Host) =>
+    member.name === host.name || URL.parse(member.peerUrl)?.hostname === host.internalAddress;
   return [
     ...controlPlane
       .filter((host) => !members.some((member) => isOf(member, host)))
@@ -29,7 +30,3 @@ export function memberProblems(controlPlane: readonly Host[], members: readonly 
 /** etcdctl on a control-plane node of kubeadm. */
 export const memberCommand =
   'etcdctl --endpoints=https://127.0.0.1:2379 --cacert=/etc/kubernetes/pki/etcd/ca.crt --cert=/etc/kubernetes/pki/etcd/server.crt --key=/etc/kubernetes/pki/etcd/server.key';
-
-function addressOf(url: string): string {
-  return URL.canParse(url) ? new URL(url).hostname : '';
-}

@@ -9,7 +9,7 @@ import { runLocal } from '../../local/run-local.ts';
 import { masters } from '../../model/cluster.ts';
 import { Failure } from '../../model/failure.ts';
 import { quote } from '../../model/quote.ts';
-import { size } from '../../model/text.ts';
+import { alignColumns, size } from '../../model/text.ts';
 import { hostReport, kubernetesReport, type Part } from '../../operations/inspect/host-report.ts';
 import { readStatus } from '../../operations/inspect/read-status.ts';
 import { portableClusterFile } from '../../spec/portable-cluster-file.ts';
@@ -130,6 +130,7 @@ function contents(parts: readonly Part[]): string {
     const hosts = group.map(({ path }) => path.split('/')[1]);
     return [pattern.replace('*', hosts.length === 1 ? (hosts[0] ?? '') : `{${hosts.join(',')}}`), about] as const;
   });
-  const width = Math.max(...rows.map(([path]) => path.length));
-  return rows.map(([path, about]) => `  ${path.padEnd(width)}  ${about}\n`).join('');
+  return alignColumns(rows)
+    .map((line) => `  ${line}\n`)
+    .join('');
 }

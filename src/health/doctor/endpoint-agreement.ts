@@ -56,9 +56,10 @@ function objects({ cluster, objects: found }: Examined): readonly Finding[] {
 function files({ host, isMaster, lines }: ExaminedHost, { cluster }: Examined): readonly Finding[] {
   return lines('servers').flatMap((line) => {
     const [, path = '', server = ''] = /^(\S+?):\s*server:\s*"?([^"\s]+)/.exec(line) ?? [];
+    const hostname = URL.parse(server)?.hostname ?? '';
     const own = [host.name, host.internalAddress, host.address, '127.0.0.1', 'localhost'];
-    if (server === '' || isEndpoint(server, cluster) || (isMaster && own.includes(hostOf(server)))) return [];
-    const other = masters(cluster).find(({ name, internalAddress, address }) => [name, internalAddress, address].includes(hostOf(server)));
+    if (server === '' || isEndpoint(server, cluster) || (isMaster && own.includes(hostname))) return [];
+    const other = masters(cluster).find(({ name, internalAddress, address }) => [name, internalAddress, address].includes(hostname));
     const where = other === undefined ? 'neither the endpoint nor a host of this cluster' : `${other.name} alone`;
     const restart = path.endsWith('kubelet.conf') ? '; systemctl restart kubelet' : '';
     return [warning(host.name, `${path} uses ${server}: ${where}`, `sed -i 's|server: .*|server: ${urlOf(cluster)}|' ${path}${restart}`)];
@@ -73,8 +74,4 @@ function isEndpoint(server: string, { endpoint }: Examined['cluster']): boolean 
 
 function urlOf({ endpoint }: Examined['cluster']): string {
   return `https://${endpoint.domain}:${endpoint.port}`;
-}
-
-function hostOf(server: string): string {
-  return URL.canParse(server) ? new URL(server).hostname : '';
 }

@@ -4,6 +4,7 @@ import type { UserEtcdState } from '../../components/etcd/user-etcd-state.ts';
 import type { Problem, Severity } from '../../model/check.ts';
 import type { ClusterSpec, ForeignEtcd } from '../../model/cluster-spec.ts';
 import { majority } from '../../model/quorum.ts';
+import { isOlder } from '../../versions/upgrade-path.ts';
 import { unlessIgnored } from './unless-ignored.ts';
 
 export interface UserEtcdMember {
@@ -172,7 +173,7 @@ function otherKeys({ replies, etcd, ours }: Judged): readonly Problem[] {
 /** kubeadm 1.34 refuses older versions (MinExternalEtcdVersion in constants.go), but only when it runs. */
 function version({ cluster, replies }: Judged): readonly Problem[] {
   const minor = Number(/^v1\.(\d+)/.exec(cluster.kubernetes.version)?.[1] ?? 0);
-  const old = [...new Set(replies.flatMap(({ answer }) => (minor >= 34 && isOlder(answer.version, [3, 5, 24]) ? [answer.version] : [])))];
+  const old = [...new Set(replies.flatMap(({ answer }) => (minor >= 34 && isOlder(answer.version, '3.5.24') ? [answer.version] : [])))];
   if (old.length === 0) return [];
   return [
     {
@@ -182,10 +183,4 @@ function version({ cluster, replies }: Judged): readonly Problem[] {
       remedy: 'upgrade etcd one member at a time',
     },
   ];
-}
-
-function isOlder(text: string, wanted: readonly number[]): boolean {
-  const have = text.split(/[.-]/).map(Number);
-  const at = wanted.findIndex((part, index) => part !== (have[index] ?? 0));
-  return at >= 0 && (have[at] ?? 0) < (wanted[at] ?? 0);
 }

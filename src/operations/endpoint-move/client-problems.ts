@@ -11,6 +11,7 @@ import type { Problem } from '../../model/check.ts';
 import { type Cluster, masters, nodes } from '../../model/cluster.ts';
 import type { Fact, ReadFact } from '../../model/fact.ts';
 import type { Host } from '../../model/host.ts';
+import { listed } from '../../model/text.ts';
 
 export async function clientProblems(cluster: Cluster, move: EndpointMove, read: ReadFact): Promise<readonly Problem[]> {
   const members = cluster.hosts.filter(({ name }) => move.members.includes(name));
@@ -146,8 +147,7 @@ async function restartWarnings(cluster: Cluster, workers: readonly Host[], read:
   return workers.flatMap(({ name }): readonly Problem[] => {
     const services: readonly string[] = only.get(name) ?? [];
     if (services.length === 0) return [];
-    const listed = `${services.slice(0, 3).join(', ')}${services.length > 3 ? ` and ${services.length - 3} more` : ''}`;
-    const message = `its kubelet restarts, and all ready pods of ${listed} are there: new connections to them may be refused for a second. Replicas on two nodes avoid that`;
+    const message = `its kubelet restarts, and all ready pods of ${listed(services, 3)} are there: new connections to them may be refused for a second. Replicas on two nodes avoid that`;
     return [{ severity: 'warning', check: 'single-replicas', host: name, message, remedy: 'kubectl scale' }];
   });
 }

@@ -1,14 +1,12 @@
 /** trivet doctor --fix: applies the safe fixes of the problems that were found. */
 
-import type { Fix, Problem } from '../../model/check.ts';
+import type { Problem } from '../../model/check.ts';
+import type { Host } from '../../model/host.ts';
 import { type Operation, parallel } from '../../model/operation.ts';
 
 export function fix(problems: readonly Problem[]): Operation {
-  const byHost = new Map<string, Map<string, Fix>>();
-  for (const { host, fix: found } of problems) {
-    if (host === undefined || found === undefined) continue;
-    byHost.set(host, new Map(byHost.get(host)).set(found.id, found));
-  }
+  const fixesOn = ({ name }: Host) =>
+    new Map(problems.flatMap(({ host, fix: one }) => (host === name && one ? [[one.id, one] as const] : [])));
   return {
     name: 'fix',
     summary: 'apply the safe fixes of doctor',
@@ -18,9 +16,9 @@ export function fix(problems: readonly Problem[]): Operation {
         name: 'fix',
         summary: 'start services, restore names, sysctls and rules',
         usualSeconds: 3,
-        hosts: (cluster) => cluster.hosts.filter(({ name }) => byHost.has(name)),
+        hosts: (cluster) => cluster.hosts.filter((host) => fixesOn(host).size > 0),
         adopted: true,
-        plan: async ({ host }) => [...(byHost.get(host.name)?.values() ?? [])].map((step) => ({ ...step, host: host.name })),
+        plan: async ({ host }) => [...fixesOn(host).values()].map((step) => ({ ...step, host: host.name })),
       }),
     ],
   };

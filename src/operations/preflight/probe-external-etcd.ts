@@ -3,6 +3,7 @@
 import { Agent, request } from 'node:https';
 import { isIP } from 'node:net';
 import type { Duplex } from 'node:stream';
+import { text } from 'node:stream/consumers';
 import { connect as tlsConnect } from 'node:tls';
 import * as z from 'zod';
 import { type Reach, reachable, type Target } from '../../components/host/reachable.ts';
@@ -64,7 +65,7 @@ export async function probeEtcd(pipe: Duplex, name: string, { ca, certificate, k
   const { etcdserver } = versions.parse(JSON.parse(await send('GET', '/version')));
   // The only request that needs a quorum, so it comes last: a member without quorum does not answer it.
   const health = await send('GET', '/health').then(
-    (text) => healthy.parse(JSON.parse(text)),
+    (answer) => healthy.parse(JSON.parse(answer)),
     () => undefined,
   );
   return {
@@ -110,15 +111,8 @@ async function tlsRequests(pipe: Duplex, { name, ...identity }: Identity): Promi
   const agent = Object.assign(new Agent({ keepAlive: true, maxSockets: 1 }), { createConnection: () => socket });
   return (method, path, body) =>
     new Promise((resolve, reject) => {
-      const sent = request({ agent, host: name, method, path, timeout: timeoutMs }, (response) => {
-        let text = '';
-        response.setEncoding('utf8').on('data', (chunk: string) => {
-          text += chunk;
-        });
-        // /health answers 503 with the reason in its body.
-        response.once('end', () => resolve(text));
-        response.on('error', reject);
-      });
+      // /health answers 503 with the reason in its body.
+      const sent = request({ agent, host: name, method, path, timeout: timeoutMs }, (response) => resolve(text(response)));
       sent.once('timeout', () => sent.destroy(new Error(`no answer within ${timeoutMs / 1000} s`)));
       sent.on('error', reject);
       sent.end(body);

@@ -12,6 +12,7 @@ import type { Host } from '../../model/host.ts';
 import type { Phase, PlanInput } from '../../model/phase.ts';
 import type { ReceiptEntry } from '../../model/receipt.ts';
 import type { Step } from '../../model/step.ts';
+import { listed } from '../../model/text.ts';
 import type { Site } from '../decision.ts';
 import { removeDrillLeftovers } from './drill-leftovers.ts';
 import { withOldUndo } from './old-receipts.ts';
@@ -68,8 +69,7 @@ export async function reportKept({ cluster, emit }: Pick<Site, 'cluster' | 'emit
   const keptOn = async (host: Host) => notOwned(withOldUndo((await read(host, hostReceipt)).entries, cluster), host, read);
   const all = await Promise.all(hosts.map((host) => unlessUnreadable(keptOn(host))));
   for (const [index, kept = []] of all.entries()) {
-    const more = kept.length > 10 ? ` and ${kept.length - 10} more` : '';
-    const message = `${hosts[index]?.name} keeps what is not trivet’s: ${kept.slice(0, 10).join(', ')}${more}`;
+    const message = `${hosts[index]?.name} keeps what is not trivet’s: ${listed(kept, 10)}`;
     if (kept.length > 0) emit({ kind: 'warning', message });
   }
 }

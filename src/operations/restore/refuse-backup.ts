@@ -4,6 +4,7 @@ import { backupDirectory } from '../../components/backup/backup-paths.ts';
 import { hashesOf, isSameCluster } from '../../components/host/cluster-traces.ts';
 import { Failure } from '../../model/failure.ts';
 import type { Host } from '../../model/host.ts';
+import { isOlderMinor, minorOf } from '../../versions/versions.ts';
 import { type RestoreRequest, refused } from './restore-request.ts';
 import type { HostFacts } from './survey-restore.ts';
 
@@ -44,7 +45,7 @@ export function refuseUnfitBackup({ survey: { cluster }, backup, content: { file
       'use a backup from when the key was still on the control-plane nodes (trivet backup list), or add the key: docs/backup.md, "A backup lacks the key of a CA"',
     );
   }
-  if (minor(backup.kubernetesVersion) !== minor(cluster.kubernetes.version)) {
+  if (minorOf(backup.kubernetesVersion) !== minorOf(cluster.kubernetes.version)) {
     throw refused(
       `the backup is of Kubernetes ${backup.kubernetesVersion}, and the cluster file asks for ${cluster.kubernetes.version}`,
       `set spec.kubernetes.version to ${backup.kubernetesVersion}, and upgrade afterwards`,
@@ -54,18 +55,13 @@ export function refuseUnfitBackup({ survey: { cluster }, backup, content: { file
 
 /** Neither etcd nor an apiserver reads data of a later minor version. Half-way through an upgrade, the hosts differ. */
 export function refuseNewerVersion({ survey: { hosts }, backup }: RestoreRequest): void {
-  const number = (version: string) => Number(minor(version).split('.')[1]);
   const versions = [...hosts.values()].flatMap((facts) => facts?.kubernetesVersion ?? []);
-  const newest = versions.toSorted((one, other) => number(other) - number(one))[0];
-  if (newest === undefined || !(number(backup.kubernetesVersion) > number(newest))) return;
+  const newest = versions.find((one) => !versions.some((other) => isOlderMinor(one, other)));
+  if (newest === undefined || !isOlderMinor(newest, backup.kubernetesVersion)) return;
   throw refused(
     `the backup is of Kubernetes ${backup.kubernetesVersion}, and the hosts have ${newest}, which cannot read its data`,
     `choose an earlier backup (trivet backup list), or upgrade the hosts first: trivet upgrade`,
   );
-}
-
-function minor(version: string): string {
-  return version.split('.').slice(0, 2).join('.');
 }
 
 /** Of the CA, and of the others that the backup has a certificate for. kubeadm creates pairs that are missing entirely. */

@@ -6,11 +6,10 @@ import type { LostObjects } from '../../components/backup/lost-objects.ts';
 import { dataDirectory } from '../../components/backup/restore-program.ts';
 import type { RestoreRecord } from '../../components/backup/restore-record.ts';
 import type { Cluster } from '../../model/cluster.ts';
-import type { Host } from '../../model/host.ts';
-import { age, alignColumns } from '../../model/text.ts';
+import { age, alignColumns, listed } from '../../model/text.ts';
 import type { RestoreDecision } from './judge-restore.ts';
 import { changesSince } from './refuse-hosts.ts';
-import type { Offer } from './restore-request.ts';
+import { list, type Offer } from './restore-request.ts';
 
 export interface RestoreTextInput {
   readonly cluster: Cluster;
@@ -50,13 +49,13 @@ export function restoreText({ cluster, manifest, decision, unfinished, now, obje
     ],
     ['', objects.incomplete === undefined ? '' : `the list is incomplete: ${objects.incomplete}`],
     onto === 'new'
-      ? ['new', `${names(hosts)} starts with the ${keepsData ? 'keys' : 'data and keys'} of the backup; the other hosts join it`]
+      ? ['new', `${list(hosts)} starts with the ${keepsData ? 'keys' : 'data and keys'} of the backup; the other hosts join it`]
       : [
           'rebuilt',
-          `etcd on ${names(members)}; apiservers and controllers restart; no API for about 20 s, or minutes with gigabytes of data`,
+          `etcd on ${list(members)}; apiservers and controllers restart; no API for about 20 s, or minutes with gigabytes of data`,
         ],
     ['kept', onto === 'new' ? '' : `the present data, in ${keptData(cluster, decision)}; to delete them: trivet restore --delete-old-data`],
-    ['left out', unreachable.length === 0 ? '' : `${names(unreachable)}: cannot be reached`],
+    ['left out', unreachable.length === 0 ? '' : `${list(unreachable)}: cannot be reached`],
     ['next', onto === 'new' || joining.length === 0 ? '' : `${joining.join(', ')} ${joining.length === 1 ? 'joins' : 'join'} (trivet up)`],
   ];
   return `${title}\n${lines.map(([what, text]) => (text === '' ? '' : `  ${what.padEnd(8)} ${text}\n`)).join('')}`;
@@ -75,16 +74,10 @@ export function lossText(
 
 /** Empty for none. `-o json` has all of them. */
 function some(what: string, objects: readonly string[]): string {
-  const shown = objects.slice(0, 6);
-  const others = objects.length - shown.length;
-  return shown.length === 0 ? '' : `${what}${shown.join(', ')}${others === 0 ? '' : ` and ${others} more`}`;
+  return objects.length === 0 ? '' : `${what}${listed(objects, 6)}`;
 }
 
 export function keptData(cluster: Cluster, { members, staticMembers }: RestoreDecision): string {
   const byDirectory = Map.groupBy(members, (host) => dataDirectory(cluster, host, staticMembers));
-  return [...byDirectory].map(([directory, hosts]) => `${directory}/before-* on ${names(hosts)}`).join(' and ');
-}
-
-function names(hosts: readonly Host[]): string {
-  return hosts.map((host) => host.name).join(', ');
+  return [...byDirectory].map(([directory, hosts]) => `${directory}/before-* on ${list(hosts)}`).join(' and ');
 }

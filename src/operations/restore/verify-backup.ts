@@ -7,7 +7,6 @@ import { backupArgv } from '../../components/backup/backup-program.ts';
 import { readBackup } from '../../components/backup/read-backup.ts';
 import { storedBackups } from '../../components/backup/stored-backups.ts';
 import { clusterTraces, hashesOf } from '../../components/host/cluster-traces.ts';
-import type { Connection } from '../../model/connection.ts';
 import { Failure } from '../../model/failure.ts';
 import type { Host } from '../../model/host.ts';
 import { refuseUserEtcd } from '../backup.ts';
@@ -57,12 +56,8 @@ async function rehearseLocal(site: Site, host: Host, path: string): Promise<{ ma
     await connection.upload(path, uploaded, { sha256, mode: 0o600, owner: 'root:root', signal: site.signal });
     return { manifest, keys: await rehearse(site, host, uploaded) };
   } finally {
-    await remove(connection, uploaded);
+    await connection.run(['rm', '-f', '--', uploaded]);
   }
-}
-
-async function remove(connection: Connection, path: string): Promise<void> {
-  await connection.run(['rm', '-f', '--', path]);
 }
 
 /** Returns the number of keys. */

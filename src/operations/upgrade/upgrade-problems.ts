@@ -4,7 +4,7 @@ import { containerImages } from '../../components/containerd/container-images.ts
 import { hostCapacity } from '../../components/host/capacity.ts';
 import { hostEnvironment } from '../../components/host/environment.ts';
 import { completedMaster } from '../../components/kubeadm/joining.ts';
-import { kubernetesState } from '../../components/kubeadm/kubernetes-state.ts';
+import { joiningNodes } from '../../components/nodes/accepts-writes.ts';
 import { currentSettings } from '../../components/settings/cluster-settings.ts';
 import { diskThreshold } from '../../components/settings/kubelet-room.ts';
 import { deprecatedApis } from '../../components/upgrade/cluster-use.ts';
@@ -56,11 +56,9 @@ function goalOf({ cluster, bundles }: UpgradeStart): string {
 }
 
 async function unjoined(cluster: Cluster, read: ReadFact): Promise<readonly Problem[]> {
-  const all = nodes(cluster);
-  const states = await Promise.all(all.map((host) => read(host, kubernetesState)));
-  return all
-    .filter((_, index) => states[index]?.completed !== true)
-    .map(({ name }) => problem('upgrade-joins', 'it has not joined the cluster yet', 'run trivet up first, with the former version', name));
+  return (await joiningNodes(cluster, read)).map(({ name }) =>
+    problem('upgrade-joins', 'it has not joined the cluster yet', 'run trivet up first, with the former version', name),
+  );
 }
 
 /** Two members are healthy or not, but never redundant. */

@@ -6,6 +6,7 @@ import { etcdDataDirectory } from '../../../components/etcd/etcd-paths.ts';
 import type { Judge, Problem } from '../../../model/check.ts';
 import { etcdHosts } from '../../../model/cluster.ts';
 import { majority, quorumOf } from '../../../model/quorum.ts';
+import { plural } from '../../../model/text.ts';
 import { belongs, type Survey, type SurveyedHost } from '../survey.ts';
 
 export const etcdMembers: Judge<Survey> = (survey) => {
@@ -50,7 +51,7 @@ function otherFounders({ cluster }: Survey, members: readonly SurveyedHost[]): r
     {
       severity: 'error',
       check: 'etcd-members',
-      message: `etcd has ${count(now.length)} (${now.join(', ')}), whose quorum is ${majority(now.length)}; the cluster file has ${names.length} (${names.join(', ')})`,
+      message: `etcd has ${plural(now.length, 'member')} (${now.join(', ')}), whose quorum is ${majority(now.length)}; the cluster file has ${names.length} (${names.join(', ')})`,
       remedy: 'restore the hosts of role etcd in the cluster file: members can only join or leave while etcd has its quorum',
     },
   ];
@@ -87,8 +88,4 @@ function lostData({ cluster }: Survey, members: readonly SurveyedHost[], known: 
       },
     ];
   });
-}
-
-function count(members: number): string {
-  return members === 1 ? '1 member' : `${members} members`;
 }

@@ -5,6 +5,7 @@ import type { Judge, Problem } from '../../../model/check.ts';
 import type { Cluster } from '../../../model/cluster.ts';
 import { majority } from '../../../model/quorum.ts';
 import { quote } from '../../../model/quote.ts';
+import { listed } from '../../../model/text.ts';
 import { belongs, isByHand, isMaster, isNode, type Survey, type SurveyedHost } from '../survey.ts';
 
 export const leftovers: Judge<Survey> = (survey) => {
@@ -67,7 +68,7 @@ function kubernetes({ host, traces }: SurveyedHost, cluster: Cluster): readonly 
       severity: 'error',
       host: host.name,
       check: 'leftovers',
-      message: `the host has files of another Kubernetes cluster: ${firstThree(found)}${server}`,
+      message: `the host has files of another Kubernetes cluster: ${listed(found, 3)}${server}`,
       remedy: `to keep that cluster: trivet adopt writes its cluster file; if it is no longer needed: kubeadm reset -f on the host (trivet reset if trivet built it), then rm -rf ${quote([...found, ...traces.cni])}`,
       ...(traces.kubeletServer === undefined ? {} : { code: 'FOREIGN_CLUSTER' as const }),
     },
@@ -86,12 +87,8 @@ function podNetwork({ host, traces }: SurveyedHost): readonly Problem[] | undefi
       severity: 'error',
       host: host.name,
       check: 'leftover-pod-network',
-      message: `another pod network is configured: ${firstThree(others)}`,
+      message: `another pod network is configured: ${listed(others, 3)}`,
       remedy: 'move these files out of /etc/cni/net.d: containerd uses the first file by name',
     },
   ];
-}
-
-function firstThree(paths: readonly string[]): string {
-  return paths.length <= 3 ? paths.join(', ') : `${paths.slice(0, 3).join(', ')} and ${paths.length - 3} more`;
 }
