@@ -1,12 +1,11 @@
 /** Implements trivet certs status and trivet certs renew. */
 
-import { readFile } from 'node:fs/promises';
 import { timeOf } from '../../model/text.ts';
 import { certificatesText, timeLeft } from '../../operations/certificates/certificates-text.ts';
 import { decideRenewal, isOurs } from '../../operations/certificates/decide.ts';
 import { type ClusterCertificates, readCertificates } from '../../operations/certificates/read-certificates.ts';
 import { renewedCertificates } from '../../operations/certificates/renewed-certificates.ts';
-import { kubeconfigPath } from '../../operations/kubeconfig/kubeconfig-file.ts';
+import { kubeconfigPath, readKubeconfigFile } from '../../operations/kubeconfig/kubeconfig-file.ts';
 import { changeCluster, type RunOptions } from '../change-cluster.ts';
 import type { ClusterOptions } from '../cluster-options.ts';
 import { type OwnAccess, ownAccess } from '../kubeconfig/own-access.ts';
@@ -79,7 +78,7 @@ interface AccessFromHere {
 /** The access that kubectl on this computer has to the cluster. */
 async function accessFromHere(hosts: ClusterCertificates['hosts']): Promise<AccessFromHere> {
   const file = kubeconfigPath(process.env);
-  const text = await readFile(file, 'utf8').catch(() => '');
+  const text = await readKubeconfigFile(file);
   const ca = [...hosts.values()].flatMap(({ certificates }) => certificates).find(({ name }) => name === 'ca');
   return { file, contexts: ca === undefined ? [] : ownAccess(text, ca.sha256) };
 }

@@ -2,6 +2,7 @@
 
 import { type Document, isMap, isScalar, isSeq, Pair, parseDocument, stringify, type Tags, YAMLSeq } from 'yaml';
 import { Failure } from '../../model/failure.ts';
+import { fieldsOf, recordsOf, textOf } from '../../model/json.ts';
 import { yamlStyle } from '../../model/yaml-style.ts';
 import type { Kubeconfig } from './admin-kubeconfig.ts';
 
@@ -32,8 +33,7 @@ export function mergeKubeconfig(text: string, own: Kubeconfig, { switches = true
  * another network may have the same addresses. `others`: the other files that kubectl reads, whose names must not be hidden.
  */
 export function freeContextName(text: string, name: string, make: (name: string) => Kubeconfig, others: readonly string[] = []): string {
-  const clusters = [text, ...others].flatMap((each) => clustersOf(read(each).toJS()));
-  const { names, contexts: present } = kubeconfigContents([text, ...others]);
+  const { clusters, names, contexts: present } = kubeconfigContents([text, ...others]);
   for (let number = 1; ; number += 1) {
     const candidate = number === 1 ? name : `${name}-${number}`;
     const { clusters: own, contexts, users } = make(candidate);
@@ -58,9 +58,12 @@ export interface Context {
   readonly server: string;
   /** Of its cluster, in base64; empty if it is not inline. */
   readonly ca: string;
+  /** Of its user, likewise. */
+  readonly certificate: string;
 }
 
 export interface KubeconfigContents {
+  readonly clusters: readonly Pick<Context, 'name' | 'server' | 'ca'>[];
   readonly contexts: readonly Context[];
   /** Of clusters, contexts and users. */
   readonly names: readonly unknown[];
@@ -70,17 +73,33 @@ export interface KubeconfigContents {
 
 /** What kubectl sees in these files together. Throws KUBECONFIG. */
 export function kubeconfigContents(texts: readonly string[]): KubeconfigContents {
-  const configs = texts.map((text): unknown => read(text).toJS());
-  const clusters = configs.flatMap(clustersOf);
-  const contexts = configs.flatMap((config) => entriesOf(config, 'contexts'));
+  const configs = texts.map((text) => fieldsOf(read(text).toJS()));
+  const entries = (kind: 'cluster' | 'context' | 'user') =>
+    configs
+      .flatMap((config) => recordsOf(config[`${kind}s`]))
+      .map((entry) => ({ name: textOf(entry.name) ?? '', value: (key: string) => textOf(fieldsOf(entry[kind])[key]) ?? '' }));
+  const [contexts, users] = [entries('context'), entries('user')];
+  const clusters = entries('cluster').map(({ name, value }) => ({
+    name,
+    server: value('server'),
+    ca: value('certificate-authority-data'),
+  }));
   return {
-    contexts: contexts.map((entry) => {
-      const [cluster = '', user = ''] = ['cluster', 'user'].map((key) => textOf(field(field(entry, 'context'), key)));
-      const found = clusters.find(({ name }) => name === cluster);
-      return { name: textOf(field(entry, 'name')), cluster, user, server: textOf(found?.server), ca: textOf(found?.ca) };
+    clusters,
+    contexts: contexts.map(({ name, value }) => {
+      const [cluster, user] = [value('cluster'), value('user')];
+      const { server = '', ca = '' } = clusters.find((one) => one.name === cluster) ?? {};
+      return {
+        name,
+        cluster,
+        user,
+        server,
+        ca,
+        certificate: users.find((one) => one.name === user)?.value('client-certificate-data') ?? '',
+      };
     }),
-    names: configs.flatMap((config) => ['clusters', 'contexts', 'users'].flatMap((key) => namesOf(config, key))),
-    current: configs.map((config) => textOf(field(config, 'current-context'))).find((name) => name !== ''),
+    names: [...clusters, ...contexts, ...users].map(({ name }) => name),
+    current: configs.map((config) => textOf(config['current-context'])).find(Boolean),
   };
 }
 
@@ -103,30 +122,6 @@ export function withoutContexts(text: string, names: readonly string[]): string 
   }
   if (names.includes(current)) pairOf(document, 'current-context').value = nodeOf('');
   return written(document, text);
-}
-
-function textOf(value: unknown): string {
-  return typeof value === 'string' ? value : '';
-}
-
-function entriesOf(config: unknown, key: string): readonly unknown[] {
-  const list = field(config, key);
-  return Array.isArray(list) ? list : [];
-}
-
-function namesOf(config: unknown, key: string): readonly unknown[] {
-  return entriesOf(config, key).map((entry) => field(entry, 'name'));
-}
-
-function clustersOf(config: unknown): readonly { readonly name: unknown; readonly server: unknown; readonly ca: unknown }[] {
-  return entriesOf(config, 'clusters').map((entry) => {
-    const cluster = field(entry, 'cluster');
-    return { name: field(entry, 'name'), server: field(cluster, 'server'), ca: field(cluster, 'certificate-authority-data') };
-  });
-}
-
-function field(value: unknown, key: string): unknown {
-  return typeof value === 'object' && value !== null ? Object.entries(value).find(([name]) => name === key)?.[1] : undefined;
 }
 
 /** Only new values get quotes: in the user's own, an unquoted `yes` is a boolean for kubectl. */
