@@ -2,9 +2,11 @@
 
 import { Failure } from '../model/failure.ts';
 
-export async function interruptible<T>(work: (signal: AbortSignal) => Promise<T>): Promise<T> {
+const stopped = new Failure('INTERRUPTED', 'stopped; run the command again to continue');
+
+export async function interruptible<T>(work: (signal: AbortSignal) => Promise<T>, why = stopped): Promise<T> {
   const controller = new AbortController();
-  const stop = () => controller.abort(new Failure('INTERRUPTED', 'stopped; run the command again to continue'));
+  const stop = () => controller.abort(why);
   process.once('SIGINT', stop).once('SIGTERM', stop);
   try {
     return await work(controller.signal);

@@ -95,11 +95,5 @@ function newLogFile(cluster: string, command: string): string {
 /** Adds the run's log to a failure. */
 function withLog(error: unknown, logFile: string): unknown {
   if (!(error instanceof Failure) || error.log !== undefined || logFile === '/dev/null') return error;
-  return new Failure(error.code, error.message, {
-    findings: error.findings,
-    log: logFile,
-    ...(error.remedy === undefined ? {} : { remedy: error.remedy }),
-    ...(error.host === undefined ? {} : { host: error.host }),
-    ...(error.cause === undefined ? {} : { cause: error.cause }),
-  });
+  return new Failure(error.code, error.message, { ...error, cause: error.cause, log: logFile });
 }

@@ -5,13 +5,13 @@ import type { FailureCode } from './failure-codes.ts';
 
 export interface FailureDetails {
   /** What to do next: a sentence or a command. */
-  readonly remedy?: string;
-  readonly host?: string;
+  readonly remedy?: string | undefined;
+  readonly host?: string | undefined;
   readonly cause?: unknown;
   /** Details, one per line: preflight and the cluster file report all problems at once. */
   readonly findings?: readonly string[];
   /** Path of a log; HOST:PATH if it is on a host. */
-  readonly log?: string;
+  readonly log?: string | undefined;
   readonly need?: Need | undefined;
 }
 

@@ -13,6 +13,7 @@ import { powerOff, powerOn } from '../../lab/power.ts';
 import { runInLabInteractively } from '../../lab/run-in-lab.ts';
 import type { Emit } from '../../model/event.ts';
 import { Failure } from '../../model/failure.ts';
+import { interruptible as stoppable } from '../interruptible.ts';
 import { type OutputFormat, printResult } from '../print-result.ts';
 import { confirm } from '../prompt.ts';
 
@@ -152,13 +153,6 @@ const printProgress: Emit = (event) => {
 };
 
 /** Ctrl-C stops the work where the next run can continue. */
-async function interruptible<T>(work: (signal: AbortSignal) => Promise<T>): Promise<T> {
-  const controller = new AbortController();
-  const stop = () => controller.abort(new Failure('INTERRUPTED', 'stopped', { remedy: 'Run the same command again, or trivet lab down' }));
-  process.once('SIGINT', stop).once('SIGTERM', stop);
-  try {
-    return await work(controller.signal);
-  } finally {
-    process.off('SIGINT', stop).off('SIGTERM', stop);
-  }
+function interruptible<T>(work: (signal: AbortSignal) => Promise<T>): Promise<T> {
+  return stoppable(work, new Failure('INTERRUPTED', 'stopped', { remedy: 'Run the same command again, or trivet lab down' }));
 }
