@@ -192,3 +192,8 @@ function withRole({ hosts }: ClusterSpec, ...roles: readonly Role[]): readonly H
 export function rejoins({ leaving = [] }: Cluster, { address }: Host): boolean {
   return leaving.some(({ host }) => host.address === address);
 }
+
+/** The leaving hosts that still have files of the cluster and can be reached, so that a run cleans them. */
+export function cleanedHosts(leaving: readonly LeavingHost[] = []): readonly Host[] {
+  return leaving.flatMap(({ host, state }) => (state === 'serving' ? [host] : []));
+}

@@ -3,6 +3,7 @@
 import { type ClusterTraces, clusterTraces, hashesOf, isSameCluster } from '../../components/host/cluster-traces.ts';
 import { damagedAuthority, sameCluster } from '../../health/preflight/checks/same-cluster.ts';
 import type { CheckInput, Problem } from '../../model/check.ts';
+import { cleanedHosts } from '../../model/cluster.ts';
 import type { ReadFact } from '../../model/fact.ts';
 import { unlessUnreadable } from '../../model/failure.ts';
 import type { Host } from '../../model/host.ts';
@@ -14,7 +15,7 @@ interface Traced {
 }
 
 export async function otherAuthorities({ cluster, hosts, read }: CheckInput): Promise<readonly Problem[]> {
-  const cleaned = (cluster.leaving ?? []).flatMap(({ host, state }) => (state === 'serving' ? [host] : []));
+  const cleaned = cleanedHosts(cluster.leaving);
   const others = hosts.filter(({ address }) => !cleaned.some((host) => host.address === address));
   const [staying, leaving] = await Promise.all([withTraces(others, read), withTraces(cleaned, read)]);
   return [...sameCluster({ cluster, hosts: staying }), ...reusedHosts(staying, leaving), ...twoEtcds([...staying, ...leaving])];

@@ -74,7 +74,7 @@ async function findCareExecutable(emit: Emit): Promise<Cluster['careExecutable']
   return (await import('../../bundle/care-executable.ts')).hostExecutables({ emit });
 }
 
-async function openNamedBundle(spec: ClusterSpec, emit: Emit): Promise<Bundle | undefined> {
+export async function openNamedBundle(spec: ClusterSpec, emit: Emit): Promise<Bundle | undefined> {
   if (spec.bundle === undefined) return undefined;
   const { openBundle } = await import('../../bundle/open-bundle.ts');
   return openBundle(spec.bundle, { emit, version: spec.kubernetes.version, trust: spec.bundleTrust });

@@ -12,7 +12,7 @@ import { fieldsOf } from '../../model/json.ts';
 import { plural } from '../../model/text.ts';
 import { refuseOwnNamespace } from '../security/confine.ts';
 import { listedAddons } from '../up/policies.ts';
-import { readManifest } from './bind-cluster.ts';
+import { openNamedBundle, readManifest } from './bind-cluster.ts';
 import { readControlPlaneFiles } from './control-plane-files.ts';
 import { readExtras } from './read-extras.ts';
 
@@ -47,7 +47,8 @@ export async function validateFiles(spec: ClusterSpec): Promise<Validation> {
   await Promise.all(
     (spec.access ?? []).map((one) => (async () => refuseOwnNamespace({ ...spec, addons }, one))().catch(noting(`access of ${one.name}: `))),
   );
-  const helm = async () => findHelm(await bundleHere(spec));
+  // The bundle is opened only for its Helm.
+  const helm = async () => findHelm(existsSync(spec.bundle ?? '') ? await openNamedBundle(spec, () => undefined) : undefined);
   const [owners, apis]: readonly [Map<KubeObject, string>, string[]] = [new Map(), []];
   for (const listed of addons) {
     const addon: Addon = { ...listed, valuesFiles: listed.valuesFiles?.filter(isHere) };
@@ -79,10 +80,4 @@ export async function validateFiles(spec: ClusterSpec): Promise<Validation> {
     findings: problems,
     remedy: 'fix the errors above and run the command again',
   });
-}
-
-/** Only for its Helm. */
-async function bundleHere({ bundle, bundleTrust: trust, kubernetes: { version } }: ClusterSpec) {
-  if (bundle === undefined || !existsSync(bundle)) return undefined;
-  return (await import('../../bundle/open-bundle.ts')).openBundle(bundle, { emit: () => undefined, version, trust });
 }

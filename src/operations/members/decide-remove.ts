@@ -1,7 +1,6 @@
 /** Decides what `trivet remove` does. */
 
-import type { Cluster } from '../../model/cluster.ts';
-import { withAbsentHosts } from '../../model/cluster.ts';
+import { type Cluster, cleanedHosts, withAbsentHosts } from '../../model/cluster.ts';
 import type { ReadFact } from '../../model/fact.ts';
 import type { Host } from '../../model/host.ts';
 import type { MembershipChange } from '../../model/membership.ts';
@@ -39,11 +38,7 @@ export async function proposeRemove(site: Site, request: RemoveRequest, read: Re
   const { cluster, leaving, quorum, moving } = await planRemoval(withAbsentHosts(site.cluster, request.names), request, read);
   const remaining = site.cluster.hosts.filter(({ name }) => !request.names.includes(name));
   const hosts = leaving.map(({ host }) => host);
-  await reportKept(
-    site,
-    leaving.flatMap(({ host, state }) => (state === 'serving' ? [host] : [])),
-    read,
-  );
+  await reportKept(site, cleanedHosts(leaving), read);
   const needed = 'it needs every host, so a dead one must be able to leave';
   return {
     operation: withBackup(moving ? removeWhileMoving : remove, hosts),

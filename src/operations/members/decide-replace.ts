@@ -4,7 +4,7 @@ import { clientUrl } from '../../components/etcd/etcd-config.ts';
 import { etcdMembers } from '../../components/etcd/etcd-members.ts';
 import { memberAccess } from '../../components/etcd/etcd-paths.ts';
 import { hostsFile } from '../../components/host/hosts-file.ts';
-import { type Cluster, nodes } from '../../model/cluster.ts';
+import { type Cluster, cleanedHosts, nodes } from '../../model/cluster.ts';
 import type { ReadFact } from '../../model/fact.ts';
 import { Failure } from '../../model/failure.ts';
 import type { Host } from '../../model/host.ts';
@@ -107,11 +107,7 @@ async function leaveFirst(site: Site, request: ReplaceRequest, joining: Replacin
   });
   const checked = await runPreflight({ ...site, cluster: { ...site.cluster, hosts: target, leaving } }, replace, read);
   refuseSkipped(checked.cluster, host);
-  await reportKept(
-    site,
-    leaving.flatMap(({ host, state }) => (state === 'serving' ? [host] : [])),
-    read,
-  );
+  await reportKept(site, cleanedHosts(leaving), read);
   const gone = leaving.map((each) => each.host);
   const isSameMachine = leaving.every((one) => one.state === 'serving' && one.host.address === host.address);
   const volumes = isSameMachine ? [] : await onlyCopies(site.cluster, leaving, read);

@@ -3,7 +3,7 @@
 import { hostNetwork } from '../../components/host/network.ts';
 import { machineId } from '../../components/host/removal-record.ts';
 import type { ClusterNode } from '../../components/nodes/cluster-nodes.ts';
-import type { Cluster, LeavingHost } from '../../model/cluster.ts';
+import { type Cluster, cleanedHosts, type LeavingHost } from '../../model/cluster.ts';
 import type { ReadFact } from '../../model/fact.ts';
 import { Failure } from '../../model/failure.ts';
 import type { Host } from '../../model/host.ts';
@@ -16,7 +16,7 @@ export async function refuseWrongMachines(
   read: ReadFact,
 ): Promise<void> {
   const staying = known.filter(({ name }) => !leaving.some(({ host }) => host.name === name));
-  for (const { host } of leaving.filter(({ state }) => state === 'serving')) {
+  for (const host of cleanedHosts(leaving)) {
     refuseSuccessor(host, staying);
     const [{ addresses }, machine] = await Promise.all([read(host, hostNetwork), read(host, machineId)]);
     if (addresses.includes(host.internalAddress)) continue;

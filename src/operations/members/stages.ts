@@ -34,6 +34,7 @@ import { stopServing } from '../../components/nodes/stop-serving.ts';
 import { packages } from '../../components/packages/packages.ts';
 import { podNetwork } from '../../components/pod-network/pod-network.ts';
 import { settledChecks } from '../../health/checks.ts';
+import { cleanedHosts } from '../../model/cluster.ts';
 import type { Host } from '../../model/host.ts';
 import { type Operation, parallel, rolling, type Stage, tenthOfWorkers } from '../../model/operation.ts';
 import type { Phase } from '../../model/phase.ts';
@@ -43,9 +44,7 @@ import { undoEverything } from '../reset/phases.ts';
 import { settings, up } from '../up/stages.ts';
 import { copyKeptFiles, copyLastFiles, deleteKeptFiles } from './kept-files.ts';
 
-const { undo, proveGone } = undoEverything(({ leaving = [] }) =>
-  leaving.filter(({ state }) => state === 'serving').map(({ host }) => host),
-);
+const { undo, proveGone } = undoEverything(({ leaving }) => cleanedHosts(leaving));
 
 /** The cluster's `leaving` hosts leave it. Each stage does nothing for a host that has passed it. */
 const leave: readonly Stage[] = [

@@ -3,7 +3,7 @@
 import { keptSpecs } from '../../components/cluster-file/former-file.ts';
 import { clusterTraces } from '../../components/host/cluster-traces.ts';
 import { livingCluster } from '../../components/nodes/living-cluster.ts';
-import { type Cluster, masters, nodes, reachableHosts, withAbsentHosts } from '../../model/cluster.ts';
+import { type Cluster, cleanedHosts, masters, nodes, reachableHosts, withAbsentHosts } from '../../model/cluster.ts';
 import type { ReadFact } from '../../model/fact.ts';
 import { unlessUnreadable } from '../../model/failure.ts';
 import type { Host } from '../../model/host.ts';
@@ -74,11 +74,7 @@ export async function proposeWithout(
   }
   const operation = { ...replace, name: 'up' };
   const checked = await runPreflight({ ...site, cluster: { ...cluster, leaving } }, operation, read);
-  await reportKept(
-    site,
-    leaving.flatMap(({ host, state }) => (state === 'serving' ? [host] : [])),
-    read,
-  );
+  await reportKept(site, cleanedHosts(leaving), read);
   return {
     ...checked,
     operation: withBackup(
