@@ -1,5 +1,6 @@
 /** A shell program that an add-on runs on hosts, as a unit with its files in a directory of its own. */
 
+import { fileStep, removeStep, serviceStep, stoppedStep, unitStep } from '../components/steps.ts';
 import type { Host } from '../model/host.ts';
 import type { Secret } from '../model/secret.ts';
 import type { Step } from '../model/step.ts';
@@ -16,12 +17,6 @@ export interface HostService {
 export function serviceSteps(host: Host, { name, description, program, files }: HostService): readonly Step[] {
   const unit = `trivet-${name}.service`;
   const directory = `/etc/trivet/${name}`;
-  const file = (id: string, path: string, content: string | Secret, mode: number): Step => ({
-    id: `${name}/${id}`,
-    host: host.name,
-    title: `write ${path}`,
-    action: { kind: 'file', path, content, mode, owner: 'root:root', restarts: unit },
-  });
   const text = `# Written by trivet.
 [Unit]
 Description=trivet: ${description}
@@ -44,25 +39,25 @@ PrivateTmp=yes
 WantedBy=multi-user.target
 `;
   return [
-    ...Object.entries({ ...files, 'run.sh': program }).map(([id, content]) => file(id, `${directory}/${id}`, content, 0o600)),
-    file('unit', `/etc/systemd/system/${unit}`, text, 0o644),
-    { id: `${name}/service`, host: host.name, title: `run ${unit}`, action: { kind: 'service', unit, enabled: true, active: true } },
+    ...Object.entries({ ...files, 'run.sh': program }).map(([id, content]) =>
+      fileStep(host, `${name}/${id}`, `${directory}/${id}`, content, { mode: 0o600, restarts: unit }),
+    ),
+    unitStep(host, `${name}/unit`, unit, text),
+    serviceStep(host, `${name}/service`, unit, `run ${unit}`),
   ];
 }
 
 /** For the phase remove-NAME. */
-export function serviceRemoval({ name: host }: Host, name: string, further: readonly string[]): readonly Step[] {
+export function serviceRemoval(host: Host, name: string, further: readonly string[]): readonly Step[] {
   const unit = `trivet-${name}.service`;
   const paths = [`/etc/systemd/system/${unit}`, `/etc/trivet/${name}`, ...further];
   return [
-    { id: `remove-${name}/stop`, host, title: `stop ${unit}`, action: { kind: 'service', unit, enabled: false, active: false } },
-    ...paths.map(
-      (path, index): Step => ({ id: `remove-${name}/${index}`, host, title: `remove ${path}`, action: { kind: 'remove', path } }),
-    ),
+    stoppedStep(host, `remove-${name}/stop`, unit),
+    ...paths.map((path, index) => removeStep(host, `remove-${name}/${index}`, path)),
     // systemd lists a unit whose stop went badly as failed, also without its file, and calls the host degraded.
     {
       id: `remove-${name}/forget`,
-      host,
+      host: host.name,
       title: `let systemd forget ${unit}`,
       action: {
         kind: 'command',

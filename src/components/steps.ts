@@ -1,52 +1,48 @@
-/** Steps of schemes: write a file, run a unit, and remove either. */
+/** The usual steps: write a file, run a unit, and remove either. */
 
 import { hash } from 'node:crypto';
 import type { Host } from '../model/host.ts';
-import type { Step } from '../model/step.ts';
+import type { Secret } from '../model/secret.ts';
+import type { Action, ServiceAction, Step } from '../model/step.ts';
 import { undoUser } from './undo.ts';
 
-export interface FileOptions {
+export type MakeStep = (id: string, title: string, action: Action) => Step;
+
+/** Makes the steps `PHASE/ID` of one host. */
+export function stepOf(host: Host, phase: string): MakeStep {
+  return (id, title, action) => ({ id: `${phase}/${id}`, host: host.name, title, action });
+}
+
+interface FileOptions {
+  readonly title?: string | undefined;
+  /** Default 0644. */
   readonly mode?: number;
   /** Unit to restart or reload when the file changes. */
-  readonly restarts?: string;
+  readonly restarts?: string | undefined;
 }
 
-/** The default mode is 0644. */
-export function fileStep(host: Host, id: string, path: string, content: string, { mode = 0o644, restarts }: FileOptions): Step {
-  return {
-    id: `endpoint/${id}`,
-    host: host.name,
-    title: `write ${path}`,
-    action: { kind: 'file', path, content, mode, owner: 'root:root', ...(restarts === undefined ? {} : { restarts }) },
-  };
+export function fileStep(host: Host, id: string, path: string, content: string | Secret, options: FileOptions = {}): Step {
+  const { title = `write ${path}`, mode = 0o644, restarts } = options;
+  return { id, host: host.name, title, action: { kind: 'file', path, content, mode, owner: 'root:root', ...(restarts && { restarts }) } };
 }
 
-export function serviceStep(host: Host, unit: string, title: string, reload: { readonly reloads?: true } = {}): Step {
-  return {
-    id: `endpoint/${unit.replace('.service', '')}`,
-    host: host.name,
-    title,
-    action: { kind: 'service', unit, enabled: true, active: true, ...reload },
-  };
+/** Writes the file of a unit, which restarts when that changes. */
+export function unitStep(host: Host, id: string, unit: string, content: string): Step {
+  return fileStep(host, id, `/etc/systemd/system/${unit}`, content, { restarts: unit });
+}
+
+/** By default, the unit runs now and at every boot. */
+export function serviceStep(host: Host, id: string, unit: string, title: string, state: Partial<ServiceAction> = {}): Step {
+  return { id, host: host.name, title, action: { kind: 'service', unit, enabled: true, active: true, ...state } };
 }
 
 /** Changes nothing if the unit does not exist. */
-export function stoppedStep(host: Host, unit: string, title: string): Step {
-  return {
-    id: `endpoint/no-${unit.replace('.service', '')}`,
-    host: host.name,
-    title,
-    action: { kind: 'service', unit, enabled: false, active: false },
-  };
+export function stoppedStep(host: Host, id: string, unit: string, title = `stop ${unit}`): Step {
+  return serviceStep(host, id, unit, title, { enabled: false, active: false });
 }
 
-/** The same steps for another phase. */
-export function stepsOf(phase: string, steps: readonly Step[]): readonly Step[] {
-  return steps.map((step) => ({ ...step, id: step.id.replace(/^[^/]*/, phase) }));
-}
-
-export function removeStep(host: Host, id: string, path: string): Step {
-  return { id: `endpoint/${id}`, host: host.name, title: `remove ${path}`, action: { kind: 'remove', path } };
+export function removeStep(host: Host, id: string, path: string, title = `remove ${path}`): Step {
+  return { id, host: host.name, title, action: { kind: 'remove', path } };
 }
 
 export function userStep(host: Host, id: string, user: string, home: string): Step {

@@ -1,6 +1,7 @@
 /** Phases: run the steps that the decision of `up` has planned for add-ons. Other operations leave add-ons as they are. */
 
 import { completedMaster } from '../../components/kubeadm/joining.ts';
+import { removeStep } from '../../components/steps.ts';
 import { type AddonSteps, masters } from '../../model/cluster.ts';
 import type { Phase, PlanInput } from '../../model/phase.ts';
 
@@ -37,12 +38,6 @@ export function deleteDirectories(paths: readonly string[]): Phase {
     usualSeconds: 1,
     hosts: (cluster) => (paths.length === 0 ? [] : cluster.hosts),
     adopted: true,
-    plan: async ({ host }) =>
-      paths.map((path, index) => ({
-        id: `addon-data/${index}`,
-        host: host.name,
-        title: `remove ${path}`,
-        action: { kind: 'remove', path },
-      })),
+    plan: async ({ host }) => paths.map((path, index) => removeStep(host, `addon-data/${index}`, path)),
   };
 }

@@ -4,7 +4,7 @@ import { apiList, itemsOf } from '../../components/kubeadm/api-list.ts';
 import { completedMaster } from '../../components/kubeadm/joining.ts';
 import { kubectl } from '../../components/kubeadm/kubectl.ts';
 import { shellProgram } from '../../components/shell-program.ts';
-import { fileStep, removeStep, serviceStep, stepsOf, stoppedStep } from '../../components/steps.ts';
+import { fileStep, removeStep, serviceStep, stoppedStep, unitStep } from '../../components/steps.ts';
 import { hasAddon } from '../../model/addon.ts';
 import { type Cluster, masters } from '../../model/cluster.ts';
 import type { Host } from '../../model/host.ts';
@@ -50,13 +50,12 @@ export const ephemeralVolumes: Phase = {
   usualSeconds: 1,
   hosts: withAddon,
   adopted: true,
-  plan: async ({ host }) =>
-    stepsOf(name, [
-      fileStep(host, 'program', program, shellProgram(`addons/local-path/${name}.sh`, {}), { mode: 0o600 }),
-      fileStep(host, 'service', `/etc/systemd/system/${service}`, serviceText, {}),
-      fileStep(host, 'timer', `/etc/systemd/system/${timer}`, timerText, { restarts: timer }),
-      serviceStep(host, timer, `run ${timer}`),
-    ]),
+  plan: async ({ host }) => [
+    fileStep(host, `${name}/program`, program, shellProgram(`addons/local-path/${name}.sh`, {}), { mode: 0o600 }),
+    fileStep(host, `${name}/service`, `/etc/systemd/system/${service}`, serviceText),
+    unitStep(host, `${name}/timer`, timer, timerText),
+    serviceStep(host, `${name}/${timer}`, timer, `run ${timer}`),
+  ],
 };
 
 export const removeEphemeralVolumes: Phase = {
@@ -66,7 +65,8 @@ export const removeEphemeralVolumes: Phase = {
   hosts: masters,
   adopted: true,
   plan: async ({ host }) => [
-    ...stepsOf(`remove-${name}`, [stoppedStep(host, timer, `stop ${timer}`), removeStep(host, 'timer', `/etc/systemd/system/${timer}`)]),
+    stoppedStep(host, `remove-${name}/no-${timer}`, timer),
+    removeStep(host, `remove-${name}/timer`, `/etc/systemd/system/${timer}`),
     ...serviceRemoval(host, name, []),
   ],
 };

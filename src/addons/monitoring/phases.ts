@@ -6,6 +6,7 @@ import { apiList, itemsOf } from '../../components/kubeadm/api-list.ts';
 import { completedMaster } from '../../components/kubeadm/joining.ts';
 import { kubectl, kubectlArgv } from '../../components/kubeadm/kubectl.ts';
 import { shellProgram } from '../../components/shell-program.ts';
+import { fileStep } from '../../components/steps.ts';
 import { hasAddon } from '../../model/addon.ts';
 import type { Named } from '../../model/api-objects.ts';
 import { masters, nodes, reachableHosts, workers } from '../../model/cluster.ts';
@@ -119,15 +120,9 @@ export const metrics: Phase = {
 /** The pod waits for its data directory, so that comes last. A new Alertmanager finds the running one, which needs no restart. */
 function serverSteps({ cluster, host }: PlanInput, servers: readonly Host[]): readonly Step[] {
   const flags = servers.map((one) => `--cluster.${one === host ? 'listen-address' : 'peer'}=${one.internalAddress}:19094\n`);
-  const files = Object.entries({ 'targets.json': targetsFile(cluster), peers: flags.sort().join('') }).map(([name, content]): Step => {
-    const path = `${configuration}/${name}`;
-    return {
-      id: `metrics/${name}`,
-      host: host.name,
-      title: `write ${path}`,
-      action: { kind: 'file', path, content, mode: 0o644, owner: 'root:root' },
-    };
-  });
+  const files = Object.entries({ 'targets.json': targetsFile(cluster), peers: flags.sort().join('') }).map(([name, content]) =>
+    fileStep(host, `metrics/${name}`, `${configuration}/${name}`, content),
+  );
   const create = ['install', '-d', '-m', '700', '-o', '65090', '-g', '65090', dataDirectory];
   return [
     ...files,

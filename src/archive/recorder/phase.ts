@@ -1,6 +1,6 @@
 /** Phase: every control-plane node runs the recorder, if the cluster file names a storage. */
 
-import { stepOf } from '../../components/backup/restore-steps.ts';
+import { stepOf } from '../../components/steps.ts';
 import { masters } from '../../model/cluster.ts';
 import type { Fact } from '../../model/fact.ts';
 import type { Phase } from '../../model/phase.ts';

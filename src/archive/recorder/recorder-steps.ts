@@ -2,8 +2,8 @@
 
 import { createHmac } from 'node:crypto';
 import { parse } from 'yaml';
-import { stepOf } from '../../components/backup/restore-steps.ts';
 import { hostBundle, processor } from '../../components/host/architecture.ts';
+import { stepOf } from '../../components/steps.ts';
 import { type BundleFile, isRclone } from '../../model/bundle.ts';
 import type { ClusterSpec } from '../../model/cluster-spec.ts';
 import type { Host } from '../../model/host.ts';

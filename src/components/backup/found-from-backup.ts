@@ -4,6 +4,7 @@ import type { Phase } from '../../model/phase.ts';
 import { unbindSteps } from '../access/grants.ts';
 import { undoKubeadm } from '../kubeadm/kubeadm-undo.ts';
 import { kubectlAt } from '../kubeadm/kubectl.ts';
+import { stepOf } from '../steps.ts';
 import { restoredMarker } from './backup-paths.ts';
 import {
   areReadmitted,
@@ -15,7 +16,6 @@ import {
   readmitMembers,
   recordsOfMembers,
   restoreStep,
-  stepOf,
   webhookHint,
 } from './restore-steps.ts';
 

@@ -5,8 +5,9 @@ import type { Host } from '../../model/host.ts';
 import type { Phase } from '../../model/phase.ts';
 import { etcdUnit } from '../etcd/etcd-paths.ts';
 import { kubernetesState } from '../kubeadm/kubernetes-state.ts';
+import { stepOf } from '../steps.ts';
 import type { StaticMembers } from './restore-program.ts';
-import { clean, stepOf } from './restore-steps.ts';
+import { clean } from './restore-steps.ts';
 
 interface Abandoned {
   /** Those that have its record. */

@@ -7,6 +7,7 @@ import type { Step } from '../../model/step.ts';
 import { unbindSteps } from '../access/grants.ts';
 import { ownApiCurl, ownApiserver } from '../kubeadm/api-curl.ts';
 import { kubectlAt } from '../kubeadm/kubectl.ts';
+import { stepOf } from '../steps.ts';
 import { restoreDirectory, restoredMarker } from './backup-paths.ts';
 import { limitSeconds } from './backup-program.ts';
 import { dataDirectory, readEtcdManifest } from './restore-program.ts';
@@ -20,7 +21,6 @@ import {
   readmitMembers,
   recordsOfMembers,
   restoreStep,
-  stepOf,
   webhookHint,
 } from './restore-steps.ts';
 

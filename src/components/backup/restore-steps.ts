@@ -5,11 +5,12 @@ import type { ReadFact } from '../../model/fact.ts';
 import type { Host } from '../../model/host.ts';
 import type { PlanInput } from '../../model/phase.ts';
 import { quote } from '../../model/quote.ts';
-import type { Action, Step } from '../../model/step.ts';
+import type { Step } from '../../model/step.ts';
 import { recordText } from '../../model/stored-format.ts';
 import { machineId, recordsOf, removalRecord } from '../host/removal-record.ts';
 import { kubectlAt } from '../kubeadm/kubectl.ts';
 import { shellProgram } from '../shell-program.ts';
+import { fileStep, type MakeStep, stepOf } from '../steps.ts';
 import { backupSuffix, restoreDirectory, restoredMarker, snapshotDirectory, timeOf } from './backup-paths.ts';
 import { limitSeconds } from './backup-program.ts';
 import { keepFenced, type Removals } from './keep-fenced.ts';
@@ -39,12 +40,6 @@ export interface Restore {
   readonly removals: Removals | undefined;
   /** The operator has not accepted the loss of changes that a member has. */
   readonly lossless?: boolean | undefined;
-}
-
-export type MakeStep = (id: string, title: string, action: Action) => Step;
-
-export function stepOf(host: Host, phase: string): MakeStep {
-  return (id, title, action) => ({ id: `${phase}/${id}`, host: host.name, title, action });
 }
 
 /** Runs a verb of the restore program, unless `marker` has the id of this restore. */
@@ -85,13 +80,7 @@ export function bringBackup(restore: Restore, host: Host, phase: string): readon
   const record: RestoreRecord = { id, backup: backup.manifest.name, source: restore.source, members: names, objects, removals, lossless };
   const { path: source, sha256, bytes } = backup;
   return [
-    step('record', 'record the restore', {
-      kind: 'file',
-      path: restoreRecordPath,
-      content: recordText(record),
-      mode: 0o600,
-      owner: 'root:root',
-    }),
+    fileStep(host, `${phase}/record`, restoreRecordPath, recordText(record), { title: 'record the restore', mode: 0o600 }),
     ...(stored.includes(host)
       ? []
       : [

@@ -5,7 +5,7 @@ import { masters } from '../../model/cluster.ts';
 import type { Balancer, ClusterSpec } from '../../model/cluster-spec.ts';
 import type { Host } from '../../model/host.ts';
 import type { Step } from '../../model/step.ts';
-import { fileStep, removeStep, serviceStep, stoppedStep, userStep } from '../steps.ts';
+import { fileStep, removeStep, serviceStep, stoppedStep, unitStep, userStep } from '../steps.ts';
 import type { HostPrograms } from '../tools/installed-tools.ts';
 import { balancerUnit, nginxLoadedDigest } from './balancer-unit.ts';
 import { type BalancerInput, haproxyConfig } from './haproxy.ts';
@@ -51,21 +51,24 @@ export function balancerSteps(host: Host, proxy: Balancer, input: BalancerInput)
   return [
     ...(input.programs?.kind === 'bundled' ? [userStep(host, 'endpoint/balancer-user', input.programs[proxy].user, '/nonexistent')] : []),
     // Restarts nothing: the last step applies the file to the running balancer without cutting connections.
-    fileStep(host, 'balancer-config', configPath, config, {}),
-    fileStep(host, 'balancer-unit', unitPath, balancerUnit({ program: proxy, configPath }, input.programs), { restarts: unit }),
-    { ...serviceStep(host, unit, `run ${proxy} in front of the apiservers`), undo: { removes: ['/run/trivet-balancer'] } },
+    fileStep(host, 'endpoint/balancer-config', configPath, config),
+    unitStep(host, 'endpoint/balancer-unit', unit, balancerUnit({ program: proxy, configPath }, input.programs)),
+    {
+      ...serviceStep(host, 'endpoint/trivet-balancer', unit, `run ${proxy} in front of the apiservers`),
+      undo: { removes: ['/run/trivet-balancer'] },
+    },
     { id: 'endpoint/balancer-servers', host: host.name, ...applyStep },
-    removeStep(host, 'no-other-balancer', other),
+    removeStep(host, 'endpoint/no-other-balancer', other),
   ];
 }
 
 /** Removes the balancer of an earlier scheme. */
 export function noBalancerSteps(host: Host): readonly Step[] {
   return [
-    stoppedStep(host, unit, 'stop the load balancer'),
-    removeStep(host, 'no-balancer-unit', unitPath),
-    removeStep(host, 'no-haproxy', paths.haproxy),
-    removeStep(host, 'no-nginx', paths.nginx),
+    stoppedStep(host, 'endpoint/no-trivet-balancer', unit, 'stop the load balancer'),
+    removeStep(host, 'endpoint/no-balancer-unit', unitPath),
+    removeStep(host, 'endpoint/no-haproxy', paths.haproxy),
+    removeStep(host, 'endpoint/no-nginx', paths.nginx),
   ];
 }
 

@@ -4,7 +4,6 @@ import { type BundleFile, isHelm, isRclone } from '../../model/bundle.ts';
 import { type Cluster, hasHostedMember, nodes } from '../../model/cluster.ts';
 import type { Host } from '../../model/host.ts';
 import type { Phase } from '../../model/phase.ts';
-import type { Step } from '../../model/step.ts';
 import { cniPlugins } from '../../versions/cni-plugins.ts';
 import { bundledContainerd, getsBundled, isOfRuntime } from '../containerd/bundled-containerd.ts';
 import { installedContainerd } from '../containerd/installed-containerd.ts';
@@ -12,6 +11,7 @@ import { hostBundle } from '../host/architecture.ts';
 import { kubernetesState } from '../kubeadm/kubernetes-state.ts';
 import { securityLevel } from '../kubeadm/security/level.ts';
 import { kubeletDropIn, kubeletUnit } from '../kubelet/kubelet-unit.ts';
+import { fileStep, serviceStep, stepOf } from '../steps.ts';
 import { isOfTools } from '../tools/installed-tools.ts';
 import { bundledPlugins, isPlugin } from './bundled-plugins.ts';
 import { cniDirectory } from './cni-directory.ts';
@@ -21,13 +21,7 @@ import { ownPrograms } from './own-programs.ts';
 const forMembers = ['etcd', 'etcdctl', 'etcdutl', 'kubeadm'];
 
 /** Without it, crictl warns at every call and tries the sockets of other runtimes. */
-const crictlConfig: Step['action'] = {
-  kind: 'file',
-  path: '/etc/crictl.yaml',
-  content: '# Written by trivet.\nruntime-endpoint: unix:///run/containerd/containerd.sock\n',
-  mode: 0o644,
-  owner: 'root:root',
-};
+const crictlConfig = '# Written by trivet.\nruntime-endpoint: unix:///run/containerd/containerd.sock\n';
 
 export const binaries: Phase = {
   name: 'binaries',
@@ -46,7 +40,7 @@ export const binaries: Phase = {
       securityLevel(cluster, read),
       bundled !== undefined && read(host, installedContainerd).then((installed) => getsBundled(cluster, installed)),
     ]);
-    const step = (id: string, title: string, action: Step['action']): Step => ({ id: `binaries/${id}`, host: host.name, title, action });
+    const step = stepOf(host, 'binaries');
     const onlyEtcd = hasOnlyMember(cluster, host);
     const upload = (file: BundleFile, path: string) =>
       step(`upload-${nameOf(file)}`, `upload ${nameOf(file)} (${Math.round(file.bytes / 1e6)} MB)`, {
@@ -75,11 +69,16 @@ export const binaries: Phase = {
     // Without a bundle, the kubelet may be that of Kubernetes' own packages.
     const kubelet = bundle === undefined ? own.kubelet : undefined;
     const plugins = pluginDirectory === own.pluginDirectory ? [] : Object.keys(cniPlugins).filter((name) => !own.plugins.has(name));
+    const unitFile = (id: string, name: string, content: string) =>
+      fileStep(host, `binaries/${id}`, `/etc/systemd/system/${name}`, content, {
+        title: `write ${name}`,
+        mode: level === 'none' ? 0o644 : 0o600,
+      });
     return [
       ...uploads,
       ...(!programs.some((file) => nameOf(file) === 'crictl') || completed || own.hasCrictlConfig
         ? []
-        : [step('crictl-config', 'write /etc/crictl.yaml', crictlConfig)]),
+        : [fileStep(host, 'binaries/crictl-config', '/etc/crictl.yaml', crictlConfig)]),
       // Its unit decides which version runs.
       ...(containerd?.files ?? []).map((file) => upload(file, `${containerd?.directory}/${nameOf(file)}`)),
       ...(kubelet === undefined
@@ -96,27 +95,10 @@ export const binaries: Phase = {
           target: `${cni?.directory ?? own.pluginDirectory}/${name}`,
         }),
       ),
-      step('kubelet-unit', 'write kubelet.service', {
-        kind: 'file',
-        path: '/etc/systemd/system/kubelet.service',
-        content: kubeletUnit(),
-        mode: level === 'none' ? 0o644 : 0o600,
-        owner: 'root:root',
-      }),
-      step('kubelet-flags', 'write kubelet.service.d/10-kubeadm.conf', {
-        kind: 'file',
-        path: '/etc/systemd/system/kubelet.service.d/10-kubeadm.conf',
-        content: kubeletDropIn(),
-        mode: level === 'none' ? 0o644 : 0o600,
-        owner: 'root:root',
-      }),
+      unitFile('kubelet-unit', 'kubelet.service', kubeletUnit()),
+      unitFile('kubelet-flags', 'kubelet.service.d/10-kubeadm.conf', kubeletDropIn()),
       // Until kubeadm has configured the kubelet, kubeadm starts it.
-      step('kubelet', 'run the kubelet at every boot', {
-        kind: 'service',
-        unit: 'kubelet.service',
-        enabled: true,
-        active: completed ? true : undefined,
-      }),
+      serviceStep(host, 'binaries/kubelet', 'kubelet.service', 'run the kubelet at every boot', { active: completed ? true : undefined }),
     ];
   },
 };

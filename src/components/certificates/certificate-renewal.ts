@@ -6,6 +6,7 @@ import type { Host } from '../../model/host.ts';
 import type { Phase } from '../../model/phase.ts';
 import type { Step } from '../../model/step.ts';
 import { renewalDocuments } from '../kubeadm/kubeadm-config.ts';
+import { fileStep, serviceStep, unitStep } from '../steps.ts';
 import { undoScript } from '../undo.ts';
 import { withoutProxies } from '../without-proxies.ts';
 import { freshSeconds, renewalSchedule, renewingHosts } from './renewal-schedule.ts';
@@ -96,28 +97,19 @@ export const restartApiservers: Phase = {
 
 function renewalSteps(cluster: Cluster, host: Host, set: CertificateSet, { timer }: { readonly timer: boolean }): readonly Step[] {
   const unit = renewalUnit(set);
-  const step = (id: string, title: string, action: Step['action']): Step => ({
-    id: `certificate-renewal/${set}-${id}`,
-    host: host.name,
-    title,
-    action,
-  });
-  const file = (id: string, path: string, content: string, more: { readonly mode?: number; readonly restarts?: string } = {}) =>
-    step(id, `write ${path}`, { kind: 'file', path, content, mode: 0o644, owner: 'root:root', ...more });
+  const id = `certificate-renewal/${set}`;
   const program = [
     // An external etcd has its configuration since its certificates were first issued.
-    ...(set === 'etcd' ? [] : [file('config', renewalConfigPath, renewalDocuments(cluster, host))]),
-    file('program', programOf(set), renewalScript(cluster, host, set), { mode: 0o755 }),
+    ...(set === 'etcd' ? [] : [fileStep(host, `${id}-config`, renewalConfigPath, renewalDocuments(cluster, host))]),
+    fileStep(host, `${id}-program`, programOf(set), renewalScript(cluster, host, set), { mode: 0o755 }),
   ];
   if (!timer) return program;
   return [
     ...program,
-    file('service', `/etc/systemd/system/${unit}.service`, serviceUnit(set)),
-    file('timer', `/etc/systemd/system/${unit}.timer`, timerUnit(set, renewalSchedule(cluster, host).onCalendar), {
-      restarts: `${unit}.timer`,
-    }),
+    fileStep(host, `${id}-service`, `/etc/systemd/system/${unit}.service`, serviceUnit(set)),
+    unitStep(host, `${id}-timer`, `${unit}.timer`, timerUnit(set, renewalSchedule(cluster, host).onCalendar)),
     {
-      ...step('runs', 'renew certificates on a timer', { kind: 'service', unit: `${unit}.timer`, enabled: true, active: true }),
+      ...serviceStep(host, `${id}-runs`, `${unit}.timer`, 'renew certificates on a timer'),
       // The timer may just have started it.
       undo: undoScript(`systemctl stop ${unit}.service`, `systemctl is-active ${unit}.service | grep -x -e active -e activating`, [
         `/var/lib/systemd/timers/stamp-${unit}.timer`,

@@ -9,6 +9,7 @@ import { Secret } from '../../model/secret.ts';
 import type { CommandAction, Step } from '../../model/step.ts';
 import { completedMaster } from '../kubeadm/joining.ts';
 import { shellProgram } from '../shell-program.ts';
+import { removeStep } from '../steps.ts';
 import { type Certificate, type HostCertificates, hostCertificates } from './host-certificates.ts';
 import { renewalConfigPath } from './renewal-script.ts';
 
@@ -65,12 +66,7 @@ export const renewKubelets: Phase = {
         argv: program(input, 'serve'),
         check: program(input, 'served', digestOf(serving)),
       }),
-      {
-        id: 'renew-kubelets/clean',
-        host: host.name,
-        title: 'remove the bootstrap kubeconfig',
-        action: { kind: 'remove', path: bootstrapKubeconfig },
-      },
+      removeStep(host, 'renew-kubelets/clean', bootstrapKubeconfig, 'remove the bootstrap kubeconfig'),
     ];
   },
 };

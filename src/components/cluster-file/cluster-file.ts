@@ -10,6 +10,7 @@ import { founder } from '../kubeadm/first-master.ts';
 import { completedMaster } from '../kubeadm/joining.ts';
 import { kubectl } from '../kubeadm/kubectl.ts';
 import { shellFunctions } from '../shell-program.ts';
+import { fileStep } from '../steps.ts';
 
 /** In kube-system. The file is in its key cluster.yaml. */
 export const clusterSecret = 'trivet-cluster';
@@ -36,12 +37,7 @@ export const clusterFile: Phase = {
     const own = { ...cluster, hosts: control.filter((_, index) => keeps[index]) };
     if (!own.hosts.includes(host)) return [];
     const first = (await completedMaster(own, read)) ?? (await founder(own, read));
-    const file: Step = {
-      id: 'cluster-file/file',
-      host: host.name,
-      title: `write ${clusterFilePath}`,
-      action: { kind: 'file', path: clusterFilePath, content: keptFile, mode: 0o600, owner: 'root:root' },
-    };
+    const file = fileStep(host, 'cluster-file/file', clusterFilePath, keptFile, { mode: 0o600 });
     // The files come last: they tell the next run what this one has not finished.
     return host === first ? [secretStep(keptFile, host.name, host.internalAddress), file] : [file];
   },

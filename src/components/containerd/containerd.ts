@@ -8,6 +8,7 @@ import type { Step } from '../../model/step.ts';
 import { defaultKubernetesVersion, versionsOfMinor, versionsToBuild } from '../../versions/versions.ts';
 import { hostEnvironment } from '../host/environment.ts';
 import { kubernetesState } from '../kubeadm/kubernetes-state.ts';
+import { fileStep, serviceStep, stepOf, unitStep } from '../steps.ts';
 import { isTooOldToReplace, wantedDirectory } from './bundled-containerd.ts';
 import { bundledContainerdConfig, containerdConfig } from './containerd-config.ts';
 import { containerdDropIn, containerdUnit } from './containerd-unit.ts';
@@ -61,13 +62,9 @@ async function runtimeSteps(
   const logins = directory === undefined ? registryLogins(cluster) : '';
   const input = { sandboxImage, appArmor, insideContainer };
   const config = directory === undefined ? containerdConfig({ ...input, logins }) : bundledContainerdConfig(input);
-  const step = (id: string, title: string, action: Step['action']): Step => ({ id: `runtime/${id}`, host: host.name, title, action });
-  const configFile = step('config', 'write /etc/containerd/config.toml', {
-    kind: 'file',
-    path: '/etc/containerd/config.toml',
-    content: logins === '' ? config : new Secret(config),
+  const step = stepOf(host, 'runtime');
+  const configFile = fileStep(host, 'runtime/config', '/etc/containerd/config.toml', logins === '' ? config : new Secret(config), {
     mode: logins === '' ? 0o644 : 0o600,
-    owner: 'root:root',
     restarts: 'containerd.service',
   });
   return [
@@ -79,39 +76,20 @@ async function runtimeSteps(
     ...(directory === undefined ? [] : ['containerd', 'ctr', 'runc']).map((name) =>
       step(`link-${name}`, `link ${name}`, { kind: 'link', path: `/usr/local/bin/${name}`, target: `${directory}/${name}` }),
     ),
-    step('containerd', 'run containerd', { kind: 'service', unit: 'containerd.service', enabled: true, active: true }),
+    serviceStep(host, 'runtime/containerd', 'containerd.service', 'run containerd'),
   ];
 }
 
 function dropIn(host: Host): Step {
-  return {
-    id: 'runtime/unit',
-    host: host.name,
-    title: 'write containerd.service.d/10-trivet.conf',
-    action: {
-      kind: 'file',
-      path: '/etc/systemd/system/containerd.service.d/10-trivet.conf',
-      content: containerdDropIn(),
-      mode: 0o644,
-      owner: 'root:root',
-    },
-  };
+  const name = 'containerd.service.d/10-trivet.conf';
+  return fileStep(host, 'runtime/unit', `/etc/systemd/system/${name}`, containerdDropIn(), { title: `write ${name}` });
 }
 
 /** `hasOther`: the data of another containerd are the user's. */
 function ownUnit(host: Host, directory: string, hasOther: boolean): Step {
   return {
-    id: 'runtime/own-unit',
-    host: host.name,
+    ...unitStep(host, 'runtime/own-unit', 'containerd.service', containerdUnit(directory)),
     title: `write containerd.service, for ${directory}`,
-    action: {
-      kind: 'file',
-      path: '/etc/systemd/system/containerd.service',
-      content: containerdUnit(directory),
-      mode: 0o644,
-      owner: 'root:root',
-      restarts: 'containerd.service',
-    },
     ...(hasOther ? {} : { undo: { removes: ['/var/lib/containerd', '/run/containerd', '/run/nri', '/opt/containerd'] } }),
   };
 }

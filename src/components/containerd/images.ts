@@ -7,6 +7,7 @@ import { quote } from '../../model/quote.ts';
 import type { Step, UndoCommand } from '../../model/step.ts';
 import { hostBundle } from '../host/architecture.ts';
 import { founder } from '../kubeadm/first-master.ts';
+import { removeStep } from '../steps.ts';
 import { undoScript } from '../undo.ts';
 import { containerImages } from './container-images.ts';
 import { pinStep } from './pin-images.ts';
@@ -44,12 +45,7 @@ async function importSteps({ cluster, host, read }: PlanInput, phase: string): P
     const name = file.path.slice(file.path.lastIndexOf('/') + 1);
     const path = `/var/lib/trivet/images/${name}`;
     const references = file.images ?? [];
-    const clean: Step = {
-      id: `${phase}/clean-${name}`,
-      host: host.name,
-      title: `remove the uploaded ${name}`,
-      action: { kind: 'remove', path },
-    };
+    const clean = removeStep(host, `${phase}/clean-${name}`, path, `remove the uploaded ${name}`);
     // A run that was killed after the import leaves the archive behind.
     if (references.every((image) => there.has(image))) return [clean];
     return [

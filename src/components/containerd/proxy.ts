@@ -8,6 +8,7 @@ import type { Fact } from '../../model/fact.ts';
 import type { Host } from '../../model/host.ts';
 import { Secret } from '../../model/secret.ts';
 import type { Step } from '../../model/step.ts';
+import { fileStep } from '../steps.ts';
 
 const directory = '/etc/containerd/trivet-proxy';
 /** Every user can read an Environment= of a unit. */
@@ -33,19 +34,12 @@ export function proxyEnvironment({ proxy, extras, network, endpoint, hosts }: Cl
 export function proxySteps(cluster: Cluster, host: Host, had: boolean): readonly Step[] {
   const { proxy, extras } = cluster;
   if (extras === undefined || (proxy === undefined && !had)) return [];
-  const write = (id: string, path: string, content: string | Secret, title = `write ${path}`): Step => ({
-    id: `runtime/${id}`,
-    host: host.name,
-    title,
-    action: {
-      kind: 'file',
-      path,
-      content,
+  const write = (id: string, path: string, content: string | Secret, title?: string) =>
+    fileStep(host, `runtime/${id}`, path, content, {
+      title,
       mode: content instanceof Secret ? 0o600 : 0o644,
-      owner: 'root:root',
       restarts: 'containerd.service',
-    },
-  });
+    });
   const unit = `# Written by trivet.\n[Service]\nEnvironmentFile=-${proxyPath}\n`;
   return [
     ...(extras.proxyCa === undefined ? [] : [write('proxy-ca', `${directory}/ca/ca.crt`, extras.proxyCa)]),

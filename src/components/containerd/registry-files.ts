@@ -4,6 +4,7 @@ import type { Cluster, Registry } from '../../model/cluster.ts';
 import type { Host } from '../../model/host.ts';
 import { Secret } from '../../model/secret.ts';
 import type { Step } from '../../model/step.ts';
+import { fileStep } from '../steps.ts';
 
 const root = '/etc/containerd/certs.d';
 
@@ -14,12 +15,8 @@ const root = '/etc/containerd/certs.d';
 export function registrySteps({ registries = [] }: Cluster, host: Host): readonly Step[] {
   return registries.flatMap((registry) => {
     const directory = `${root}/${registry.host}`;
-    const write = (name: string, content: string | Secret): Step => ({
-      id: `runtime/${registry.host}/${name}`,
-      host: host.name,
-      title: `write ${directory}/${name}`,
-      action: { kind: 'file', path: `${directory}/${name}`, content, mode: 0o600, owner: 'root:root' },
-    });
+    const write = (name: string, content: string | Secret) =>
+      fileStep(host, `runtime/${registry.host}/${name}`, `${directory}/${name}`, content, { mode: 0o600 });
     const hosts = hostsToml(registry);
     return [
       ...(registry.ca === undefined ? [] : [write('ca.crt', registry.ca)]),

@@ -4,6 +4,7 @@ import type { Cluster, ControlPlaneFile } from '../../model/cluster.ts';
 import type { Host } from '../../model/host.ts';
 import type { Json, JsonObject } from '../../model/json.ts';
 import type { Step } from '../../model/step.ts';
+import { fileStep } from '../steps.ts';
 
 /**
  * Nothing reads a new file until a manifest mounts it. The link at the path that users know is for people and for backups. `phase`: which
@@ -11,12 +12,7 @@ import type { Step } from '../../model/step.ts';
  */
 export function fileSteps({ controlPlaneFiles = [] }: Cluster, host: Host, phase: string): readonly Step[] {
   return controlPlaneFiles.flatMap(({ path, hostPath, content }): readonly Step[] => [
-    {
-      id: `${phase}${hostPath}`,
-      host: host.name,
-      title: `copy ${path}`,
-      action: { kind: 'file', path: hostPath, content, mode: 0o600, owner: 'root:root' },
-    },
+    fileStep(host, `${phase}${hostPath}`, hostPath, content, { title: `copy ${path}`, mode: 0o600 }),
     {
       id: `${phase}${path}`,
       host: host.name,

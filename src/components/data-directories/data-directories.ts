@@ -9,6 +9,7 @@ import type { Fact } from '../../model/fact.ts';
 import type { Phase, PlanInput } from '../../model/phase.ts';
 import type { Step } from '../../model/step.ts';
 import { kubernetesState } from '../kubeadm/kubernetes-state.ts';
+import { fileStep, serviceStep } from '../steps.ts';
 import { undoScript } from '../undo.ts';
 
 interface DataDirectory {
@@ -34,33 +35,19 @@ export const mountDirectories: Phase = {
 };
 
 async function directorySteps(input: PlanInput): Promise<readonly Step[]> {
-  const host = input.host.name;
+  const { host } = input;
   return (await wantedOn(input)).flatMap(({ program, path }): readonly Step[] => [
     {
       id: `directories/${program}`,
-      host,
+      host: host.name,
       title: `create ${path}`,
       action: { kind: 'command', argv: ['mkdir', '-m', '0711', path], check: ['test', '-d', path], timeoutSeconds: 30 },
       undo: undoScript(`rmdir ${path}`, `find ${path} -maxdepth 0 -empty 2> /dev/null`),
     },
-    {
-      id: `directories/${program}-unit`,
-      host,
+    fileStep(host, `directories/${program}-unit`, `/etc/systemd/system/${unitOf(program)}`, unit({ program, path }), {
       title: `write ${unitOf(program)}`,
-      action: {
-        kind: 'file',
-        path: `/etc/systemd/system/${unitOf(program)}`,
-        content: unit({ program, path }),
-        mode: 0o644,
-        owner: 'root:root',
-      },
-    },
-    {
-      id: `directories/${program}-mount`,
-      host,
-      title: `mount ${path} on /var/lib/${program}`,
-      action: { kind: 'service', unit: unitOf(program), enabled: true, active: true },
-    },
+    }),
+    serviceStep(host, `directories/${program}-mount`, unitOf(program), `mount ${path} on /var/lib/${program}`),
   ]);
 }
 

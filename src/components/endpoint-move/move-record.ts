@@ -9,6 +9,7 @@ import { isRecord } from '../../model/json.ts';
 import type { Phase } from '../../model/phase.ts';
 import { leftEndpointPath, moveRecordPath } from '../../model/receipt.ts';
 import { type RecordDefinition, recordFact, recordText } from '../../model/stored-format.ts';
+import { fileStep, removeStep } from '../steps.ts';
 import { type EndpointLayout, type EndpointMove, type RecordedLayout, type Route, reversed } from './endpoint-move.ts';
 
 export interface MoveRecord {
@@ -124,14 +125,7 @@ function writeRecord(move: EndpointMove, leg: Omit<MoveRecord, 'file' | 'balance
       const balancers = [...cluster.hosts.filter(({ roles }) => roles.includes('lb')), ...former, ...silent];
       const file = cluster.keptFile === undefined ? {} : { file: cluster.keptFile };
       const record: MoveRecord = { ...sides, ...file, balancers: balancers.map(addressesOf).toSorted(byName) };
-      return [
-        {
-          id: `${name}/file`,
-          host: host.name,
-          title: `write ${moveRecordPath}`,
-          action: { kind: 'file', path: moveRecordPath, content: recordText(record), mode: 0o600, owner: 'root:root' },
-        },
-      ];
+      return [fileStep(host, `${name}/file`, moveRecordPath, recordText(record), { mode: 0o600 })];
     },
   };
 }
@@ -153,18 +147,8 @@ function forgetMove(left: RecordedLayout): Phase {
     hosts: masters,
     adopted: true,
     plan: async ({ host }) => [
-      {
-        id: 'forget-move/left',
-        host: host.name,
-        title: `write ${leftEndpointPath}`,
-        action: { kind: 'file', path: leftEndpointPath, content: recordText(left), mode: 0o600, owner: 'root:root' },
-      },
-      {
-        id: 'forget-move/file',
-        host: host.name,
-        title: `remove ${moveRecordPath}`,
-        action: { kind: 'remove', path: moveRecordPath },
-      },
+      fileStep(host, 'forget-move/left', leftEndpointPath, recordText(left), { mode: 0o600 }),
+      removeStep(host, 'forget-move/file', moveRecordPath),
     ],
   };
 }

@@ -16,7 +16,7 @@ export function gateSteps(host: Host, masters: readonly Host[]): readonly Step[]
   const table = `inet ${apiGateTable}`;
   return [
     ...watcherSteps(host, {
-      id: 'gate',
+      id: 'etcd-access/gate',
       title: 'close the apiserver to clients while it has no etcd',
       program: apiGateProgram,
       script: apiGate({ address: host.internalAddress, port: apiserverPort, peers }),

@@ -13,7 +13,7 @@ export function watchSteps(host: Host, members: readonly Host[], as: keyof typeo
   const others = members.filter((member) => member !== host).map(({ internalAddress }) => internalAddress);
   if (others.length === 0) return [];
   return watcherSteps(host, {
-    id: 'watch',
+    id: 'etcd-access/watch',
     title: 'watch the connections to etcd',
     program: etcdWatchProgram,
     script: etcdWatch({ members: others, everySeconds: everySeconds[as] }),

@@ -10,6 +10,7 @@ import { completedMaster } from '../kubeadm/joining.ts';
 import { kubectlAt } from '../kubeadm/kubectl.ts';
 import { answeringCluster } from '../nodes/living-cluster.ts';
 import { shellProgram } from '../shell-program.ts';
+import { fileStep, serviceStep, stepOf, unitStep } from '../steps.ts';
 
 const program = '/usr/local/lib/trivet/fence-balancer';
 const unitName = 'trivet-fence-balancer.service';
@@ -25,20 +26,18 @@ export function vipBalancers(cluster: Cluster): readonly Host[] {
 export async function balancerFencing({ cluster, host, read }: PlanInput): Promise<readonly Step[]> {
   const master = await completedMaster(cluster, read);
   const ca = master === undefined ? undefined : await read(master, clusterCa);
-  const step = (id: string, title: string, action: Step['action']): Step => ({ id: `fencing/${id}`, host: host.name, title, action });
-  const file = (id: string, path: string, content: string, mode = 0o644): Step =>
-    step(id, `write ${path}`, { kind: 'file', path, content, mode, owner: 'root:root', restarts: unitName });
+  const step = stepOf(host, 'fencing');
   return [
-    file('ca', caPath, ca ?? ''),
-    file('program', program, fenceBalancer(cluster, host), 0o755),
+    fileStep(host, 'fencing/ca', caPath, ca ?? '', { restarts: unitName }),
+    fileStep(host, 'fencing/program', program, fenceBalancer(cluster, host), { mode: 0o755, restarts: unitName }),
     step('joined', 'record that this host belongs to the cluster', {
       kind: 'command',
       argv: [program, 'join'],
       check: ['sh', '-c', `test -s ${joinedPath} && ${program} member`],
       timeoutSeconds: 60,
     }),
-    file('unit', `/etc/systemd/system/${unitName}`, unit),
-    step('service', 'watch whether this host was removed', { kind: 'service', unit: unitName, enabled: true, active: true }),
+    unitStep(host, 'fencing/unit', unitName, unit),
+    serviceStep(host, 'fencing/service', unitName, 'watch whether this host was removed'),
   ];
 }
 
@@ -88,14 +87,7 @@ export const fencedBalancers: Phase = {
     const balancers = vipBalancers(cluster);
     if (balancers.some((other) => cluster.skipped?.includes(other))) return [];
     const others = balancers.filter((other) => other !== host).map(({ internalAddress }) => `${internalAddress}\n`);
-    return [
-      {
-        id: 'fenced-balancers/peers',
-        host: host.name,
-        title: `write ${peersPath}`,
-        action: { kind: 'file', path: peersPath, content: others.join(''), mode: 0o644, owner: 'root:root' },
-      },
-    ];
+    return [fileStep(host, 'fenced-balancers/peers', peersPath, others.join(''))];
   },
 };
 

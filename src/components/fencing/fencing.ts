@@ -9,6 +9,7 @@ import { removalRecord } from '../host/removal-record.ts';
 import { founder } from '../kubeadm/first-master.ts';
 import { kubernetesState } from '../kubeadm/kubernetes-state.ts';
 import { shellProgram } from '../shell-program.ts';
+import { fileStep, serviceStep } from '../steps.ts';
 import { balancerFencing, vipBalancers } from './balancer-fencing.ts';
 
 const program = '/usr/local/lib/trivet/fence';
@@ -44,13 +45,11 @@ export const joinersFencing: Phase = {
 
 /** `starts`: now; otherwise at the next boot. */
 function fenceSteps({ cluster, host }: PlanInput, phase: string, { starts }: { readonly starts: boolean }): readonly Step[] {
-  const step = (id: string, title: string, action: Step['action']): Step => ({ id: `${phase}/${id}`, host: host.name, title, action });
-  const file = (id: string, path: string, content: string, mode: number) =>
-    step(id, `write ${path}`, { kind: 'file', path, content, mode, owner: 'root:root', ...(starts ? { restarts: unitName } : {}) });
+  const restarts = starts ? unitName : undefined;
   return [
-    file('program', program, fence(cluster, host), 0o755),
-    file('unit', `/etc/systemd/system/${unitName}`, fenceUnit, 0o644),
-    step('service', 'watch whether this host was removed', { kind: 'service', unit: unitName, enabled: true, active: starts || undefined }),
+    fileStep(host, `${phase}/program`, program, fence(cluster, host), { mode: 0o755, restarts }),
+    fileStep(host, `${phase}/unit`, `/etc/systemd/system/${unitName}`, fenceUnit, { restarts }),
+    serviceStep(host, `${phase}/service`, unitName, 'watch whether this host was removed', { active: starts || undefined }),
   ];
 }
 

@@ -6,6 +6,7 @@ import type { Host } from '../../model/host.ts';
 import type { Phase, PlanInput } from '../../model/phase.ts';
 import type { Step } from '../../model/step.ts';
 import { keepStep } from '../kernel-state/kernel-state.ts';
+import { fileStep, stepOf } from '../steps.ts';
 import { schemeRecordPath } from './endpoint-as-built.ts';
 import { hostsSteps } from './hosts-steps.ts';
 import { keepUsersFiles } from './kept-files.ts';
@@ -24,23 +25,13 @@ export async function machineSteps(
   { cluster, host, read }: PlanInput,
   { withEndpoint }: { readonly withEndpoint: boolean },
 ): Promise<readonly Step[]> {
-  const step = (id: string, title: string, action: Step['action']): Step => ({ id: `machine/${id}`, host: host.name, title, action });
-  const clusterName = step('cluster', 'record the name of the cluster', {
-    kind: 'file',
-    path: '/var/lib/trivet/cluster',
-    content: `${cluster.name}\n`,
-    mode: 0o644,
-    owner: 'root:root',
+  const step = stepOf(host, 'machine');
+  const clusterName = fileStep(host, 'machine/cluster', '/var/lib/trivet/cluster', `${cluster.name}\n`, {
+    title: 'record the name of the cluster',
   });
   const ofEndpoint = [
     // Preflight refuses another one from then on: its check scheme-change.
-    step('scheme', 'record the scheme', {
-      kind: 'file',
-      path: schemeRecordPath,
-      content: `${cluster.scheme.variant}\n`,
-      mode: 0o644,
-      owner: 'root:root',
-    }),
+    fileStep(host, 'machine/scheme', schemeRecordPath, `${cluster.scheme.variant}\n`, { title: 'record the scheme' }),
     ...(await hostsSteps({
       host,
       read,
@@ -55,12 +46,8 @@ export async function machineSteps(
   // LVS forwards packets for other hosts.
   const sysctls = isNode ? sysctlsOfNodes(cluster) : cluster.scheme.packages(cluster, host).includes('ipvsadm') ? [forwarding] : [];
   const modules = [
-    step('modules-file', 'load the kernel modules at boot', {
-      kind: 'file',
-      path: '/etc/modules-load.d/trivet.conf',
-      content: '# Written by trivet.\noverlay\nbr_netfilter\n',
-      mode: 0o644,
-      owner: 'root:root',
+    fileStep(host, 'machine/modules-file', '/etc/modules-load.d/trivet.conf', '# Written by trivet.\noverlay\nbr_netfilter\n', {
+      title: 'load the kernel modules at boot',
     }),
     step('modules', 'load the kernel modules overlay and br_netfilter', {
       kind: 'command',
@@ -71,13 +58,13 @@ export async function machineSteps(
     }),
   ];
   const settings = [
-    step('sysctl-file', 'set the sysctls at boot', {
-      kind: 'file',
-      path: '/etc/sysctl.d/90-trivet.conf',
-      content: `# Written by trivet.\n${sysctls.map(([key, value]) => `${key} = ${value}\n`).join('')}`,
-      mode: 0o644,
-      owner: 'root:root',
-    }),
+    fileStep(
+      host,
+      'machine/sysctl-file',
+      '/etc/sysctl.d/90-trivet.conf',
+      `# Written by trivet.\n${sysctls.map(([key, value]) => `${key} = ${value}\n`).join('')}`,
+      { title: 'set the sysctls at boot' },
+    ),
     step('sysctl', 'set the sysctls', {
       kind: 'command',
       argv: ['sh', '-ec', sysctls.map(([key, value]) => `echo ${value} > ${procPath(key)}`).join('\n')],

@@ -4,6 +4,7 @@ import type { Fact, ReadFact } from '../../model/fact.ts';
 import type { Host } from '../../model/host.ts';
 import type { Step } from '../../model/step.ts';
 import { keepStep } from '../kernel-state/kernel-state.ts';
+import { fileStep } from '../steps.ts';
 
 /** With manage_etc_hosts, cloud-init replaces /etc/hosts by one of them at every boot. */
 const templates = ['debian', 'redhat', 'suse', 'arch', 'alpine'].map((family) => `/etc/cloud/templates/hosts.${family}.tmpl`);
@@ -55,12 +56,7 @@ function keptCopy(host: Host, phase: string, content: string): readonly Step[] {
     marked = { content, lines: `# BEGIN trivet ${name}\n${content.replace(/\n+$/, '')}\n# END trivet ${name}\n` };
   const { lines } = marked;
   return [
-    {
-      id: `${phase}/hosts-copy`,
-      host: host.name,
-      title: `write ${copy}`,
-      action: { kind: 'file', path: copy, content: lines, mode: 0o644, owner: 'root:root' },
-    },
+    fileStep(host, `${phase}/hosts-copy`, copy, lines),
     keepStep(host, `${phase}/keep-hosts`, {
       name: 'hosts-file',
       checks: [{ what: `${endpoint} in /etc/hosts`, command: `grep -q '^# BEGIN trivet ${name}$' /etc/hosts` }],

@@ -9,7 +9,7 @@ import type { SchemeInput } from '../../model/scheme.ts';
 import type { Step } from '../../model/step.ts';
 import { interfaceFor } from '../host/network.ts';
 import { keepStep } from '../kernel-state/kernel-state.ts';
-import { fileStep, removeStep, serviceStep, stoppedStep } from '../steps.ts';
+import { fileStep, removeStep, serviceStep, stoppedStep, unitStep } from '../steps.ts';
 import { type HostPrograms, hostPrograms } from '../tools/installed-tools.ts';
 import { undoTable, undoVip } from '../undo.ts';
 import { existingVirtualRouterId, freeVirtualRouterId } from './free-virtual-router-id.ts';
@@ -68,32 +68,34 @@ export async function vipSteps(input: VipInput): Promise<readonly Step[]> {
     ...filterSteps(host, vrrpFilter({ virtualRouterId, peers }), programs),
     ...(programs.kind === 'bundled' ? bundledSteps(host, programs) : []),
     ...(serves === undefined ? noWatchSteps(host) : watchSteps(host, vipWatch({ ...watch, ...serves }))),
-    fileStep(host, 'keepalived-config', '/etc/keepalived/keepalived.conf', config, { mode: 0o600, restarts: 'keepalived.service' }),
-    fileStep(host, 'keepalived-unit', '/etc/systemd/system/keepalived.service.d/10-trivet.conf', keepalivedDropIn(), {
+    fileStep(host, 'endpoint/keepalived-config', '/etc/keepalived/keepalived.conf', config, {
+      mode: 0o600,
       restarts: 'keepalived.service',
     }),
-    { ...serviceStep(host, 'keepalived.service', 'run keepalived', { reloads: true }), undo: undoVip(cluster.endpoint.address) },
+    fileStep(host, 'endpoint/keepalived-unit', '/etc/systemd/system/keepalived.service.d/10-trivet.conf', keepalivedDropIn(), {
+      restarts: 'keepalived.service',
+    }),
+    {
+      ...serviceStep(host, 'endpoint/keepalived', 'keepalived.service', 'run keepalived', { reloads: true }),
+      undo: undoVip(cluster.endpoint.address),
+    },
   ];
 }
 
 /** What its package would bring. Debian's build exits without the file from which it prints its build options. */
 function bundledSteps(host: Host, programs: HostPrograms): readonly Step[] {
   return [
-    fileStep(host, 'keepalived-options', '/etc/keepalived/keepalived.config-opts', '# Written by trivet.\n', {}),
-    fileStep(host, 'keepalived-own-unit', '/etc/systemd/system/keepalived.service', keepalivedUnit(programs), {
-      restarts: 'keepalived.service',
-    }),
+    fileStep(host, 'endpoint/keepalived-options', '/etc/keepalived/keepalived.config-opts', '# Written by trivet.\n'),
+    unitStep(host, 'endpoint/keepalived-own-unit', 'keepalived.service', keepalivedUnit(programs)),
   ];
 }
 
 function filterSteps(host: Host, rules: string, programs: HostPrograms): readonly Step[] {
   return [
-    fileStep(host, 'vrrp-filter', filterRules, rules, { restarts: filterUnit }),
-    fileStep(host, 'vrrp-filter-unit', `/etc/systemd/system/${filterUnit}`, vrrpFilterUnit(filterRules, programs), {
-      restarts: filterUnit,
-    }),
+    fileStep(host, 'endpoint/vrrp-filter', filterRules, rules, { restarts: filterUnit }),
+    unitStep(host, 'endpoint/vrrp-filter-unit', filterUnit, vrrpFilterUnit(filterRules, programs)),
     {
-      ...serviceStep(host, filterUnit, 'accept VRRP only from the configured peers', { reloads: true }),
+      ...serviceStep(host, 'endpoint/trivet-vrrp-filter', filterUnit, 'accept VRRP only from the configured peers', { reloads: true }),
       undo: undoTable(`inet ${vrrpFilterTable}`),
     },
     keepStep(host, 'endpoint/keep-vrrp-filter', {
@@ -106,22 +108,25 @@ function filterSteps(host: Host, rules: string, programs: HostPrograms): readonl
 
 function watchSteps(host: Host, program: string): readonly Step[] {
   return [
-    fileStep(host, 'watch', watchProgram, program, { mode: 0o755, restarts: watchUnit }),
-    fileStep(host, 'watch-unit', `/etc/systemd/system/${watchUnit}`, vipWatchUnit(watchProgram), { restarts: watchUnit }),
+    fileStep(host, 'endpoint/watch', watchProgram, program, { mode: 0o755, restarts: watchUnit }),
+    unitStep(host, 'endpoint/watch-unit', watchUnit, vipWatchUnit(watchProgram)),
     watchStep(host),
   ];
 }
 
 export function watchStep(host: Host): Step {
-  return { ...serviceStep(host, watchUnit, 'watch whether this host may hold the VIP'), undo: { removes: ['/run/trivet-vip'] } };
+  return {
+    ...serviceStep(host, 'endpoint/trivet-vip-watch', watchUnit, 'watch whether this host may hold the VIP'),
+    undo: { removes: ['/run/trivet-vip'] },
+  };
 }
 
 /** Removes the watcher of an earlier scheme. */
 function noWatchSteps(host: Host): readonly Step[] {
   return [
-    stoppedStep(host, watchUnit, 'stop the VIP watcher'),
-    removeStep(host, 'no-watch-unit', `/etc/systemd/system/${watchUnit}`),
-    removeStep(host, 'no-watch', watchProgram),
+    stoppedStep(host, 'endpoint/no-trivet-vip-watch', watchUnit, 'stop the VIP watcher'),
+    removeStep(host, 'endpoint/no-watch-unit', `/etc/systemd/system/${watchUnit}`),
+    removeStep(host, 'endpoint/no-watch', watchProgram),
   ];
 }
 

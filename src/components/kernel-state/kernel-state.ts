@@ -5,6 +5,7 @@ import type { Host } from '../../model/host.ts';
 import type { Phase } from '../../model/phase.ts';
 import type { Step } from '../../model/step.ts';
 import { shellProgram } from '../shell-program.ts';
+import { fileStep, serviceStep, unitStep } from '../steps.ts';
 
 /** The protocol number of trivet's routes, which no routing daemon uses. */
 export const routeProtocol = 201;
@@ -37,24 +38,11 @@ export const kernelState: Phase = {
   hosts: (cluster) =>
     cluster.hosts.filter((host) => (!host.adopted && nodes(cluster).includes(host)) || cluster.scheme.hosts(cluster).includes(host)),
   adopted: true,
-  plan: async ({ host }) => {
-    const file = (id: string, path: string, content: string, mode: number): Step => ({
-      id: `kernel-state/${id}`,
-      host: host.name,
-      title: `write ${path}`,
-      action: { kind: 'file', path, content, mode, owner: 'root:root', restarts: kernelStateUnit },
-    });
-    return [
-      file('program', kernelStateProgram, kernelStateScript(directory), 0o755),
-      file('unit', `/etc/systemd/system/${kernelStateUnit}`, unit, 0o644),
-      {
-        id: 'kernel-state/service',
-        host: host.name,
-        title: 'watch routes, firewall tables and sysctls',
-        action: { kind: 'service', unit: kernelStateUnit, enabled: true, active: true },
-      },
-    ];
-  },
+  plan: async ({ host }) => [
+    fileStep(host, 'kernel-state/program', kernelStateProgram, kernelStateScript(directory), { mode: 0o755, restarts: kernelStateUnit }),
+    unitStep(host, 'kernel-state/unit', kernelStateUnit, unit),
+    serviceStep(host, 'kernel-state/service', kernelStateUnit, 'watch routes, firewall tables and sysctls'),
+  ],
 };
 
 /** After the phases that start the units behind the routes and tables: only what they leave missing is restored here. */
@@ -93,7 +81,7 @@ export function keepStep(host: Host, id: string, state: KernelState): Step {
     ...(state.restore === undefined ? [] : [`restore ${state.restore}`]),
   ];
   const content = `# Written by trivet: ${kernelStateProgram} keeps this.\n${lines.map((line) => `${line}\n`).join('')}`;
-  return { id, host: host.name, title: `write ${path}`, action: { kind: 'file', path, content, mode: 0o644, owner: 'root:root' } };
+  return fileStep(host, id, path, content);
 }
 
 /** Every 8 s: a Service that lost its rules is back within 11 s. */

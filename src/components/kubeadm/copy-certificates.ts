@@ -10,6 +10,7 @@ import type { Host } from '../../model/host.ts';
 import type { PlanInput } from '../../model/phase.ts';
 import { Secret } from '../../model/secret.ts';
 import type { Step } from '../../model/step.ts';
+import { fileStep } from '../steps.ts';
 import { certificateDigests, certificateFiles, clusterCaPath, etcdClientPair, sharedFiles } from './control-plane-certificates.ts';
 import { clusterCa } from './join-secrets.ts';
 
@@ -29,7 +30,7 @@ export async function copyCertificates({ cluster, host, read }: PlanInput, maste
     return there.has(path) && content !== undefined && there.get(path) !== digest(content);
   });
   if (foreign.length > 0) throw foreignFiles(cluster, host, foreign);
-  return wanted.map((path, index) => fileStep(host, path, contents[index] ?? new Secret('copied when needed')));
+  return wanted.map((path, index) => copyStep(host, path, contents[index] ?? new Secret('copied when needed')));
 }
 
 /** The first `count` of the files on a complete control-plane node, shared ones first. A dry run reads the CA, but no keys. */
@@ -39,14 +40,10 @@ async function contentsOn(cluster: Cluster, master: Host, count: number, read: R
   return paths.map((path, index) => contents[index] ?? (path === clusterCaPath && ca !== undefined ? new Secret(ca) : undefined));
 }
 
-function fileStep(host: Host, path: string, content: Secret): Step {
+function copyStep(host: Host, path: string, content: Secret): Step {
+  const id = `join-masters/copy${path.replace('/etc/kubernetes/pki', '').replaceAll('/', '-')}`;
   const mode = path.endsWith('.key') ? 0o600 : 0o644;
-  return {
-    id: `join-masters/copy${path.replace('/etc/kubernetes/pki', '').replaceAll('/', '-')}`,
-    host: host.name,
-    title: `copy ${path} from another control-plane node`,
-    action: { kind: 'file', path, content, mode, owner: 'root:root' },
-  };
+  return fileStep(host, id, path, content, { title: `copy ${path} from another control-plane node`, mode });
 }
 
 function foreignFiles(cluster: Cluster, host: Host, paths: readonly string[]): Failure {

@@ -6,10 +6,10 @@ import type { Host } from '../../model/host.ts';
 import type { Phase } from '../../model/phase.ts';
 import { quote } from '../../model/quote.ts';
 import { completedMarker } from '../../model/receipt.ts';
-import type { Step } from '../../model/step.ts';
 import { fileSteps } from '../control-plane-files/control-plane-files.ts';
 import { hostEnvironment } from '../host/environment.ts';
 import { keptKubernetesFiles } from '../host/kept-files.ts';
+import { fileStep } from '../steps.ts';
 import { durably } from './durably.ts';
 import { founding } from './found-etcd.ts';
 import { initDocuments } from './kubeadm-config.ts';
@@ -33,38 +33,26 @@ export const firstMaster: Phase = {
       insideContainer: environments.some((each) => each.insideContainer),
       oldKernel: (await Promise.all(nodes(cluster).map((node) => read(node, hostEnvironment)))).some((each) => each.oldKernel),
     });
-    const step = (id: string, title: string, action: Step['action'], undo: Pick<Step, 'undo'> = {}): Step => ({
-      id: `first-master/${id}`,
-      host: host.name,
-      title,
-      action,
-      ...undo,
-    });
     const etcd = founding(cluster, host);
     const found = etcd === undefined ? '' : `sh -c ${quote([etcd.program])}`;
     return [
       ...(etcd === undefined ? [] : [etcd.patch]),
       ...fileSteps(cluster, host, 'first-master'),
       ...(await securitySteps({ cluster, host, read }, 'first-master')),
-      step('config', 'write the kubeadm configuration', {
-        kind: 'file',
-        path: initConfigPath,
-        content: documents,
-        mode: 0o600,
-        owner: 'root:root',
-      }),
-      step(
-        'kubeadm-init',
-        'kubeadm init',
-        {
+      fileStep(host, 'first-master/config', initConfigPath, documents, { title: 'write the kubeadm configuration', mode: 0o600 }),
+      {
+        id: 'first-master/kubeadm-init',
+        host: host.name,
+        title: 'kubeadm init',
+        action: {
           kind: 'command',
           argv: durably(['sh', '-ec', found + initScript(cluster)], completedMarker),
           check: ['test', '-f', completedMarker],
           timeoutSeconds: 600,
           hint: 'inspect the control plane: journalctl -u kubelet -n 50; ctr -n k8s.io containers ls; tail /var/log/pods/kube-system_*/*/*.log',
         },
-        { undo: undoKubeadm({ stackedEtcd: cluster.etcd.name === 'stacked' }) },
-      ),
+        undo: undoKubeadm({ stackedEtcd: cluster.etcd.name === 'stacked' }),
+      },
     ];
   },
 };

@@ -19,7 +19,7 @@ export function founding(cluster: Cluster, host: Host): { readonly patch: Step; 
   const patch = `${JSON.stringify([{ op: 'add', path: '/spec/containers/0/command/-', value: existingFlag }], null, 2)}\n`;
   const member = { data: '/var/lib/etcd', name: host.name, peer: `https://${host.internalAddress}:2380` };
   return {
-    patch: { ...fileStep(host, '', existingPatchPath, patch, {}), id: 'first-master/etcd-patch' },
+    patch: fileStep(host, 'first-master/etcd-patch', existingPatchPath, patch),
     program: shellProgram('components/kubeadm/found-etcd.sh', member),
   };
 }

@@ -5,6 +5,7 @@ import type { Phase } from '../../model/phase.ts';
 import { Secret } from '../../model/secret.ts';
 import { fileSteps } from '../control-plane-files/control-plane-files.ts';
 import { machineId } from '../host/removal-record.ts';
+import { removeStep } from '../steps.ts';
 import { copyCertificates } from './copy-certificates.ts';
 import { founder } from './first-master.ts';
 import { joinEtcd } from './join-etcd.ts';
@@ -103,12 +104,7 @@ export const joinMasters: Phase = {
         ['preflight', 'control-plane-prepare', 'kubelet-start', 'etcd-join'],
         `${kubeletBootstrapped} && ${hasRoleLabel(host.name)}`,
       ),
-      {
-        id: 'join-masters/clean-mark',
-        host: host.name,
-        title: 'remove the restart marker',
-        action: { kind: 'remove', path: kubeletRestartedMarker },
-      },
+      removeStep(host, 'join-masters/clean-mark', kubeletRestartedMarker, 'remove the restart marker'),
       ...close,
     ];
   },

@@ -6,6 +6,7 @@ import type { Host } from '../../model/host.ts';
 import { completedMarker } from '../../model/receipt.ts';
 import { Secret } from '../../model/secret.ts';
 import type { CommandAction, Step } from '../../model/step.ts';
+import { fileStep, removeStep } from '../steps.ts';
 import { durably } from './durably.ts';
 import { discoveryByFile, discoveryKubeconfig, joinDocuments } from './kubeadm-config.ts';
 import { joinCheckedMarker, undoKubeadm } from './kubeadm-undo.ts';
@@ -35,36 +36,24 @@ export interface JoinFiles {
 /** The steps around a join: write its secrets, remove them, record that it is complete. */
 export function joinFileSteps(phase: string, files: JoinFiles): { readonly open: readonly Step[]; readonly close: readonly Step[] } {
   const { cluster, host } = files;
-  const step = (id: string, title: string, action: Step['action']): Step => ({ id: `${phase}/${id}`, host: host.name, title, action });
   const documents = joinDocuments({
     cluster,
     host,
     discovery: discoveryByFile(discoveryPath, files.token?.reveal() ?? ''),
     certificateKey: files.certificateKey?.reveal(),
   });
-  const file = (path: string, content: string | Secret): Step['action'] => ({
-    kind: 'file',
-    path,
-    content,
-    mode: 0o600,
-    owner: 'root:root',
-  });
+  const file = (id: string, title: string, path: string, content: string | Secret) =>
+    fileStep(host, `${phase}/${id}`, path, content, { title, mode: 0o600 });
   return {
     open: [
-      step('config', 'write the join token and key', file(joinPath, new Secret(documents))),
-      step('discovery', 'write the cluster CA for the join', file(discoveryPath, discoveryKubeconfig(cluster, files.ca ?? ''))),
+      file('config', 'write the join token and key', joinPath, new Secret(documents)),
+      file('discovery', 'write the cluster CA for the join', discoveryPath, discoveryKubeconfig(cluster, files.ca ?? '')),
     ],
     // In this order: a host that is recorded as joined is not planned again, so its secrets must be gone by then.
     close: [
-      step('clean', 'remove the join token and key', { kind: 'remove', path: joinPath }),
-      step('clean-discovery', 'remove the join’s copy of the CA', { kind: 'remove', path: discoveryPath }),
-      step('completed', 'record that the host has joined', {
-        kind: 'file',
-        path: completedMarker,
-        content: '',
-        mode: 0o644,
-        owner: 'root:root',
-      }),
+      removeStep(host, `${phase}/clean`, joinPath, 'remove the join token and key'),
+      removeStep(host, `${phase}/clean-discovery`, discoveryPath, 'remove the join’s copy of the CA'),
+      fileStep(host, `${phase}/completed`, completedMarker, '', { title: 'record that the host has joined' }),
     ],
   };
 }

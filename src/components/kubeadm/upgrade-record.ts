@@ -5,6 +5,7 @@ import { masters } from '../../model/cluster.ts';
 import type { Phase } from '../../model/phase.ts';
 import { receiptDirectory } from '../../model/receipt.ts';
 import { type RecordDefinition, recordFact } from '../../model/stored-format.ts';
+import { removeStep } from '../steps.ts';
 
 export const upgradeRecordPath = `${receiptDirectory}/upgrade.json`;
 
@@ -30,12 +31,5 @@ export const forgetUpgrade: Phase = {
   summary: 'the upgrade is complete',
   usualSeconds: 1,
   hosts: masters,
-  plan: async ({ host }) => [
-    {
-      id: 'forget-upgrade/file',
-      host: host.name,
-      title: `remove ${upgradeRecordPath}`,
-      action: { kind: 'remove', path: upgradeRecordPath },
-    },
-  ],
+  plan: async ({ host }) => [removeStep(host, 'forget-upgrade/file', upgradeRecordPath)],
 };

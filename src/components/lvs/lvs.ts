@@ -7,7 +7,7 @@ import type { SchemeInput } from '../../model/scheme.ts';
 import type { Step } from '../../model/step.ts';
 import { vipInterface, vipSteps } from '../keepalived/keepalived.ts';
 import { keepStep } from '../kernel-state/kernel-state.ts';
-import { fileStep, serviceStep } from '../steps.ts';
+import { fileStep, serviceStep, unitStep } from '../steps.ts';
 import { hostPrograms } from '../tools/installed-tools.ts';
 import { lvsRules, lvsSetup, lvsTable, lvsUnit, undoVirtualServer, virtualServer } from './virtual-server.ts';
 
@@ -28,12 +28,13 @@ export async function lvsSteps(
   const interfaceName = await vipInterface(cluster, options, host, read);
   const setup = lvsSetup(interfaceName, rulesPath);
   return [
-    fileStep(host, 'lvs-rules', rulesPath, lvsRules(server), { restarts: unit }),
-    fileStep(host, 'lvs-setup', setupProgram, setup, { mode: 0o755, restarts: unit }),
-    fileStep(host, 'lvs-unit', `/etc/systemd/system/${unit}`, lvsUnit(setupProgram, lvsTable, await hostPrograms(input)), {
-      restarts: unit,
-    }),
-    { ...serviceStep(host, unit, 'prepare the kernel for the virtual server', { reloads: true }), undo: undoVirtualServer(server) },
+    fileStep(host, 'endpoint/lvs-rules', rulesPath, lvsRules(server), { restarts: unit }),
+    fileStep(host, 'endpoint/lvs-setup', setupProgram, setup, { mode: 0o755, restarts: unit }),
+    unitStep(host, 'endpoint/lvs-unit', unit, lvsUnit(setupProgram, lvsTable, await hostPrograms(input))),
+    {
+      ...serviceStep(host, 'endpoint/trivet-lvs', unit, 'prepare the kernel for the virtual server', { reloads: true }),
+      undo: undoVirtualServer(server),
+    },
     keepStep(host, 'endpoint/keep-lvs', {
       name: 'lvs',
       tables: [`ip ${lvsTable}`],

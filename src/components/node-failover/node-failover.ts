@@ -10,7 +10,7 @@ import { currentSettings } from '../settings/cluster-settings.ts';
 import { workerSettings } from '../settings/phases.ts';
 import { wantedSettings } from '../settings/settings.ts';
 import { shellProgram } from '../shell-program.ts';
-import { fileStep, serviceStep, stepsOf, stoppedStep } from '../steps.ts';
+import { serviceStep, stoppedStep, unitStep } from '../steps.ts';
 
 const unitName = 'trivet-node-lease.service';
 const program = '/usr/local/lib/trivet/node-lease';
@@ -45,11 +45,13 @@ export const fastFailover: Phase = {
     const title = 'renew the lease of the node while its kubelet is late';
     const unit = watcherUnit({ description: title.replace('renew', 'renews'), program });
     const script = shellProgram('components/node-failover/node-lease.sh', { node: host.name });
-    return stepsOf('node-failover', [
-      fileStep(host, 'conntrack-unit', `/etc/systemd/system/${conntrackName}`, conntrackUnit, { restarts: conntrackName }),
-      serviceStep(host, conntrackName, 'forget unanswered connections after 3 s'),
-      ...(host.roles.includes('master') ? watcherSteps(host, { id: 'node-lease', title, program, script, unitName, unit }) : []),
-    ]);
+    return [
+      unitStep(host, 'node-failover/conntrack-unit', conntrackName, conntrackUnit),
+      serviceStep(host, 'node-failover/trivet-conntrack', conntrackName, 'forget unanswered connections after 3 s'),
+      ...(host.roles.includes('master')
+        ? watcherSteps(host, { id: 'node-failover/node-lease', title, program, script, unitName, unit })
+        : []),
+    ];
   },
 };
 
@@ -59,10 +61,7 @@ export const standardFailover: Phase = {
   summary: 'without nodeFailover: fast, stop its units',
   hosts: (cluster) => (cluster.nodeFailover === 'fast' ? [] : nodes(cluster)),
   plan: async ({ host }) =>
-    stepsOf(
-      'node-failover',
-      [unitName, conntrackName].map((unit) => stoppedStep(host, unit, `stop ${unit}`)),
-    ),
+    [unitName, conntrackName].map((unit) => stoppedStep(host, `node-failover/no-${unit.replace('.service', '')}`, unit)),
 };
 
 /** Other changes reach the workers after the control plane. */

@@ -12,6 +12,7 @@ import { installedContainerd } from '../containerd/installed-containerd.ts';
 import { hostBundle } from '../host/architecture.ts';
 import { securityLevel } from '../kubeadm/security/level.ts';
 import { shellProgram } from '../shell-program.ts';
+import { removeStep } from '../steps.ts';
 import { hostPrograms } from '../tools/installed-tools.ts';
 import { scriptsSteps, toolsSteps } from '../tools/tools.ts';
 import { installedPackages, unsyncedPackages } from './installed-packages.ts';
@@ -66,12 +67,7 @@ async function packageSteps(input: PlanInput): Promise<readonly Step[]> {
   const missing = wantedPackages(bundle.manifest.files, installed.release, wanted).filter(
     (file) => !installed.versions.has(file.package.name),
   );
-  const clean: Step = {
-    id: 'packages/clean',
-    host: host.name,
-    title: 'remove the uploaded packages',
-    action: { kind: 'remove', path: archive },
-  };
+  const clean = removeStep(host, 'packages/clean', archive, 'remove the uploaded packages');
   // A run that was killed after the installation leaves the archive behind.
   if (packed === undefined || missing.length === 0) return [clean];
   const names = missing.map((file) => file.package.name);

@@ -9,18 +9,19 @@ import type { Step } from '../../model/step.ts';
 import { activeFirewalls } from '../host/host-settings.ts';
 import { keepStep } from '../kernel-state/kernel-state.ts';
 import { shellProgram } from '../shell-program.ts';
-import { tableLeft, undoScript } from '../undo.ts';
+import { fileStep, removeStep } from '../steps.ts';
+import { undoTable } from '../undo.ts';
 
 export const ingressPorts: readonly number[] = [80, 443];
 
 const [restorer, gate, table] = ['/usr/local/lib/trivet/host-ports', '/usr/local/lib/trivet/port-gate', 'ip trivet-ports'];
 const declaration = '/etc/trivet/kernel-state/port-gate';
-const deleteTable = undoScript(`nft delete table ${table} 2> /dev/null`, tableLeft(table));
+const deleteTable = undoTable(table);
 
 /** For the built-in pod network. */
 export function hostPortSteps(host: Host): readonly Step[] {
   return [
-    programStep(host, restorer, shellProgram('components/pod-network/host-ports.sh', {})),
+    fileStep(host, 'pod-network/host-ports', restorer, shellProgram('components/pod-network/host-ports.sh', {}), { mode: 0o755 }),
     keepStep(host, 'pod-network/keep-host-ports', {
       name: 'host-ports',
       checks: [{ what: 'the rules for the hostPort of a pod', command: `${restorer} check` }],
@@ -59,7 +60,7 @@ export async function portGateSteps({ cluster, host, read }: PlanInput): Promise
   if (isBypassed && closed.length > 0 && ingress.restricted !== true) return [];
   const command = [gate, 'keep', ...ingressPorts].join(' ');
   return [
-    { ...programStep(host, gate, gateProgram(cluster, host)), undo: deleteTable },
+    { ...fileStep(host, 'pod-network/port-gate', gate, gateProgram(cluster, host), { mode: 0o755 }), undo: deleteTable },
     keepStep(host, 'pod-network/keep-port-gate', {
       name: 'port-gate',
       tables: [table],
@@ -72,21 +73,15 @@ export async function portGateSteps({ cluster, host, read }: PlanInput): Promise
 const hasGate: Fact<boolean> = { name: 'has-port-gate', argv: ['test', '-e', gate], parse: ({ code }) => code === 0 };
 
 /** The program goes last, as it shows that something is left. */
-function removalSteps({ name: host }: Host): readonly Step[] {
-  const remove = (id: string, path: string): Step => ({ id, host, title: `remove ${path}`, action: { kind: 'remove', path } });
+function removalSteps(host: Host): readonly Step[] {
   const action = { kind: 'command', argv: deleteTable.argv, check: deleteTable.gone, timeoutSeconds: 30 } as const;
   return [
-    remove('pod-network/forget-port-gate', declaration),
-    { id: 'pod-network/open-port-gate', host, title: `delete the table ${table}`, action },
-    remove('pod-network/remove-port-gate', gate),
+    removeStep(host, 'pod-network/forget-port-gate', declaration),
+    { id: 'pod-network/open-port-gate', host: host.name, title: `delete the table ${table}`, action },
+    removeStep(host, 'pod-network/remove-port-gate', gate),
   ];
 }
 
 function gateProgram({ network }: Cluster, { internalAddress }: Host): string {
   return shellProgram('components/pod-network/port-gate.sh', { address: internalAddress, pods: network.podSubnet });
-}
-
-function programStep({ name }: Host, path: string, content: string): Step {
-  const action = { kind: 'file', path, content, mode: 0o755, owner: 'root:root' } as const;
-  return { id: `pod-network/${path.replace(/.*\//, '')}`, host: name, title: `write ${path}`, action };
 }

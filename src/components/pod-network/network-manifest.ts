@@ -11,6 +11,7 @@ import { formerFile } from '../cluster-file/former-file.ts';
 import { apiList, itemsOf } from '../kubeadm/api-list.ts';
 import { completedMaster } from '../kubeadm/joining.ts';
 import { shellProgram } from '../shell-program.ts';
+import { fileStep } from '../steps.ts';
 
 /** The manifest as it was last applied, on the host that applied it. doctor compares the cluster with it. */
 export const manifestPath = '/var/lib/trivet/cni.yaml';
@@ -39,12 +40,7 @@ export async function manifestSteps(input: PlanInput): Promise<readonly Step[]> 
   return [
     ...takeOver,
     ...(digests.join() === applied.join() ? [] : [applyStep(host, 'apply', changed, digests)]),
-    {
-      id: 'pod-network/manifest',
-      host: host.name,
-      title: `write ${manifestPath}`,
-      action: { kind: 'file', path: manifestPath, content: text, mode: 0o644, owner: 'root:root' },
-    },
+    fileStep(host, 'pod-network/manifest', manifestPath, text),
   ];
 }
 

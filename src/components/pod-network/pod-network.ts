@@ -12,6 +12,7 @@ import { completedMaster } from '../kubeadm/joining.ts';
 import { kubernetesState } from '../kubeadm/kubernetes-state.ts';
 import { joinedNodes } from '../nodes/cluster-nodes.ts';
 import { registersLater } from '../nodes/registered-nodes.ts';
+import { fileStep, serviceStep, unitStep } from '../steps.ts';
 import { hostPortSteps, portGateSteps } from './host-ports.ts';
 import { manifestSteps } from './network-manifest.ts';
 import { routesToOthers } from './other-nodes.ts';
@@ -76,21 +77,12 @@ async function builtin({ cluster, host, read }: PlanInput): Promise<readonly Ste
   if (ranges.size > 0 && !ranges.has(host.name)) await refuseWithoutRange({ cluster, host, read });
   const others = await routesToOthers({ cluster, host, read }, ranges);
   const end = others.some(({ tunnel }) => tunnel) ? { address: host.internalAddress, mtu: await read(host, tunnelMtu(host)) } : undefined;
-  const file = (id: string, path: string, content: string, mode: number, restarts?: string): Step => ({
-    id: `pod-network/${id}`,
-    host: host.name,
-    title: `write ${path}`,
-    action: { kind: 'file', path, content, mode, owner: 'root:root', ...(restarts === undefined ? {} : { restarts }) },
-  });
   return [
-    file('program', program, podRoutesProgram(routesFile, tunnelPort(cluster)), 0o755, unit),
-    file('routes', routesFile, podRoutes(cluster.network, own, others, end), 0o644, unit),
-    file('unit', `/etc/systemd/system/${unit}`, podRoutesUnit(program), 0o644, unit),
+    fileStep(host, 'pod-network/program', program, podRoutesProgram(routesFile, tunnelPort(cluster)), { mode: 0o755, restarts: unit }),
+    fileStep(host, 'pod-network/routes', routesFile, podRoutes(cluster.network, own, others, end), { restarts: unit }),
+    unitStep(host, 'pod-network/unit', unit, podRoutesUnit(program)),
     {
-      id: 'pod-network/service',
-      host: host.name,
-      title: 'set the pod routes now and at every boot',
-      action: { kind: 'service', unit, enabled: true, active: true, reloads: true },
+      ...serviceStep(host, 'pod-network/service', unit, 'set the pod routes now and at every boot', { reloads: true }),
       // Undone after the CNI configuration, so that no pod creates the bridge again.
       undo: undoPodNetwork,
     },
@@ -108,15 +100,12 @@ async function builtin({ cluster, host, read }: PlanInput): Promise<readonly Ste
       restore: `systemctl try-reload-or-restart ${unit}`,
     }),
     ...hostPortSteps(host),
-    ...(hasNetworkManager ? [file('network-manager', `${networkManagerDirectory}/trivet.conf`, unmanagedInterfaces, 0o644)] : []),
-    file('cni', cniPath, cniConfig(own, (bridge ?? end)?.mtu), 0o644, 'kubelet.service'),
+    ...(hasNetworkManager
+      ? [fileStep(host, 'pod-network/network-manager', `${networkManagerDirectory}/trivet.conf`, unmanagedInterfaces)]
+      : []),
+    fileStep(host, 'pod-network/cni', cniPath, cniConfig(own, (bridge ?? end)?.mtu), { restarts: 'kubelet.service' }),
     // Only when the network is new: without a restart the kubelet may take more than 10 s to notice it.
-    {
-      id: 'pod-network/kubelet',
-      host: host.name,
-      title: 'restart the kubelet if the pod network is new',
-      action: { kind: 'service', unit: 'kubelet.service', enabled: true, active: undefined },
-    },
+    serviceStep(host, 'pod-network/kubelet', 'kubelet.service', 'restart the kubelet if the pod network is new', { active: undefined }),
   ];
 }
 

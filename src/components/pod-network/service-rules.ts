@@ -5,6 +5,7 @@ import type { Host } from '../../model/host.ts';
 import type { Step } from '../../model/step.ts';
 import { keepStep } from '../kernel-state/kernel-state.ts';
 import { shellProgram } from '../shell-program.ts';
+import { fileStep } from '../steps.ts';
 
 const program = '/usr/local/lib/trivet/restart-kube-proxy';
 
@@ -15,18 +16,9 @@ export function serviceRulesSteps({ kubernetes: { kubeadm } }: Cluster, host: Ho
   const [address = '', port = '10249'] = String(metricsBindAddress).split(':');
   const metrics = `${address === '' || address === '0.0.0.0' ? '127.0.0.1' : address}:${port}`;
   return [
-    {
-      id: 'pod-network/restart-kube-proxy',
-      host: host.name,
-      title: `write ${program}`,
-      action: {
-        kind: 'file',
-        path: program,
-        content: shellProgram('components/pod-network/restart-kube-proxy.sh', { metrics }),
-        mode: 0o755,
-        owner: 'root:root',
-      },
-    },
+    fileStep(host, 'pod-network/restart-kube-proxy', program, shellProgram('components/pod-network/restart-kube-proxy.sh', { metrics }), {
+      mode: 0o755,
+    }),
     keepStep(host, 'pod-network/keep-service-rules', {
       name: 'kube-proxy',
       tables: ['ip kube-proxy'],

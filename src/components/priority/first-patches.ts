@@ -5,7 +5,7 @@ import type { Phase } from '../../model/phase.ts';
 import { livenessPatchPath, reservationPatchPath } from '../kubeadm/kubeadm-patches.ts';
 import { kubernetesState } from '../kubeadm/kubernetes-state.ts';
 import { firstReservation, reservationPatch } from '../settings/reservation.ts';
-import { fileStep, stepsOf } from '../steps.ts';
+import { fileStep } from '../steps.ts';
 import { livenessPatch } from './liveness.ts';
 import { comesFirst } from './priority.ts';
 
@@ -17,10 +17,10 @@ export const firstPatches: Phase = {
   plan: async ({ cluster, host, read }) => {
     if ((await read(host, kubernetesState)).completed) return [];
     const isServedFirst = host.roles.includes('master') && comesFirst(cluster, host);
-    return stepsOf('kubeadm-patches', [
+    return [
       // Also an empty one: kubeadm needs the directory.
-      fileStep(host, 'memory', reservationPatchPath, reservationPatch(await firstReservation(cluster, host, read)), {}),
-      ...(isServedFirst ? [fileStep(host, 'liveness', livenessPatchPath, livenessPatch, {})] : []),
-    ]);
+      fileStep(host, 'kubeadm-patches/memory', reservationPatchPath, reservationPatch(await firstReservation(cluster, host, read))),
+      ...(isServedFirst ? [fileStep(host, 'kubeadm-patches/liveness', livenessPatchPath, livenessPatch)] : []),
+    ];
   },
 };

@@ -6,7 +6,7 @@ import type { Host } from '../../model/host.ts';
 import type { Phase, PlanInput } from '../../model/phase.ts';
 import type { Step } from '../../model/step.ts';
 import { shellProgram } from '../shell-program.ts';
-import { fileStep, serviceStep, stepsOf, stoppedStep } from '../steps.ts';
+import { fileStep, serviceStep, stoppedStep, unitStep } from '../steps.ts';
 
 export const priorityProgram = '/usr/local/lib/trivet/priority';
 const unitName = 'trivet-priority.service';
@@ -24,15 +24,19 @@ export const priority: Phase = {
   adopted: true,
   plan: async (input) => {
     const { cluster, host } = input;
-    if (!comesFirst(cluster, host)) return stepsOf('priority', [stoppedStep(host, unitName, 'give the control plane its usual weights')]);
+    if (!comesFirst(cluster, host))
+      return [stoppedStep(host, 'priority/no-trivet-priority', unitName, 'give the control plane its usual weights')];
     const warning = host === reachableHosts(cluster, masters(cluster))[0] ? await unprotected(input) : undefined;
-    const runs: Step = { ...serviceStep(host, unitName, 'serve the control plane and the kubelet first'), ...(warning && { warning }) };
-    return stepsOf('priority', [
-      fileStep(host, 'program', priorityProgram, priorityScript(cluster, host), { mode: 0o755, restarts: unitName }),
-      fileStep(host, 'unit', `/etc/systemd/system/${unitName}`, priorityUnit, { restarts: unitName }),
-      ...(host.roles.includes('master') ? [fileStep(host, 'slice', '/etc/systemd/system/trivet.slice', slice, {})] : []),
+    const runs: Step = {
+      ...serviceStep(host, 'priority/trivet-priority', unitName, 'serve the control plane and the kubelet first'),
+      ...(warning && { warning }),
+    };
+    return [
+      fileStep(host, 'priority/program', priorityProgram, priorityScript(cluster, host), { mode: 0o755, restarts: unitName }),
+      unitStep(host, 'priority/unit', unitName, priorityUnit),
+      ...(host.roles.includes('master') ? [fileStep(host, 'priority/slice', '/etc/systemd/system/trivet.slice', slice)] : []),
       runs,
-    ]);
+    ];
   },
 };
 

@@ -7,6 +7,7 @@ import type { Phase } from '../../model/phase.ts';
 import { receiptDirectory } from '../../model/receipt.ts';
 import type { Step } from '../../model/step.ts';
 import { type RecordDefinition, recordText } from '../../model/stored-format.ts';
+import { removeStep } from '../steps.ts';
 
 const schema = z.object({
   /** restored: a restore has brought back objects from before the last change of the cluster file. */
@@ -69,12 +70,7 @@ export function forgetOperation(records: readonly OperationRecord[]): Phase {
     name: 'forget-operation',
     summary: 'the operation is complete',
     plan: async ({ host }) =>
-      [...new Set(records.map(operationPath))].map((path, index) => ({
-        id: `forget-operation/${index}`,
-        host: host.name,
-        title: `remove ${path}`,
-        action: { kind: 'remove', path },
-      })),
+      [...new Set(records.map(operationPath))].map((path, index) => removeStep(host, `forget-operation/${index}`, path)),
   };
 }
 

@@ -4,7 +4,7 @@ import { isAdopted, masters, nodes, reachableHosts } from '../../model/cluster.t
 import type { Fact } from '../../model/fact.ts';
 import type { Phase } from '../../model/phase.ts';
 import { clusterIdPath, hashesCommand, hashesIn } from '../host/cluster-traces.ts';
-import { fileStep, stepsOf } from '../steps.ts';
+import { fileStep } from '../steps.ts';
 
 const hashes: Fact<readonly string[]> = {
   name: 'ca-hashes',
@@ -23,6 +23,6 @@ export const clusterId: Phase = {
     const lists = await Promise.all(reachableHosts(cluster, masters(cluster)).map((master) => read(master, hashes)));
     // A host that has just joined knows only the present CA.
     const all = new Set(lists.toSorted((one, other) => other.length - one.length).flat());
-    return stepsOf('cluster-id', [fileStep(host, 'file', clusterIdPath, [...all].map((one) => `${one}\n`).join(''), { mode: 0o600 })]);
+    return [fileStep(host, 'cluster-id/file', clusterIdPath, [...all].map((one) => `${one}\n`).join(''), { mode: 0o600 })];
   },
 };

@@ -7,7 +7,7 @@ import { keptPods } from '../drain/kept-pods.ts';
 import { reservationPatchPath } from '../kubeadm/kubeadm-patches.ts';
 import { kubernetesState } from '../kubeadm/kubernetes-state.ts';
 import { readDocument, writeDocument } from '../kubeadm/yaml-documents.ts';
-import { fileStep, stepsOf } from '../steps.ts';
+import { fileStep } from '../steps.ts';
 import { replaceFileStep } from './replace-file.ts';
 import { kubeletConfig, kubeletConfigPath, nextReservation, reservationPatch, withReservation } from './reservation.ts';
 
@@ -27,8 +27,8 @@ function phase(name: string, where: string, hosts: (cluster: Cluster) => readonl
       const text = (await read(host, kubernetesState)).completed ? await read(host, kubeletConfig) : '';
       if (text === '') return [];
       const { has, wants } = await nextReservation(cluster, host, read);
-      return stepsOf(name, [
-        fileStep(host, 'patch', reservationPatchPath, reservationPatch(wants), {}),
+      return [
+        fileStep(host, `${name}/patch`, reservationPatchPath, reservationPatch(wants)),
         // Without a change, the step completes an interrupted one.
         replaceFileStep(host, {
           id: `${name}/kubelet`,
@@ -39,7 +39,7 @@ function phase(name: string, where: string, hosts: (cluster: Cluster) => readonl
           fields: has === wants ? [] : [{ path: 'systemReserved.memory', from: has, to: wants }],
           hint: 'correct spec.reservedMemory in the cluster file and run trivet up again',
         }),
-      ]);
+      ];
     },
   };
 }

@@ -14,6 +14,7 @@ import { completedMaster } from '../kubeadm/joining.ts';
 import type { ClusterSettings } from '../kubeadm/kubeadm-config.ts';
 import { kubernetesState } from '../kubeadm/kubernetes-state.ts';
 import { readDocument, writeDocument } from '../kubeadm/yaml-documents.ts';
+import { fileStep } from '../steps.ts';
 import { currentSettings, settingsSchema } from './cluster-settings.ts';
 import { describeDifference, settingChanges } from './describe-difference.ts';
 import { renderedSettings } from './rendered-settings.ts';
@@ -118,10 +119,5 @@ function recordPath({ name }: Pick<SettingsPart, 'name'>): string {
 }
 
 function recordStep(host: Host, part: SettingsPart, id: string, title: string, settings: readonly ClusterSettings[]): Step {
-  return {
-    id: `${part.name}/${id}`,
-    host: host.name,
-    title,
-    action: { kind: 'file', path: recordPath(part), content: `${JSON.stringify(settings)}\n`, mode: 0o600, owner: 'root:root' },
-  };
+  return fileStep(host, `${part.name}/${id}`, recordPath(part), `${JSON.stringify(settings)}\n`, { title, mode: 0o600 });
 }

@@ -6,6 +6,7 @@ import type { Step } from '../../model/step.ts';
 import { iptablesPrograms, toolsFolderIn } from '../../versions/host-tools.ts';
 import { hostBundle } from '../host/architecture.ts';
 import { shellProgram } from '../shell-program.ts';
+import { fileStep, removeStep, stepOf } from '../steps.ts';
 import { undoScript } from '../undo.ts';
 import { bundledPrograms, installedTools, toolFiles } from './installed-tools.ts';
 
@@ -24,19 +25,19 @@ export async function toolsSteps({ cluster, host, read }: PlanInput): Promise<re
   const files = toolFiles({ openBundle: await hostBundle({ cluster, host, read }) });
   const folder = toolsFolderIn(files[0]?.path ?? '');
   if (folder === undefined) return [];
-  const step = (id: string, title: string, action: Step['action']): Step => ({ id: `packages/${id}`, host: host.name, title, action });
+  const step = stepOf(host, 'packages');
   // It has the undo, as it never changes: the programs stay the oldest entry of the receipt, and are there while the rest is undone.
   const path: Step = {
-    ...step('tools', 'put the bundle’s programs on the PATH of trivet’s units', {
-      kind: 'file',
-      path: '/etc/systemd/system/trivet-.service.d/10-trivet.conf',
-      content: `# Written by trivet.\n[Service]\nEnvironment=PATH=${bundledPrograms.sbin}:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin\n`,
-      mode: 0o644,
-      owner: 'root:root',
-    }),
+    ...fileStep(
+      host,
+      'packages/tools',
+      '/etc/systemd/system/trivet-.service.d/10-trivet.conf',
+      `# Written by trivet.\n[Service]\nEnvironment=PATH=${bundledPrograms.sbin}:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin\n`,
+      { title: 'put the bundle’s programs on the PATH of trivet’s units' },
+    ),
     undo: undoScript(`${made} -exec rm -rf --one-file-system {} +`, made),
   };
-  const clean = step('clean-tools', 'remove the uploaded archive', { kind: 'remove', path: uploads });
+  const clean = removeStep(host, 'packages/clean-tools', uploads, 'remove the uploaded archive');
   if ((await read(host, installedTools)).current === folder) return [path, clean];
   return [
     path,

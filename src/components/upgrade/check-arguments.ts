@@ -12,6 +12,7 @@ import { upgradeRecord } from '../kubeadm/upgrade-record.ts';
 import { addonWorkloads } from '../kubeadm-addons/addon-workloads.ts';
 import { storedSettings } from '../settings/cluster-settings.ts';
 import { shellProgram } from '../shell-program.ts';
+import { removeStep } from '../steps.ts';
 import { storedPrereleases } from './cluster-use.ts';
 import { controlPlaneFiles, manifest } from './upgrade-control-plane.ts';
 import { upgradedFiles } from './upgraded-files.ts';
@@ -28,16 +29,7 @@ export const untriedArguments: Phase = {
     const names = await read(host, { name: 'untried', argv: ['cat', untriedPath], parse: ({ stdout }) => lines(stdout).join(', ') });
     if (names === '') return [];
     const warning = `the settings were not tried with ${names}: ctr cannot mount the image, or the program is not where expected. A component that does not start gets its former version back`;
-    return [
-      {
-        id: 'untried-arguments/warn',
-        host: host.name,
-        title: `remove ${untriedPath}`,
-        warning,
-        bookkeeping: true,
-        action: { kind: 'remove', path: untriedPath },
-      },
-    ];
+    return [{ ...removeStep(host, 'untried-arguments/warn', untriedPath), warning, bookkeeping: true }];
   },
 };
 

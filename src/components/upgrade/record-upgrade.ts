@@ -7,6 +7,7 @@ import { recordText } from '../../model/stored-format.ts';
 import { isOlder } from '../../versions/upgrade-path.ts';
 import { apiserverVersion } from '../kubeadm/running-version.ts';
 import { type UpgradeRecord, upgradeRecord, upgradeRecordPath } from '../kubeadm/upgrade-record.ts';
+import { fileStep } from '../steps.ts';
 
 export const recordUpgrade: Phase = {
   name: 'record-upgrade',
@@ -17,14 +18,7 @@ export const recordUpgrade: Phase = {
     const { cluster, host } = input;
     if (cluster.transition?.kind !== 'upgrade') return [];
     const record = await currentRecord(input, { from: cluster.transition.from, to: cluster.kubernetes.version });
-    return [
-      {
-        id: 'record-upgrade/file',
-        host: host.name,
-        title: `write ${upgradeRecordPath}`,
-        action: { kind: 'file', path: upgradeRecordPath, content: recordText(record), mode: 0o600, owner: 'root:root' },
-      },
-    ];
+    return [fileStep(host, 'record-upgrade/file', upgradeRecordPath, recordText(record), { mode: 0o600 })];
   },
 };
 

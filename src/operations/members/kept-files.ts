@@ -1,10 +1,11 @@
 /** Phases: the backups and the audit log of a host that leaves move to a control-plane node that stays. */
 
+import { basename } from 'node:path';
 import { backupDirectory, backupPaths, snapshotDirectory, timeStamp } from '../../components/backup/backup-paths.ts';
 import { backupState } from '../../components/backup/recent-backup.ts';
 import { kubernetesState } from '../../components/kubeadm/kubernetes-state.ts';
 import { auditDirectory } from '../../components/kubeadm/security/level-settings.ts';
-import { removeStep, stepsOf } from '../../components/steps.ts';
+import { removeStep } from '../../components/steps.ts';
 import { spareBytes } from '../../health/recent-backup.ts';
 import { type Cluster, masters, reachableHosts } from '../../model/cluster.ts';
 import type { Fact, ReadFact } from '../../model/fact.ts';
@@ -31,10 +32,7 @@ export const deleteKeptFiles: Phase = {
   plan: async ({ cluster, host, read }) => {
     const { directories } = await read(host, keptFiles);
     const doomed = directories.flatMap((path) => (path !== backupDirectory ? [path] : staysMaster(cluster, host) ? [] : backupPaths));
-    return stepsOf(
-      'delete-copied',
-      doomed.map((path) => removeStep(host, path.replace(/.*\//, ''), path)),
-    );
+    return doomed.map((path) => removeStep(host, `delete-copied/${basename(path)}`, path));
   },
 };
 

@@ -3,7 +3,7 @@
 import * as z from 'zod';
 import { processor } from '../../components/host/architecture.ts';
 import { apiserverPatchPath, bindAddressPatch } from '../../components/kubeadm/kubeadm-patches.ts';
-import { fileStep, serviceStep } from '../../components/steps.ts';
+import { fileStep, serviceStep, unitStep } from '../../components/steps.ts';
 import { careConfig, careConfigPath, careProgram, careUnitName } from '../../components/trivet-care/care-config.ts';
 import { undoCare } from '../../components/trivet-care/care-undo.ts';
 import { nodes } from '../../model/cluster.ts';
@@ -61,22 +61,19 @@ function localCareWith(backend: CareBackend): SchemeParts {
     hosts: nodes,
     plan: async ({ cluster, host, read }) => [
       ...(userspace && host.roles.includes('master')
-        ? [fileStep(host, 'apiserver-patch', apiserverPatchPath, bindAddressPatch(host.internalAddress), {})]
+        ? [fileStep(host, 'endpoint/apiserver-patch', apiserverPatchPath, bindAddressPatch(host.internalAddress))]
         : []),
       await programStep({ cluster, host, read }),
       runsStep(host),
-      fileStep(host, 'care-config', careConfigPath, careConfig(cluster, host, backend), { restarts: careUnitName }),
-      fileStep(
+      fileStep(host, 'endpoint/care-config', careConfigPath, careConfig(cluster, host, backend), { restarts: careUnitName }),
+      unitStep(
         host,
-        'care-unit',
-        `/etc/systemd/system/${careUnitName}`,
+        'endpoint/care-unit',
+        careUnitName,
         careUnit({ backend, arguments: ['--config', careConfigPath], program: careProgram }),
-        {
-          restarts: careUnitName,
-        },
       ),
       {
-        ...serviceStep(host, careUnitName, `keep ${cluster.endpoint.address} pointing at healthy apiservers`),
+        ...serviceStep(host, 'endpoint/trivet-care', careUnitName, `keep ${cluster.endpoint.address} pointing at healthy apiservers`),
         undo: undoCare(cluster.endpoint),
       },
     ],

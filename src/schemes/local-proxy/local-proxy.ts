@@ -47,7 +47,7 @@ export const localProxy = defineScheme({
       const programs = await hostPrograms({ cluster, host, read });
       const input = balancerInput(cluster, { address: '127.0.0.1', port: cluster.endpoint.port }, nodes(cluster).length, programs);
       const patch = host.roles.includes('master')
-        ? [fileStep(host, 'apiserver-patch', apiserverPatchPath, bindAddressPatch(host.internalAddress), {})]
+        ? [fileStep(host, 'endpoint/apiserver-patch', apiserverPatchPath, bindAddressPatch(host.internalAddress))]
         : [];
       return [...patch, ...balancerSteps(host, proxy, input)];
     },

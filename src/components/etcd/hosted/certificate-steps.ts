@@ -7,7 +7,7 @@ import { Failure } from '../../../model/failure.ts';
 import type { Host } from '../../../model/host.ts';
 import { Secret } from '../../../model/secret.ts';
 import type { Step } from '../../../model/step.ts';
-import { userStep } from '../../steps.ts';
+import { fileStep, stepOf, userStep } from '../../steps.ts';
 import { etcdAuthority, hasEtcdAuthority } from '../etcd-authority.ts';
 import {
   createAuthorityScript,
@@ -37,16 +37,10 @@ export async function authorityHost(cluster: Cluster, read: ReadFact): Promise<H
 }
 
 export async function authoritySteps({ cluster, host, read }: EtcdInput): Promise<readonly Step[]> {
-  const step = stepOf('etcd-authority', host);
+  const step = stepOf(host, 'etcd-authority');
   const own: readonly Step[] = [
     userStep(host, 'etcd-authority/user', etcdUser, etcdDataDirectory),
-    step('config', `write ${etcdKubeadmPath}`, {
-      kind: 'file',
-      path: etcdKubeadmPath,
-      content: etcdCertificateDocuments(cluster, host),
-      mode: 0o644,
-      owner: 'root:root',
-    }),
+    fileStep(host, 'etcd-authority/config', etcdKubeadmPath, etcdCertificateDocuments(cluster, host)),
   ];
   if ((await authorityHost(cluster, read)) !== host) return own;
   return [
@@ -65,7 +59,7 @@ export async function authoritySteps({ cluster, host, read }: EtcdInput): Promis
 }
 
 export async function certificateSteps({ cluster, host, read }: EtcdInput): Promise<readonly Step[]> {
-  const step = stepOf('etcd-certificates', host);
+  const step = stepOf(host, 'etcd-certificates');
   const from = await authorityHost(cluster, read);
   const issue: Step = {
     ...step('issue', 'issue the member’s certificates', {
@@ -81,11 +75,7 @@ export async function certificateSteps({ cluster, host, read }: EtcdInput): Prom
   // undefined: a dry run of a cluster that does not exist yet.
   const ca = await read(from, etcdAuthority);
   const file = (name: string, content: string | Secret, mode: number) =>
-    step(name, `write etcd’s ${name}`, { kind: 'file', path: `${etcdPki}/etcd/${name}`, content, mode, owner: 'root:root' });
+    fileStep(host, `etcd-certificates/${name}`, `${etcdPki}/etcd/${name}`, content, { title: `write etcd’s ${name}`, mode });
   // The certificate comes last: a host that has it can issue certificates.
   return [file('ca.key', ca?.key ?? new Secret('created when needed'), 0o600), file('ca.crt', ca?.certificate ?? '', 0o644), issue];
-}
-
-function stepOf(phase: string, host: Host) {
-  return (id: string, title: string, action: Step['action']): Step => ({ id: `${phase}/${id}`, host: host.name, title, action });
 }

@@ -8,6 +8,7 @@ import type { Host } from '../../../model/host.ts';
 import type { Step } from '../../../model/step.ts';
 import { completedMaster } from '../../kubeadm/joining.ts';
 import { shellProgram } from '../../shell-program.ts';
+import { fileStep, serviceStep, stepOf } from '../../steps.ts';
 import { clientUrl, etcdConfig, initialCluster } from '../etcd-config.ts';
 import { etcdMemberState, joiningMarker } from '../etcd-member-state.ts';
 import { type EtcdMember, etcdctl, memberAt } from '../etcd-members.ts';
@@ -35,14 +36,7 @@ export async function membersFileSteps({ cluster, host, read }: EtcdInput): Prom
   const text = await read(host, configText);
   const content = text.replace(/^initial-cluster: .*$/m, () => `initial-cluster: ${initialCluster(etcdHosts(cluster))}`);
   if (content === text) return [];
-  return [
-    {
-      id: 'etcd-access/members',
-      host: host.name,
-      title: `update the list of members in ${etcdConfigPath}`,
-      action: { kind: 'file', path: etcdConfigPath, content, mode: 0o644, owner: 'root:root' },
-    },
-  ];
+  return [fileStep(host, 'etcd-access/members', etcdConfigPath, content, { title: `update the list of members in ${etcdConfigPath}` })];
 }
 
 /** Empty if there is none yet. */
@@ -111,16 +105,7 @@ function firstSteps(cluster: Cluster, host: Host, members: readonly EtcdMember[]
 }
 
 function allSteps(host: Host, config: string, restarts: string | undefined): readonly Step[] {
-  const step = (id: string, title: string, action: Step['action']): Step => ({ id: `etcd-members/${id}`, host: host.name, title, action });
-  const file = (id: string, path: string, content: string) =>
-    step(id, `write ${path}`, {
-      kind: 'file',
-      path,
-      content,
-      mode: 0o644,
-      owner: 'root:root',
-      ...(restarts === undefined ? {} : { restarts }),
-    });
+  const step = stepOf(host, 'etcd-members');
   return [
     {
       ...step('data', `create ${etcdDataDirectory}`, {
@@ -131,9 +116,9 @@ function allSteps(host: Host, config: string, restarts: string | undefined): rea
       }),
       undo: { removes: [etcdDataDirectory] },
     },
-    file('config', etcdConfigPath, config),
-    file('unit', `/etc/systemd/system/${etcdUnit}`, etcdServiceUnit()),
-    step('run', 'run etcd', { kind: 'service', unit: etcdUnit, enabled: true, active: true }),
+    fileStep(host, 'etcd-members/config', etcdConfigPath, config, { restarts }),
+    fileStep(host, 'etcd-members/unit', `/etc/systemd/system/${etcdUnit}`, etcdServiceUnit(), { restarts }),
+    serviceStep(host, 'etcd-members/run', etcdUnit, 'run etcd'),
   ];
 }
 

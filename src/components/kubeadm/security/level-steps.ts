@@ -5,7 +5,7 @@ import type { SecurityLevel } from '../../../model/cluster-spec.ts';
 import type { Fact } from '../../../model/fact.ts';
 import type { PlanInput } from '../../../model/phase.ts';
 import type { Step } from '../../../model/step.ts';
-import { fileStep, lastingFile, stepsOf } from '../../steps.ts';
+import { fileStep, lastingFile } from '../../steps.ts';
 import { kubernetesState } from '../kubernetes-state.ts';
 import { writeDocument } from '../yaml-documents.ts';
 import { identity, type Key, keyFile, keysIn, newKey } from './key-file.ts';
@@ -34,7 +34,7 @@ export async function securitySteps(input: PlanInput, phase: string): Promise<re
       : { 'audit.yaml': hostScript('components/kubeadm/security/audit.yaml'), 'admission.yaml': admission(security) };
   const files = Object.entries(policies).map(([name, stdin]): Step => {
     const path = `${policiesOf(security)}/${name}`;
-    const step = fileStep(host, `${security}-${name}`, path, stdin, { mode: 0o600 });
+    const step = fileStep(host, `${phase}/${security}-${name}`, path, stdin, { mode: 0o600 });
     if (!host.adopted) return { ...step, undo: { removes: [auditDirectory] } };
     // That apiserver outlives a reset.
     return { ...step, action: lastingFile(path, stdin) };
@@ -42,7 +42,7 @@ export async function securitySteps(input: PlanInput, phase: string): Promise<re
   const losesKeys =
     hasOwnEncryption(cluster) && securityIn(manifest).encrypts && keysIn(keys.reveal())?.some(({ generation }) => generation > 0);
   return [
-    ...stepsOf(phase, files),
+    ...files,
     ...(usesKeys(cluster) ? await firstKeySteps(input, phase, await firstKeys(input, phase)) : []),
     ...(losesKeys ? [onlyIf(false, { id: `${phase}/keys`, host: host.name, title: "give up trivet's keys" })] : []),
   ];
