@@ -1,6 +1,6 @@
 /** Checks the nodes for what named add-ons need of each. */
 
-import { kubernetesState } from '../components/kubeadm/kubernetes-state.ts';
+import { byJoin } from '../components/kubeadm/kubernetes-state.ts';
 import type { Addon } from '../model/addon.ts';
 import type { Problem } from '../model/check.ts';
 import { nodes, reachableHosts } from '../model/cluster.ts';
@@ -20,7 +20,5 @@ export async function nodeProblems(input: AddonInput, addons: readonly Addon[], 
 }
 
 export async function joiningHosts({ cluster, read }: AddonInput): Promise<readonly Host[]> {
-  const hosts = reachableHosts(cluster, nodes(cluster));
-  const states = await Promise.all(hosts.map((host) => read(host, kubernetesState)));
-  return hosts.filter((_, index) => !states[index]?.completed);
+  return (await byJoin(reachableHosts(cluster, nodes(cluster)), read)).joining;
 }

@@ -2,22 +2,16 @@
 
 import { parse, stringify } from 'yaml';
 import { masters } from '../../model/cluster.ts';
-import type { Fact } from '../../model/fact.ts';
 import type { Host } from '../../model/host.ts';
 import type { JsonObject } from '../../model/json.ts';
 import type { Phase } from '../../model/phase.ts';
 import { asGoReads, yamlStyle } from '../../model/yaml-style.ts';
 import { asList, asObject } from '../apply-difference.ts';
 import { kubernetesState } from '../kubeadm/kubernetes-state.ts';
+import { apiserverManifest } from '../kubeadm/security/level.ts';
 import { replaceFileStep } from '../settings/replace-file.ts';
 
 export const apiserverManifestPath = '/etc/kubernetes/manifests/kube-apiserver.yaml';
-
-export const apiserverManifest: Fact<string> = {
-  name: 'apiserver-manifest',
-  argv: ['cat', apiserverManifestPath],
-  parse: ({ stdout }) => stdout,
-};
 
 /** For a rolling stage: each apiserver restarts. Nothing for hosts that have not joined yet: kubeadm applies the scheme's patch there. */
 export const bindApiservers: Phase = {

@@ -86,7 +86,7 @@ export function memberAt<M extends Pick<EtcdMember, 'peerUrl' | 'clientUrl'>>(me
   return members.find(({ peerUrl, clientUrl }) => [peerUrl, clientUrl].some((url) => url !== undefined && hostOf(url) === address));
 }
 
-function hostOf(url: string): string | undefined {
+export function hostOf(url: string): string | undefined {
   return URL.canParse(url) ? new URL(url).hostname : undefined;
 }
 

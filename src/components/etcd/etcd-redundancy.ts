@@ -1,9 +1,9 @@
 /** Check: a host may be changed without interrupting writes to etcd. */
 
 import type { Check, Problem } from '../../model/check.ts';
-import { etcdHosts, masters, reachableHosts } from '../../model/cluster.ts';
+import { reachableHosts } from '../../model/cluster.ts';
 import { afterLoss, quorumOf } from '../../model/quorum.ts';
-import { membersSeenBy } from './members-seen-by.ts';
+import { memberHosts, membersSeenBy } from './members-seen-by.ts';
 
 /**
  * For the gates of rolling stages. `hosts` excludes the host that changes next: its member may be down for a moment, which must not cost
@@ -15,7 +15,7 @@ export const etcdRedundancy: Check = {
   name: 'etcd-redundancy',
   run: async ({ cluster, hosts, read }) => {
     if (cluster.etcd.name === 'foreign') return [];
-    const own = reachableHosts(cluster, cluster.etcd.name === 'hosted' ? etcdHosts(cluster) : masters(cluster));
+    const own = reachableHosts(cluster, memberHosts(cluster));
     const next = own.filter((host) => !hosts.includes(host)).map((host) => host.name);
     const members = await membersSeenBy(cluster, own, read);
     const silent = members.filter((member) => !member.learner && !member.healthy).map((member) => member.name);

@@ -1,9 +1,8 @@
 /** Phase: while hosts have two addresses, the members of etcd connect to one another from those in their certificates. */
 
-import { type Cluster, etcdHosts, masters } from '../../model/cluster.ts';
-import type { Host } from '../../model/host.ts';
 import type { Phase } from '../../model/phase.ts';
 import { shellProgram } from '../shell-program.ts';
+import { memberHosts } from './members-seen-by.ts';
 
 /** In the kernel's routing table. 116 are pod routes. */
 const protocol = 117;
@@ -13,9 +12,9 @@ export const memberSources: Phase = {
   name: 'member-sources',
   summary: 'connect to other etcd members from the internal address',
   usualSeconds: 1,
-  hosts: membersOf,
+  hosts: memberHosts,
   plan: async ({ cluster, host }) => {
-    const peers = membersOf(cluster).filter((other) => other !== host);
+    const peers = memberHosts(cluster).filter((other) => other !== host);
     if (peers.length === 0) return [];
     const program = shellProgram('components/etcd/member-sources.sh', {
       own: host.internalAddress,
@@ -43,8 +42,3 @@ export const memberSources: Phase = {
     ];
   },
 };
-
-function membersOf(cluster: Cluster): readonly Host[] {
-  if (cluster.etcd.name === 'foreign') return [];
-  return cluster.etcd.name === 'stacked' ? masters(cluster) : etcdHosts(cluster);
-}

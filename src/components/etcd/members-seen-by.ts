@@ -1,6 +1,6 @@
 /** Lists etcd's members from the first host that can reach one. */
 
-import { type Cluster, etcdHosts, hasHostedMember } from '../../model/cluster.ts';
+import { type Cluster, etcdHosts, hasHostedMember, masters } from '../../model/cluster.ts';
 import type { EtcdAccess } from '../../model/etcd-topology.ts';
 import type { ReadFact } from '../../model/fact.ts';
 import type { Host } from '../../model/host.ts';
@@ -37,4 +37,9 @@ async function hasStarted(host: Host, read: ReadFact): Promise<boolean> {
  */
 export function membershipAccess(cluster: Cluster, master: Host): EtcdAccess {
   return cluster.etcd.name === 'hosted' ? clientAccess(etcdHosts(cluster).map(clientUrl)) : cluster.etcd.access(cluster, master);
+}
+
+/** The hosts with a member of an etcd that trivet manages. */
+export function memberHosts(cluster: Cluster): readonly Host[] {
+  return { stacked: masters(cluster), hosted: etcdHosts(cluster), foreign: [] }[cluster.etcd.name];
 }

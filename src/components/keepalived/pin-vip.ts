@@ -3,7 +3,7 @@
 import { masters, reachableHosts } from '../../model/cluster.ts';
 import type { PlanInput } from '../../model/phase.ts';
 import type { Step } from '../../model/step.ts';
-import { kubernetesState } from '../kubeadm/kubernetes-state.ts';
+import { byJoin } from '../kubeadm/kubernetes-state.ts';
 import { undoScript } from '../undo.ts';
 import { trackFile, watchUnit } from './keepalived.ts';
 
@@ -16,9 +16,8 @@ import { trackFile, watchUnit } from './keepalived.ts';
 export async function withPinnedVip({ cluster, host, read }: PlanInput, steps: readonly Step[]): Promise<readonly Step[]> {
   const control = masters(cluster);
   if (!control.includes(host) || !cluster.scheme.vipHosts(cluster).includes(host)) return steps;
-  const states = await Promise.all(reachableHosts(cluster, control).map(async (one) => ({ one, ...(await read(one, kubernetesState)) })));
-  const joined = states.filter(({ completed }) => completed).map(({ one }) => one);
-  return joined.length < 3 && joined.length < states.length && joined.includes(host) ? steps.flatMap(pinned) : steps;
+  const { joined, joining } = await byJoin(reachableHosts(cluster, control), read);
+  return joined.length < 3 && joining.length > 0 && joined.includes(host) ? steps.flatMap(pinned) : steps;
 }
 
 /** With a name by which reset recognises what trivet left running. It outlives the run that starts it. */

@@ -15,7 +15,7 @@ import { type HostCapacity, hostCapacity } from '../host/capacity.ts';
 import { maintenanceMark } from '../host/maintenance-record.ts';
 import { apiList, itemsOf } from '../kubeadm/api-list.ts';
 import { completedMaster } from '../kubeadm/joining.ts';
-import { kubernetesState } from '../kubeadm/kubernetes-state.ts';
+import { byJoin } from '../kubeadm/kubernetes-state.ts';
 import { workerLabel } from '../kubeadm-addons/dns.ts';
 import { controlPlaneLabel } from '../nodes/cluster-members.ts';
 import { type ClusterNode, nodesAt } from '../nodes/cluster-nodes.ts';
@@ -70,9 +70,7 @@ export const restoreLabels: Phase = {
   adopted: true,
   plan: async ({ cluster, host, read }) => {
     if (host !== (await completedMaster(cluster, read))) return [];
-    const hosts = reachableHosts(cluster, nodes(cluster));
-    const states = await Promise.all(hosts.map((one) => read(one, kubernetesState)));
-    const joining = hosts.filter((_, index) => !states[index]?.completed);
+    const { joining } = await byJoin(reachableHosts(cluster, nodes(cluster)), read);
     if (joining.length === 0) return [];
     const records = itemsOf(await read(host, apiList<ConfigMap>(allRecords)), 'the recorded nodes');
     for (const { metadata, data } of records) refuseNewerFormat(`the ConfigMap ${metadata.name}`, Number(data?.formatVersion));

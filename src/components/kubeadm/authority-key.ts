@@ -3,7 +3,7 @@
 import type { Check } from '../../model/check.ts';
 import { masters } from '../../model/cluster.ts';
 import type { Fact } from '../../model/fact.ts';
-import { kubernetesState } from './kubernetes-state.ts';
+import { byJoin } from './kubernetes-state.ts';
 
 const pki = '/etc/kubernetes/pki';
 
@@ -18,10 +18,10 @@ export const authorityKey: Check = {
   name: 'authority-key',
   run: async ({ cluster, hosts, read }) => {
     const control = masters(cluster).filter((host) => hosts.includes(host));
-    const joined = await Promise.all(control.map(async (host) => (await read(host, kubernetesState)).completed));
-    if (masters(cluster).length === 1 || joined.every(Boolean)) return [];
+    const { joined, joining } = await byJoin(control, read);
+    if (masters(cluster).length === 1 || joining.length === 0) return [];
     // An interrupted join may have left half of the files on its host.
-    const sources = joined.some(Boolean) ? control.filter((_, index) => joined[index]) : control;
+    const sources = joined.length > 0 ? joined : control;
     const without = await Promise.all(sources.map((host) => read(host, hasAuthorityWithoutKey)));
     return sources
       .filter((_, index) => without[index])

@@ -5,7 +5,7 @@ import { masters, movesEndpoint } from '../../model/cluster.ts';
 import type { Fact } from '../../model/fact.ts';
 import { lines, readSections, sections } from '../host/sections.ts';
 import { shellFunctions } from '../shell-program.ts';
-import { kubernetesState } from './kubernetes-state.ts';
+import { byJoin } from './kubernetes-state.ts';
 
 interface BorrowedAddress {
   readonly address: string;
@@ -36,13 +36,10 @@ export const borrowedAddresses: Check = {
   name: 'borrowed-addresses',
   run: async ({ cluster, hosts, read }) => {
     const control = masters(cluster).filter((host) => hosts.includes(host));
-    const joined = await Promise.all(control.map(async (host) => (await read(host, kubernetesState)).completed));
-    if (!movesEndpoint(cluster) && joined.every(Boolean)) return [];
+    const { joined, joining } = await byJoin(control, read);
+    if (!movesEndpoint(cluster) && joining.length === 0) return [];
     const found = await Promise.all(
-      control.map(async (host, index) => ({
-        host,
-        borrowed: joined[index] && host.adopted ? await read(host, borrowedAddress) : undefined,
-      })),
+      joined.filter(({ adopted }) => adopted).map(async (host) => ({ host, borrowed: await read(host, borrowedAddress) })),
     );
     return found.flatMap(({ host: { name, internalAddress }, borrowed }) => {
       if (borrowed === undefined) return [];

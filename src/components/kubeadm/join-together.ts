@@ -3,7 +3,7 @@
 import { masters, nodes, reachableHosts } from '../../model/cluster.ts';
 import type { PlanInput } from '../../model/phase.ts';
 import type { Step } from '../../model/step.ts';
-import { kubernetesState } from './kubernetes-state.ts';
+import { byJoin } from './kubernetes-state.ts';
 
 /**
  * With two voting members, the loss of either stops etcd. That lasts 6 s if both new members are ready when the first one joins, and 30 to
@@ -13,11 +13,10 @@ import { kubernetesState } from './kubernetes-state.ts';
 export async function joinTogether({ cluster, host, read }: PlanInput): Promise<readonly Step[]> {
   if (cluster.etcd.name !== 'stacked') return [];
   const control = masters(cluster);
-  const known = reachableHosts(cluster, nodes(cluster));
-  const states = await Promise.all(known.map(async (node) => ({ node, completed: (await read(node, kubernetesState)).completed })));
-  const members = states.filter(({ node, completed }) => completed && control.includes(node));
-  const isUsed = states.some(({ node, completed }) => completed && !control.includes(node));
-  const others = states.filter(({ node, completed }) => !completed && control.includes(node) && node !== host).map(({ node }) => node);
+  const { joined, joining } = await byJoin(reachableHosts(cluster, nodes(cluster)), read);
+  const members = joined.filter((node) => control.includes(node));
+  const isUsed = joined.length > members.length;
+  const others = joining.filter((node) => control.includes(node) && node !== host);
   if (members.length !== 1 || !isUsed || others.length === 0) return [];
   const names = others.map(({ name }) => name).join(' and ');
   return [

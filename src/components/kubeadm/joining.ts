@@ -10,7 +10,7 @@ import { fileStep, removeStep } from '../steps.ts';
 import { durably } from './durably.ts';
 import { discoveryByFile, discoveryKubeconfig, joinDocuments } from './kubeadm-config.ts';
 import { joinCheckedMarker, undoKubeadm } from './kubeadm-undo.ts';
-import { kubernetesState } from './kubernetes-state.ts';
+import { byJoin } from './kubernetes-state.ts';
 
 /** On a tmpfs, so that a reboot deletes it. */
 export const joinPath = '/run/trivet/join.yaml';
@@ -18,9 +18,7 @@ const discoveryPath = '/run/trivet/discovery.conf';
 
 /** A complete control-plane node, through which the cluster can be queried; undefined before there is one. */
 export async function completedMaster(cluster: Cluster, read: ReadFact): Promise<Host | undefined> {
-  const control = reachableHosts(cluster, masters(cluster));
-  const states = await Promise.all(control.map(async (master) => ({ master, state: await read(master, kubernetesState) })));
-  return states.find(({ state }) => state.completed)?.master;
+  return (await byJoin(reachableHosts(cluster, masters(cluster)), read)).joined[0];
 }
 
 export interface JoinFiles {

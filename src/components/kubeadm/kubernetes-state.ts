@@ -1,6 +1,7 @@
 /** How much of Kubernetes is installed on a host, read from its files alone. */
 
-import type { Fact } from '../../model/fact.ts';
+import type { Fact, ReadFact } from '../../model/fact.ts';
+import type { Host } from '../../model/host.ts';
 import { completedMarker } from '../../model/receipt.ts';
 
 export interface KubernetesState {
@@ -40,3 +41,10 @@ export const kubernetesState: Fact<KubernetesState> = {
     };
   },
 };
+
+/** Splits hosts by whether their join is complete, and keeps their order. */
+export async function byJoin(hosts: readonly Host[], read: ReadFact): Promise<Record<'joined' | 'joining', readonly Host[]>> {
+  const states = await Promise.all(hosts.map((host) => read(host, kubernetesState)));
+  const { joined = [], joining = [] } = Object.groupBy(hosts, (_, index) => (states[index]?.completed ? 'joined' : 'joining'));
+  return { joined, joining };
+}

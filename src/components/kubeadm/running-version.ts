@@ -4,7 +4,7 @@ import type { Check, CheckInput, Problem } from '../../model/check.ts';
 import { masters, nodes, upgradesFrom } from '../../model/cluster.ts';
 import type { Fact } from '../../model/fact.ts';
 import { isOlder } from '../../versions/upgrade-path.ts';
-import { kubernetesState } from './kubernetes-state.ts';
+import { byJoin } from './kubernetes-state.ts';
 import { upgradeRecord } from './upgrade-record.ts';
 
 /** For example v1.34.4; undefined without an apiserver. Read from the manifest, so that it is known while the API is down. */
@@ -68,14 +68,11 @@ export const kubernetesVersion: Check = {
 /** Without a bundle, users install the programs: those of a joining host must have the running version. */
 async function otherKubelets({ cluster, hosts, read }: CheckInput): Promise<readonly Problem[]> {
   if (cluster.bundle !== undefined) return [];
-  const found = await Promise.all(
-    nodes(cluster)
-      .filter((host) => hosts.includes(host))
-      .map(async (host) => {
-        const joined = (await read(host, kubernetesState)).completed;
-        return { host, version: joined ? undefined : await read(host, installedKubelet) };
-      }),
+  const { joining } = await byJoin(
+    nodes(cluster).filter((host) => hosts.includes(host)),
+    read,
   );
+  const found = await Promise.all(joining.map(async (host) => ({ host, version: await read(host, installedKubelet) })));
   const wanted = cluster.kubernetes.version;
   return found.flatMap(({ host, version }) =>
     version === undefined || version === wanted
@@ -94,8 +91,7 @@ async function otherEtcd({ cluster, hosts, read }: CheckInput): Promise<readonly
   const bundled = (cluster.openBundle?.manifest.files ?? []).flatMap(({ images = [] }) => images);
   if (cluster.etcd.name !== 'stacked' || bundled.length === 0) return [];
   const control = masters(cluster).filter((host) => hosts.includes(host));
-  const states = await Promise.all(control.map((host) => read(host, kubernetesState)));
-  if (states.every(({ completed }) => completed)) return [];
+  if ((await byJoin(control, read)).joining.length === 0) return [];
   const images = await Promise.all(control.map((host) => read(host, etcdImage)));
   // Images of a mirror are pulled from there.
   const missing = images.find((image) => image?.startsWith('registry.k8s.io/') === true && !bundled.includes(image));

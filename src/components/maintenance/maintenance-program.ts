@@ -1,6 +1,6 @@
 /** Steps and facts from the verbs of maintenance.sh. */
 
-import { type Cluster, etcdHosts, hasHostedMember, masters, nodes } from '../../model/cluster.ts';
+import { type Cluster, hasHostedMember, masters, nodes } from '../../model/cluster.ts';
 import type { Fact, ReadFact } from '../../model/fact.ts';
 import type { Host } from '../../model/host.ts';
 import { subnetAddress } from '../../model/ipv4.ts';
@@ -8,6 +8,7 @@ import type { Phase } from '../../model/phase.ts';
 import type { CommandAction, Step } from '../../model/step.ts';
 import { readRecord } from '../../model/stored-format.ts';
 import { memberAccess } from '../etcd/etcd-paths.ts';
+import { memberHosts } from '../etcd/members-seen-by.ts';
 import { type MaintenanceRecord, maintenancePath, storedMaintenance } from '../host/maintenance-record.ts';
 import { shellProgram } from '../shell-program.ts';
 import { stopHooks } from './stop-hooks.ts';
@@ -23,11 +24,6 @@ interface Program {
   readonly step: (title: string, verb: Verb, check: Verb, more?: Partial<CommandAction>) => Step;
   /** Repeats `attempt` until it succeeds, also while the host cannot be reached. */
   readonly wait: (title: string, attempt: Verb, check: Verb, deadlineSeconds: number, hint: string) => Step;
-}
-
-/** The hosts with a member of an etcd that trivet manages. */
-export function memberHosts(cluster: Cluster): readonly Host[] {
-  return { stacked: masters(cluster), hosted: etcdHosts(cluster), foreign: [] }[cluster.etcd.name];
 }
 
 /** `run`: as in the record. */

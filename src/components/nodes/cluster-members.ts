@@ -4,7 +4,7 @@ import type { Check, Problem } from '../../model/check.ts';
 import { type Cluster, masters, movesEndpoint, nodes } from '../../model/cluster.ts';
 import type { ReadFact } from '../../model/fact.ts';
 import type { Host } from '../../model/host.ts';
-import { etcdMembers } from '../etcd/etcd-members.ts';
+import { etcdMembers, hostOf } from '../etcd/etcd-members.ts';
 import { membershipAccess } from '../etcd/members-seen-by.ts';
 import { hostsFile } from '../host/hosts-file.ts';
 import { kubernetesState } from '../kubeadm/kubernetes-state.ts';
@@ -140,8 +140,4 @@ function changedRole(name: string, role: 'control-plane node' | 'worker'): Probl
 
 function problem(message: string, remedy: string): Problem {
   return { severity: 'error', check: 'cluster-members', message, remedy };
-}
-
-function hostOf(url: string): string | undefined {
-  return URL.canParse(url) ? new URL(url).hostname : undefined;
 }

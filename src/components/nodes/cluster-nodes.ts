@@ -7,7 +7,7 @@ import { Failure } from '../../model/failure.ts';
 import type { Host } from '../../model/host.ts';
 import { apiFunction } from '../kubeadm/api-curl.ts';
 import { briefListFunction, itemsOf, listSeconds, parseList } from '../kubeadm/api-list.ts';
-import { kubernetesState } from '../kubeadm/kubernetes-state.ts';
+import { byJoin } from '../kubeadm/kubernetes-state.ts';
 
 export interface ClusterNode {
   readonly name: string;
@@ -30,12 +30,9 @@ export interface ClusterNode {
 /** `master`: a complete control-plane node. With the built-in pod network, waits until every node that has joined has a pod range. */
 export const joinedNodes = oncePerReader(async (cluster: Cluster, master: Host, read: ReadFact): Promise<readonly ClusterNode[]> => {
   const hosts = cluster.network.podNetwork.kind === 'builtin' ? reachableHosts(cluster, nodes(cluster)) : [];
-  const [known, states] = await Promise.all([
-    read(master, clusterNodes([])),
-    Promise.all(hosts.map((host) => read(host, kubernetesState))),
-  ]);
+  const [known, { joined }] = await Promise.all([read(master, clusterNodes([])), byJoin(hosts, read)]);
   const ranged = new Set(known.filter(({ podCidr }) => podCidr !== undefined).map(({ name }) => name));
-  const late = hosts.filter(({ name }, index) => states[index]?.completed && !ranged.has(name));
+  const late = joined.filter(({ name }) => !ranged.has(name));
   return late.length === 0 ? known : read(master, clusterNodes(late.map(({ name }) => name)));
 });
 

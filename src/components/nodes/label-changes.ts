@@ -4,7 +4,7 @@ import type { Change } from '../../model/change.ts';
 import { type Cluster, nodes, reachableHosts } from '../../model/cluster.ts';
 import type { ReadFact } from '../../model/fact.ts';
 import { unlessUnreadable } from '../../model/failure.ts';
-import { kubernetesState } from '../kubeadm/kubernetes-state.ts';
+import { byJoin } from '../kubeadm/kubernetes-state.ts';
 import { livingCluster } from './living-cluster.ts';
 import { masterTaint, taintText } from './node-labels.ts';
 import { recorded, settledNodes, withoutValue } from './removed-labels.ts';
@@ -27,30 +27,28 @@ export async function labelChanges(cluster: Cluster, read: ReadFact): Promise<La
   const [liveNodes, appliedNodes] = [living?.nodes ?? [], settled].map((list) => new Map(list.map((node) => [node.name, node])));
   const all = reachableHosts(cluster, nodes(cluster));
   // Without the API, nobody knows what the nodes of joined hosts have.
-  const states = living === undefined ? await Promise.all(all.map((host) => read(host, kubernetesState))) : [];
-  const each = all
-    .filter((_, index) => !states[index]?.completed)
-    .map(({ name, labels, taints }) => {
-      const [node, applied] = [liveNodes?.get(name), appliedNodes?.get(name)];
-      const [live, assumed, wanted] = [byPath(node), byPath(applied), byPath({ labels, taints: taints.map(taintText) })];
-      const former =
-        node === undefined ? [] : (['labels', 'taints'] as const).flatMap((kind) => recorded(node, kind).map((key) => `${kind}[${key}]`));
-      const change = (paths: readonly string[], to: ReadonlyMap<string, string>): readonly Change[] => {
-        const fields = [...new Set(paths)].map((path) => ({ path, from: live.get(path), to: to.get(path) }));
-        return fields.length === 0 ? [] : [{ verb: 'change', object: 'the node', fields, hosts: [name] }];
-      };
-      const ofFile = [...wanted.keys(), ...former.filter((path) => path !== `taints[${masterTaint}]`)];
-      return {
-        changes: change(
-          ofFile.filter((path) => assumed.get(path) !== wanted.get(path)),
-          wanted,
-        ),
-        edits: change(
-          [...live.keys(), ...assumed.keys()].filter((path) => live.get(path) !== assumed.get(path)),
-          assumed,
-        ),
-      };
-    });
+  const { joining } = living === undefined ? await byJoin(all, read) : { joining: all };
+  const each = joining.map(({ name, labels, taints }) => {
+    const [node, applied] = [liveNodes?.get(name), appliedNodes?.get(name)];
+    const [live, assumed, wanted] = [byPath(node), byPath(applied), byPath({ labels, taints: taints.map(taintText) })];
+    const former =
+      node === undefined ? [] : (['labels', 'taints'] as const).flatMap((kind) => recorded(node, kind).map((key) => `${kind}[${key}]`));
+    const change = (paths: readonly string[], to: ReadonlyMap<string, string>): readonly Change[] => {
+      const fields = [...new Set(paths)].map((path) => ({ path, from: live.get(path), to: to.get(path) }));
+      return fields.length === 0 ? [] : [{ verb: 'change', object: 'the node', fields, hosts: [name] }];
+    };
+    const ofFile = [...wanted.keys(), ...former.filter((path) => path !== `taints[${masterTaint}]`)];
+    return {
+      changes: change(
+        ofFile.filter((path) => assumed.get(path) !== wanted.get(path)),
+        wanted,
+      ),
+      edits: change(
+        [...live.keys(), ...assumed.keys()].filter((path) => live.get(path) !== assumed.get(path)),
+        assumed,
+      ),
+    };
+  });
   return { changes: each.flatMap(({ changes }) => changes), edits: each.flatMap(({ edits }) => edits) };
 }
 

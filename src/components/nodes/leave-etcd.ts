@@ -5,7 +5,7 @@ import type { Host } from '../../model/host.ts';
 import { removalOrder } from '../../model/membership.ts';
 import type { Phase } from '../../model/phase.ts';
 import type { Step } from '../../model/step.ts';
-import { type EtcdMember, memberAt } from '../etcd/etcd-members.ts';
+import { type EtcdMember, hostOf, memberAt } from '../etcd/etcd-members.ts';
 import { membershipAccess } from '../etcd/members-seen-by.ts';
 import { kubernetesState } from '../kubeadm/kubernetes-state.ts';
 import { shellProgram } from '../shell-program.ts';
@@ -93,6 +93,5 @@ function removeMember(cluster: Cluster, host: Host, { address, name, reachable, 
 }
 
 function addressOf({ peerUrl, clientUrl }: EtcdMember): string {
-  const url = peerUrl ?? clientUrl;
-  return URL.canParse(url) ? new URL(url).hostname : '';
+  return hostOf(peerUrl ?? clientUrl) ?? '';
 }

@@ -4,8 +4,9 @@ import { masters } from '../../model/cluster.ts';
 import type { JsonObject } from '../../model/json.ts';
 import type { Phase } from '../../model/phase.ts';
 import { asList, asObject } from '../apply-difference.ts';
-import { apiserverManifest, apiserverManifestPath } from '../endpoint-move/bind-apiservers.ts';
+import { apiserverManifestPath } from '../endpoint-move/bind-apiservers.ts';
 import { kubernetesState } from '../kubeadm/kubernetes-state.ts';
+import { apiserverManifest } from '../kubeadm/security/level.ts';
 import { readDocument, writeDocument } from '../kubeadm/yaml-documents.ts';
 import { replaceFileStep } from '../settings/replace-file.ts';
 

@@ -12,7 +12,7 @@ import { stackedDataDirectory, usualDataDirectory } from '../etcd/stacked/data-d
 import { endpointAsBuilt } from '../host/endpoint-as-built.ts';
 import { completedMaster } from '../kubeadm/joining.ts';
 import type { ClusterSettings } from '../kubeadm/kubeadm-config.ts';
-import { kubernetesState } from '../kubeadm/kubernetes-state.ts';
+import { byJoin } from '../kubeadm/kubernetes-state.ts';
 import { currentSettings } from './cluster-settings.ts';
 import { sameSettings, wantedSettings } from './settings.ts';
 
@@ -111,8 +111,7 @@ async function joinsWithoutEndpoint(
   // A move gives it one before they join.
   if (controlPlaneEndpoint || movesEndpoint(cluster)) return [];
   const control = masters(cluster).filter((host) => hosts.includes(host));
-  const joined = await Promise.all(control.map(async (host) => (await read(host, kubernetesState)).completed));
-  const joining = control.filter((_, index) => !joined[index]).map(({ name }) => name);
+  const joining = (await byJoin(control, read)).joining.map(({ name }) => name);
   if (joining.length === 0) return [];
   return [
     {

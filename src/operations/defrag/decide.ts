@@ -2,9 +2,9 @@
 
 import { alarmed, alarmProblems, hasRoomNow } from '../../components/etcd/etcd-alarms.ts';
 import { type MemberDetail, memberAt } from '../../components/etcd/etcd-members.ts';
-import { membersSeenBy } from '../../components/etcd/members-seen-by.ts';
+import { memberHosts, membersSeenBy } from '../../components/etcd/members-seen-by.ts';
 import { servePhase } from '../../components/maintenance/host-turns.ts';
-import { hostPhase, maintenanceProgram, memberHosts } from '../../components/maintenance/maintenance-program.ts';
+import { hostPhase, maintenanceProgram } from '../../components/maintenance/maintenance-program.ts';
 import { clearAlarm } from '../../components/settings/clear-alarm.ts';
 import { successorOf } from '../../components/upgrade/successor.ts';
 import { servingChecks } from '../../health/checks.ts';

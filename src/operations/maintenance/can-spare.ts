@@ -1,7 +1,7 @@
 /** Whether the API keeps serving without a host. */
 
 import { memberAt } from '../../components/etcd/etcd-members.ts';
-import { memberHosts } from '../../components/maintenance/maintenance-program.ts';
+import { memberHosts } from '../../components/etcd/members-seen-by.ts';
 import { type ClusterFacts, clusterFacts } from '../../health/cluster-facts.ts';
 import { healthOf } from '../../health/cluster-judges.ts';
 import type { HostHealth } from '../../health/host-health.ts';
