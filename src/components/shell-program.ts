@@ -4,6 +4,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { packageRoot } from '../local/package-root.ts';
 import { quote } from '../model/quote.ts';
+import type { CommandAction } from '../model/step.ts';
 import { apiCurl } from './kubeadm/api-curl.ts';
 import { apiListFunction } from './kubeadm/api-list.ts';
 import { kubectl } from './kubeadm/kubectl.ts';
@@ -44,4 +45,10 @@ function read(path: string): { readonly interpreter: string; readonly body: stri
   const start = text.indexOf('\n') + 1;
   const [line = '', uses] = /^# uses: (.*)\n/m.exec(text) ?? [];
   return { interpreter: text.slice(0, start), body: text.slice(start).replace(line, ''), uses: uses?.split(' ') ?? [] };
+}
+
+/** A command of a program whose first argument says what to do. With `check`, it must exit 0 if that is done. */
+export function verbCommand(program: string, verb: string, rest: Pick<CommandAction, 'timeoutSeconds' | 'hint'>): CommandAction {
+  const run = (word: string) => ['sh', '-c', program, 'trivet', word];
+  return { kind: 'command', argv: run(verb), check: run('check'), ...rest };
 }

@@ -9,7 +9,7 @@ import type { Step } from '../../model/step.ts';
 import { recordText } from '../../model/stored-format.ts';
 import { machineId, recordsOf, removalRecord } from '../host/removal-record.ts';
 import { kubectlAt } from '../kubeadm/kubectl.ts';
-import { shellProgram } from '../shell-program.ts';
+import { shellProgram, verbCommand } from '../shell-program.ts';
 import { fileStep, type MakeStep, stepOf } from '../steps.ts';
 import { backupSuffix, restoreDirectory, restoredMarker, snapshotDirectory, timeOf } from './backup-paths.ts';
 import { limitSeconds } from './backup-program.ts';
@@ -111,8 +111,7 @@ export function deleteNodes(cluster: Cluster, host: Host, step: MakeStep, { forg
       server: `https://${host.internalAddress}:6443`,
       record: isMaster ? removalRecord(name) : '',
     });
-    const run = (verb: string) => ['sh', '-c', program, 'trivet', verb];
-    const action = { kind: 'command', argv: run('delete'), check: run('check'), timeoutSeconds: 60, hint: webhookHint } as const;
+    const action = verbCommand(program, 'delete', { timeoutSeconds: 60, hint: webhookHint });
     return step(`node-${name}`, `delete the old Node object of ${name}`, action);
   });
 }
@@ -121,8 +120,7 @@ export function deleteNodes(cluster: Cluster, host: Host, step: MakeStep, { forg
 export async function keepRemovedHosts({ cluster, host, read }: PlanInput, step: MakeStep, restore: Restore): Promise<Step> {
   const { id, removals, forgotten } = restore;
   const program = await keepFenced(cluster, host, read, { removals, lost: forgotten, at: timeOf(id) ?? 0 });
-  const run = (verb: string) => ['sh', '-c', program, 'trivet', verb];
-  const action = { kind: 'command', argv: run('run'), check: run('check'), timeoutSeconds: 120, hint: webhookHint } as const;
+  const action = verbCommand(program, 'run', { timeoutSeconds: 120, hint: webhookHint });
   return step('removed-hosts', 'keep removed hosts out of service', action);
 }
 

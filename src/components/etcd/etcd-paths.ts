@@ -47,3 +47,8 @@ export function memberAccess(endpoints: readonly string[]): EtcdAccess {
     keyFile: `${etcdPki}/etcd/healthcheck-client.key`,
   };
 }
+
+/** The parameters by which shell programs connect to etcd. */
+export function accessParameters({ endpoints, caFile, certFile, keyFile }: EtcdAccess) {
+  return { endpoints: endpoints.join(), ca: caFile, cert: certFile, key: keyFile };
+}

@@ -1,7 +1,7 @@
 /** Phase: while hosts have two addresses, the members of etcd connect to one another from those in their certificates. */
 
 import type { Phase } from '../../model/phase.ts';
-import { shellProgram } from '../shell-program.ts';
+import { shellProgram, verbCommand } from '../shell-program.ts';
 import { memberHosts } from './members-seen-by.ts';
 
 /** In the kernel's routing table. 116 are pod routes. */
@@ -21,19 +21,12 @@ export const memberSources: Phase = {
       peers: peers.map(({ internalAddress }) => internalAddress).join(' '),
       protocol,
     });
-    const run = (verb: string) => ['sh', '-c', program, 'trivet', verb];
     return [
       {
         id: 'member-sources/routes',
         host: host.name,
         title: `connect to the other etcd members from ${host.internalAddress}`,
-        action: {
-          kind: 'command',
-          argv: run('set'),
-          check: run('check'),
-          timeoutSeconds: 30,
-          hint: 'on that host: ip -4 route; ip -4 address',
-        },
+        action: verbCommand(program, 'set', { timeoutSeconds: 30, hint: 'on that host: ip -4 route; ip -4 address' }),
         undo: {
           argv: ['ip', '-4', 'route', 'flush', 'proto', String(protocol)],
           gone: ['sh', '-c', `! ip -4 route show proto ${protocol} | grep .`],

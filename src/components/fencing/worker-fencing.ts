@@ -6,7 +6,7 @@ import type { Phase } from '../../model/phase.ts';
 import type { Step } from '../../model/step.ts';
 import { removalRecord } from '../host/removal-record.ts';
 import { answeringCluster } from '../nodes/living-cluster.ts';
-import { shellProgram } from '../shell-program.ts';
+import { shellProgram, verbCommand } from '../shell-program.ts';
 
 /** Before the nodes are deleted: they have the machine ids. */
 export const barWorkers: Phase = {
@@ -28,12 +28,11 @@ export function barStep(master: Host, name: string): Step {
     server: `https://${master.internalAddress}:6443`,
     record: removalRecord(name),
   });
-  const run = (verb: string) => ['sh', '-c', program, 'trivet', verb];
   return {
     id: `bar-workers/${name}`,
     host: master.name,
     title: `refuse ${name} if it boots again`,
-    action: { kind: 'command', argv: run('run'), check: run('check'), timeoutSeconds: 60, hint: 'kubectl get validatingadmissionpolicies' },
+    action: verbCommand(program, 'run', { timeoutSeconds: 60, hint: 'kubectl get validatingadmissionpolicies' }),
   };
 }
 

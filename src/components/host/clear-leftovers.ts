@@ -1,7 +1,7 @@
 /** Phase: a host that has lost its receipt loses trivet's files and units too, so that they are recorded when it joins again. */
 
 import type { Phase } from '../../model/phase.ts';
-import { shellProgram } from '../shell-program.ts';
+import { shellProgram, verbCommand } from '../shell-program.ts';
 
 export const clearLeftovers: Phase = {
   name: 'clear-leftovers',
@@ -10,13 +10,13 @@ export const clearLeftovers: Phase = {
   hosts: ({ leaving = [] }) => leaving.filter(({ state }) => state === 'reinstalled').map(({ host }) => host),
   adopted: true,
   plan: async ({ host }) => {
-    const run = (verb: string) => ['sh', '-c', shellProgram('components/host/clear-leftovers.sh', {}), 'trivet', verb];
+    const program = shellProgram('components/host/clear-leftovers.sh', {});
     return [
       {
         id: 'clear-leftovers/clear',
         host: host.name,
         title: 'remove trivet’s former files and units',
-        action: { kind: 'command', argv: run('clear'), check: run('check'), timeoutSeconds: 120, hint: 'systemctl list-units "trivet-*"' },
+        action: verbCommand(program, 'clear', { timeoutSeconds: 120, hint: 'systemctl list-units "trivet-*"' }),
       },
     ];
   },

@@ -6,9 +6,10 @@ import { removalOrder } from '../../model/membership.ts';
 import type { Phase } from '../../model/phase.ts';
 import type { Step } from '../../model/step.ts';
 import { type EtcdMember, hostOf, memberAt } from '../etcd/etcd-members.ts';
+import { accessParameters } from '../etcd/etcd-paths.ts';
 import { membershipAccess } from '../etcd/members-seen-by.ts';
 import { kubernetesState } from '../kubeadm/kubernetes-state.ts';
-import { shellProgram } from '../shell-program.ts';
+import { shellProgram, verbCommand } from '../shell-program.ts';
 import { answeringCluster, livingCluster } from './living-cluster.ts';
 
 export const leaveEtcd: Phase = {
@@ -66,29 +67,21 @@ interface Leaver {
 }
 
 function removeMember(cluster: Cluster, host: Host, { address, name, reachable, staying }: Leaver): Step {
-  const { endpoints, caFile, certFile, keyFile } = membershipAccess(cluster, host);
   const successor = memberAt(staying, host.internalAddress) ?? staying.find(({ healthy, learner }) => healthy && !learner);
   const program = shellProgram('components/nodes/leave-etcd.sh', {
     address,
     successor: successor === undefined ? '' : addressOf(successor),
     reachable: reachable ? 'yes' : '',
-    endpoints: endpoints.join(','),
-    ca: caFile,
-    cert: certFile,
-    key: keyFile,
+    ...accessParameters(membershipAccess(cluster, host)),
   });
-  const run = (verb: string) => ['sh', '-c', program, 'trivet', verb];
   return {
     id: `leave-etcd/${address}`,
     host: host.name,
     title: `remove ${name} from etcd`,
-    action: {
-      kind: 'command',
-      argv: run('remove'),
-      check: run('check'),
+    action: verbCommand(program, 'remove', {
       timeoutSeconds: 120,
       hint: 'trivet status shows the members; etcd refuses a removal that would cost it the quorum',
-    },
+    }),
   };
 }
 

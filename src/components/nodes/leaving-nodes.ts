@@ -15,7 +15,7 @@ import { podsOn } from '../drain/pods.ts';
 import { beforeDrain } from '../hooks/hooks.ts';
 import { removalRecord } from '../host/removal-record.ts';
 import { kubernetesState } from '../kubeadm/kubernetes-state.ts';
-import { shellProgram } from '../shell-program.ts';
+import { shellProgram, verbCommand } from '../shell-program.ts';
 import { answeringCluster } from './living-cluster.ts';
 
 const rules: DrainRules = {
@@ -85,18 +85,11 @@ export function deleteNodeStep(
   { isDead, record }: { readonly isDead: boolean; readonly record: string },
 ): Step {
   const program = shellProgram('components/nodes/delete-node.sh', { node: name, server: `https://${master.internalAddress}:6443`, record });
-  const run = (verb: string) => ['sh', '-c', program, 'trivet', verb];
   return {
     id: `delete-nodes/${name}`,
     host: master.name,
     title: `delete the node ${name}`,
-    action: {
-      kind: 'command',
-      argv: run(isDead ? 'delete-dead' : 'delete'),
-      check: run('check'),
-      timeoutSeconds: 300,
-      hint: `kubectl delete node ${name}`,
-    },
+    action: verbCommand(program, isDead ? 'delete-dead' : 'delete', { timeoutSeconds: 300, hint: `kubectl delete node ${name}` }),
   };
 }
 

@@ -8,7 +8,7 @@ import type { Phase } from '../../model/phase.ts';
 import { cniPath } from '../host/cluster-traces.ts';
 import { completedMaster } from '../kubeadm/joining.ts';
 import { kubernetesState } from '../kubeadm/kubernetes-state.ts';
-import { shellProgram } from '../shell-program.ts';
+import { shellProgram, verbCommand } from '../shell-program.ts';
 import { joinedNodes } from './cluster-nodes.ts';
 
 /** A kubelet registers its node only when it starts. The other hosts without a node were removed from the cluster, and join again. */
@@ -24,20 +24,16 @@ export const registeredNodes: Phase = {
       server: `https://${host.internalAddress}:6443`,
       cni: cniPath,
     });
-    const run = (verb: string) => ['sh', '-c', program, 'trivet', verb];
     return [
       {
         id: 'registered-nodes/register',
         host: host.name,
         title: 'restart the kubelet, which registers its node again',
         effects: restarting('kubelet'),
-        action: {
-          kind: 'command',
-          argv: run('register'),
-          check: run('check'),
+        action: verbCommand(program, 'register', {
           timeoutSeconds: 180,
           hint: `journalctl -u kubelet -n 50; kubectl describe node ${host.name}`,
-        },
+        }),
       },
     ];
   },

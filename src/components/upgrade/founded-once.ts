@@ -10,7 +10,7 @@ import { existingFlag as flag } from '../kubeadm/found-etcd.ts';
 import { kubernetesState } from '../kubeadm/kubernetes-state.ts';
 import { readDocument, writeDocument } from '../kubeadm/yaml-documents.ts';
 import { areReplaced, replaceProgram, replaceSeconds } from '../settings/replace-file.ts';
-import { restartProgram } from './restart-program.ts';
+import { shellProgram } from '../shell-program.ts';
 import { successorOf } from './successor.ts';
 import { manifest } from './upgrade-control-plane.ts';
 
@@ -40,7 +40,7 @@ export const foundedOnce: Phase = {
           argv: [
             'sh',
             '-c',
-            restartProgram('replace-behind.sh', { successor: await successorOf(cluster, host, read) }),
+            shellProgram('components/upgrade/replace-behind.sh', { successor: await successorOf(cluster, host, read) }),
             'upgrade',
             ...programs,
           ],

@@ -6,7 +6,6 @@ import type { Phase } from '../../model/phase.ts';
 import type { Step } from '../../model/step.ts';
 import { areReplaced, replaceProgram, replaceSeconds } from '../settings/replace-file.ts';
 import { shellProgram } from '../shell-program.ts';
-import { restartProgram } from './restart-program.ts';
 import { successorOf } from './successor.ts';
 import { type UpgradedFile, upgradedFiles } from './upgraded-files.ts';
 
@@ -37,7 +36,7 @@ export const upgradeApiservers: Phase = {
     const files = [...apiserver, ...etcd];
     if (files.length === 0) return [];
     const changed = files.filter(({ changes }) => changes);
-    const program = restartProgram('replace-behind.sh', {
+    const program = shellProgram('components/upgrade/replace-behind.sh', {
       successor: cluster.etcd.name === 'stacked' ? await successorOf(cluster, host, read) : '',
     });
     const programs = [manifest('kube-apiserver'), manifest('etcd')].map((file) => replaceProgram(host, file));

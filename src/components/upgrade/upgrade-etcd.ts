@@ -6,7 +6,7 @@ import type { Step } from '../../model/step.ts';
 import { binaries } from '../binaries/binaries.ts';
 import { etcdUnit, memberAccess } from '../etcd/etcd-paths.ts';
 import { replaceSeconds } from '../settings/replace-file.ts';
-import { restartProgram } from './restart-program.ts';
+import { shellProgram } from '../shell-program.ts';
 import { successorOf } from './successor.ts';
 
 export const upgradeEtcd: Phase = {
@@ -21,7 +21,7 @@ export const upgradeEtcd: Phase = {
     if (link === undefined) return [];
     const { caFile, certFile, keyFile } = memberAccess([]);
     const isMaster = host.roles.includes('master');
-    const program = restartProgram('relink-etcd.sh', {
+    const program = shellProgram('components/upgrade/relink-etcd.sh', {
       program: link.target,
       unit: etcdUnit,
       member: host.internalAddress,

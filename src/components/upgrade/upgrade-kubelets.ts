@@ -4,7 +4,7 @@ import type { Phase } from '../../model/phase.ts';
 import type { Step } from '../../model/step.ts';
 import { binaries } from '../binaries/binaries.ts';
 import { replacedRuntime, runtime } from '../containerd/containerd.ts';
-import { restartProgram } from './restart-program.ts';
+import { shellProgram } from '../shell-program.ts';
 import { successorOf } from './successor.ts';
 import { notInstalled } from './upgrade-control-plane.ts';
 import { upgradedFiles } from './upgraded-files.ts';
@@ -28,7 +28,7 @@ export function upgradeKubelets(hosts: Phase['hosts']): Phase {
       const isMaster = host.roles.includes('master');
       // An external member does not restart with the kubelet.
       const hasMember = isMaster && cluster.etcd.name === 'stacked';
-      const program = restartProgram('replace-kubelet.sh', {
+      const program = shellProgram('components/upgrade/replace-kubelet.sh', {
         program: link.target,
         address: host.internalAddress,
         control_plane: isMaster ? `kube-controller-manager kube-scheduler${hasMember ? ' etcd' : ''}` : '',

@@ -18,8 +18,7 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { addPodProcess, addProcess } from '../../../test/fake-host/fake-processes.ts';
 import { runSync } from '../../../test/fake-host/lasting-shell.ts';
 import { passTime } from '../../../test/fake-host/run-program.ts';
-import type { ShellParameters } from '../shell-program.ts';
-import { restartProgram } from './restart-program.ts';
+import { type ShellParameters, shellProgram } from '../shell-program.ts';
 
 /** The scripts send signals: no process on this computer may have these ids, so they are above the kernel's limit of 4194304. */
 const apiserver = 99_000_100;
@@ -49,7 +48,7 @@ function process(pid: number, name: string, exe?: string): void {
 }
 
 function run(file: string, parameters: ShellParameters, { args = [], input = '' }: { args?: readonly string[]; input?: string } = {}) {
-  const { status, stdout, stderr } = runSync('sh', ['-c', restartProgram(file, parameters), 'upgrade', ...args], {
+  const { status, stdout, stderr } = runSync('sh', ['-c', shellProgram(`components/upgrade/${file}`, parameters), 'upgrade', ...args], {
     input,
     env: { PATH: `${at('bin')}:/usr/bin:/bin`, clock: at('proc/uptime'), pods: at('pods'), manifests: at('manifests') },
     timeout: 30_000,

@@ -7,12 +7,12 @@ import { Failure } from '../../../model/failure.ts';
 import type { Host } from '../../../model/host.ts';
 import type { Step } from '../../../model/step.ts';
 import { completedMaster } from '../../kubeadm/joining.ts';
-import { shellProgram } from '../../shell-program.ts';
+import { shellProgram, verbCommand } from '../../shell-program.ts';
 import { fileStep, serviceStep, stepOf } from '../../steps.ts';
 import { clientUrl, etcdConfig, initialCluster } from '../etcd-config.ts';
 import { etcdMemberState, joiningMarker } from '../etcd-member-state.ts';
 import { type EtcdMember, etcdctl, memberAt } from '../etcd-members.ts';
-import { etcdConfigPath, etcdDataDirectory, etcdUnit, etcdUser, memberAccess } from '../etcd-paths.ts';
+import { accessParameters, etcdConfigPath, etcdDataDirectory, etcdUnit, etcdUser, memberAccess } from '../etcd-paths.ts';
 import { etcdServiceUnit } from '../etcd-unit.ts';
 import { membersSeenBy } from '../members-seen-by.ts';
 
@@ -73,31 +73,23 @@ async function membersToJoin({ cluster, host, read }: EtcdInput): Promise<readon
 
 function firstSteps(cluster: Cluster, host: Host, members: readonly EtcdMember[]): readonly Step[] {
   const endpoints = members.flatMap(({ clientUrl: url, learner }) => (url === '' || learner ? [] : [url]));
-  const { caFile, certFile, keyFile } = memberAccess(endpoints);
   const program = shellProgram('components/etcd/hosted/join-etcd.sh', {
     name: host.name,
     address: host.internalAddress,
-    endpoints: endpoints.join(','),
-    ca: caFile,
-    cert: certFile,
-    key: keyFile,
+    ...accessParameters(memberAccess(endpoints)),
     config: etcdConfigPath,
     data: etcdDataDirectory,
     unit: etcdUnit,
     joining: joiningMarker,
   });
-  const run = (verb: string) => ['sh', '-c', program, 'trivet', verb];
   const join: Step = {
     id: 'etcd-members/join',
     host: host.name,
     title: 'join etcd as a learner, then as a voting member',
-    action: {
-      kind: 'command',
-      argv: run('join'),
-      check: run('check'),
+    action: verbCommand(program, 'join', {
       timeoutSeconds: 3600,
       hint: `journalctl -u ${etcdUnit} -n 50; etcd accepts no new member while another one does not answer (trivet status)`,
-    },
+    }),
   };
   // Without a restart: the files are there before the first start.
   const steps = allSteps(host, etcdConfig(cluster, host), undefined);
