@@ -5,6 +5,7 @@ import type { Connect, Held } from '../model/connection.ts';
 import type { Emit } from '../model/event.ts';
 import { Failure, isUnreachable } from '../model/failure.ts';
 import type { Host } from '../model/host.ts';
+import { isRecord, parseJson } from '../model/json.ts';
 import { majority } from '../model/quorum.ts';
 import { type Clock, realClock } from './clock.ts';
 import { HOLD_LOCK } from './host-scripts.ts';
@@ -176,12 +177,8 @@ interface Owner {
 }
 
 function parseOwner(text: string): Owner | undefined {
-  try {
-    const { operator, pid, since }: Partial<Record<keyof Owner, unknown>> = JSON.parse(text);
-    return { operator: String(operator), pid: Number(pid), since: String(since) };
-  } catch {
-    return undefined;
-  }
+  const owner = parseJson(text);
+  return isRecord(owner) ? { operator: String(owner.operator), pid: Number(owner.pid), since: String(owner.since) } : undefined;
 }
 
 function lockedFailure(host: Host, owner: Owner | undefined): Failure {

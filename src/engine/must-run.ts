@@ -3,22 +3,10 @@
 import type { Connection, RunOptions, RunResult } from '../model/connection.ts';
 import { namesFullDisk } from '../model/disk-full.ts';
 import { Failure } from '../model/failure.ts';
-import { script } from './host-scripts.ts';
 
 interface Reached {
   readonly connection: Connection;
   readonly signal: AbortSignal;
-}
-
-/** Runs a script of host-scripts.ts; throws STEP_FAILED or DISK_FULL with its output unless it exits 0. */
-export async function runScript(
-  session: Reached,
-  what: string,
-  text: string,
-  args: readonly string[],
-  options: RunOptions = {},
-): Promise<RunResult> {
-  return mustRun(session, what, script(text, ...args), options);
 }
 
 /** Runs a command; throws STEP_FAILED or DISK_FULL with its output unless it exits 0. */

@@ -1,6 +1,7 @@
 /** Reads receipts: what trivet changed on a host and has not undone. */
 
 import type { Fact } from '../model/fact.ts';
+import { parseJson } from '../model/json.ts';
 import { type ReceiptEntry, receiptDirectory, receiptFormat, receiptPath } from '../model/receipt.ts';
 import { refuseNewerFormat } from '../model/stored-format.ts';
 
@@ -25,18 +26,10 @@ export function parseReceipt(text: string): readonly ReceiptEntry[] {
   return text.split('\n').flatMap((line) => {
     // An exception takes longer than the rest.
     if (line === '') return [];
-    const { formatVersion, ...entry } = parseLine(line);
+    const { formatVersion, ...entry }: (ReceiptEntry | object) & { readonly formatVersion?: unknown } = Object(parseJson(line));
     refuseNewerFormat(receiptPath, formatVersion, receiptFormat);
     return 'kind' in entry ? [entry] : [];
   });
-}
-
-function parseLine(line: string): (ReceiptEntry | object) & { readonly formatVersion?: unknown } {
-  try {
-    return Object(JSON.parse(line));
-  } catch {
-    return {};
-  }
 }
 
 /** Maps things to their latest entries; a key looks like `file /etc/thing.conf`. */

@@ -1,11 +1,12 @@
 /** Writes the receipt of one host: every change is recorded before it is made, so that it can be undone. */
 
 import { hash } from 'node:crypto';
+import pLimit from 'p-limit';
 import type { Connection } from '../model/connection.ts';
 import { type Change, type ReceiptEntry, receiptDirectory, receiptFormat, receiptPath } from '../model/receipt.ts';
 import { version } from '../model/version.ts';
-import { RECORD } from './host-scripts.ts';
-import { runScript } from './must-run.ts';
+import { RECORD, script } from './host-scripts.ts';
+import { mustRun } from './must-run.ts';
 import { addEntry, keyOf, latestEntries, parseReceipt, thingOf } from './receipt.ts';
 
 export interface Receipt {
@@ -37,16 +38,11 @@ type PathEntry = Extract<Change, { original: string | undefined }>;
 /** Reads the receipt once, when it is first needed. Writes run one at a time. */
 export function receiptOf(connection: Connection, signal: AbortSignal, now = () => new Date().toISOString()): Receipt {
   let entries: Promise<Map<string, ReceiptEntry>> | undefined;
-  let last: Promise<unknown> = Promise.resolve();
   const known = () => {
     entries ??= connection.read(receiptPath).then((text) => latestEntries(parseReceipt(text ?? '')));
     return entries;
   };
-  const inTurn = <T>(work: () => Promise<T>): Promise<T> => {
-    const turn = last.then(work, work);
-    last = turn.catch(() => undefined);
-    return turn;
-  };
+  const inTurn = pLimit(1);
   const append = async (component: string | undefined, groups: readonly Group[]) => {
     if (groups.length === 0) return;
     const text = (entry: Change | undefined) =>
@@ -54,7 +50,7 @@ export function receiptOf(connection: Connection, signal: AbortSignal, now = () 
     const stdin = groups
       .map(({ path, keepAt, restarts, kept, fresh }) => `${[path, keepAt, restarts, text(kept), text(fresh)].join('\n')}\n`)
       .join('');
-    const { stdout } = await runScript({ connection, signal }, 'write the receipt', RECORD, [], { stdin });
+    const { stdout } = await mustRun({ connection, signal }, 'write the receipt', script(RECORD), { stdin });
     const map = await known();
     for (const entry of parseReceipt(stdout)) addEntry(map, entry);
   };

@@ -1,9 +1,9 @@
 /** Creates symbolic links, replacing existing files atomically. */
 
 import type { LinkAction } from '../../model/step.ts';
-import { LINK } from '../host-scripts.ts';
+import { LINK, script } from '../host-scripts.ts';
 import type { HostSession } from '../host-session.ts';
-import { runScript } from '../must-run.ts';
+import { mustRun } from '../must-run.ts';
 
 /** Creates all links in two round trips. */
 export async function makeLinks(session: HostSession, actions: readonly LinkAction[]): Promise<void> {
@@ -11,5 +11,5 @@ export async function makeLinks(session: HostSession, actions: readonly LinkActi
     actions.map(({ path, target }) => ({ entry: { kind: 'link', path, target, original: undefined }, restarts: undefined })),
   );
   const args = actions.flatMap(({ path, target }) => [path, target]);
-  await runScript(session, `link ${actions.map(({ path }) => path).join(', ')}`, LINK, args);
+  await mustRun(session, `link ${actions.map(({ path }) => path).join(', ')}`, script(LINK, ...args));
 }

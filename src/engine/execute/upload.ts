@@ -2,9 +2,9 @@
 
 import { receiptDirectory } from '../../model/receipt.ts';
 import type { UploadAction } from '../../model/step.ts';
-import { STAMP } from '../host-scripts.ts';
+import { STAMP, script } from '../host-scripts.ts';
 import type { HostSession } from '../host-session.ts';
-import { runScript } from '../must-run.ts';
+import { mustRun } from '../must-run.ts';
 import { digestOf } from '../record.ts';
 
 export async function uploadFile(session: HostSession, { source, path, sha256, mode, restarts, temporary }: UploadAction): Promise<void> {
@@ -16,5 +16,5 @@ export async function uploadFile(session: HostSession, { source, path, sha256, m
     signal: session.signal,
     temporary: temporary === true,
   });
-  await runScript(session, `stamp ${path}`, STAMP, [path, sha256, `${receiptDirectory}/uploads/${digestOf(path)}.stamp`]);
+  await mustRun(session, `stamp ${path}`, script(STAMP, path, sha256, `${receiptDirectory}/uploads/${digestOf(path)}.stamp`));
 }
