@@ -8,7 +8,8 @@ import { Failure } from '../../model/failure.ts';
 import type { Host } from '../../model/host.ts';
 import { isObject, type JsonObject } from '../../model/json.ts';
 import { type RecordDefinition, readRecord } from '../../model/stored-format.ts';
-import { apiFunction, wholeLines } from '../kubeadm/api-curl.ts';
+import { lastLine } from '../../model/text.ts';
+import { apiFunction, jsonLines } from '../kubeadm/api-curl.ts';
 import { initConfigPath } from '../kubeadm/first-master.ts';
 import type { ClusterSettings } from '../kubeadm/kubeadm-config.ts';
 import { readDocument, readDocuments } from '../kubeadm/yaml-documents.ts';
@@ -59,6 +60,14 @@ export async function currentSettings(cluster: Cluster, master: Host, read: Read
   return founding.find((settings) => settings !== undefined) ?? complete;
 }
 
+/** For preflight. undefined: the API does not answer, which other checks report. */
+export async function settingsIfReadable(cluster: Cluster, master: Host, read: ReadFact): Promise<ClusterSettings | undefined> {
+  return currentSettings(cluster, master, read).catch((error: unknown) => {
+    if (error instanceof Failure && error.code === 'KUBERNETES_UNREACHABLE') return undefined;
+    throw error;
+  });
+}
+
 const configMaps = '/api/v1/namespaces/kube-system/configmaps';
 
 /** Several tries: the endpoint may be moving. */
@@ -77,7 +86,7 @@ retry 15 1 get && printf '%s\\n' "$all"`,
   secret: true,
   parse: parseOnce(({ code, stdout, stderr }) => {
     if (code !== 0 || !stdout.includes('ClusterConfiguration')) {
-      throw new Failure('KUBERNETES_UNREACHABLE', `cannot read the cluster's settings: ${stderr.trim().split('\n').at(-1) ?? ''}`, {
+      throw new Failure('KUBERNETES_UNREACHABLE', `cannot read the cluster's settings: ${lastLine(stderr)}`, {
         remedy: 'on that host: kubectl --kubeconfig /etc/kubernetes/admin.conf -n kube-system get configmap kubeadm-config',
       });
     }
@@ -87,7 +96,7 @@ retry 15 1 get && printf '%s\\n' "$all"`,
 
 /** `stdout`: lists of ConfigMaps, each on a line. */
 export function parseStoredSettings(stdout: string): StoredSettings {
-  const lists: readonly { readonly items: readonly ConfigMap[] }[] = wholeLines(stdout).map((line) => JSON.parse(line));
+  const lists: readonly { readonly items: readonly ConfigMap[] }[] = jsonLines(stdout).map((list) => Object(list));
   const all = lists.flatMap(({ items }) => items);
   const find = (name: string) => all.find(({ metadata }) => metadata.name === name);
   const document = (name: string, key: string): JsonObject => readDocument(find(name)?.data?.[key] ?? '{}');

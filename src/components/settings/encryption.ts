@@ -5,13 +5,12 @@ import type { Check, Problem } from '../../model/check.ts';
 import { type Cluster, masters } from '../../model/cluster.ts';
 import { argumentOf } from '../../model/component-argument.ts';
 import type { Fact } from '../../model/fact.ts';
-import { Failure } from '../../model/failure.ts';
 import { fieldsOf, type JsonObject, listOf } from '../../model/json.ts';
 import { reveal } from '../../model/secret.ts';
 import { completedMaster } from '../kubeadm/joining.ts';
 import { keysIn, keysPath } from '../kubeadm/security/key-file.ts';
 import { shellFunctions } from '../shell-program.ts';
-import { currentSettings } from './cluster-settings.ts';
+import { settingsIfReadable } from './cluster-settings.ts';
 
 /** As the running apiserver sees the file: on the host it may have another path, or have been replaced. Empty without one. */
 const inUse: Fact<{ readonly runs: boolean; readonly text: string; readonly isOurs: boolean }> = {
@@ -53,13 +52,8 @@ export const encryptionKeys: Check = {
     if (master === undefined) return [];
     const wanted = wantedEncryption(cluster);
     if (wanted === undefined) return [];
-    try {
-      // An argument that was added by hand stays.
-      if (wanted === '' && pathIn((await currentSettings(cluster, master, read)).cluster) === undefined) return [];
-    } catch (error) {
-      if (error instanceof Failure && error.code === 'KUBERNETES_UNREACHABLE') return [];
-      throw error;
-    }
+    // An argument that was added by hand stays.
+    if (wanted === '' && pathIn((await settingsIfReadable(cluster, master, read))?.cluster ?? {}) === undefined) return [];
     // They differ after an interrupted change.
     const running = (await Promise.all(control.map((host) => read(host, inUse)))).filter(({ runs }) => runs);
     return [...new Map(running.map(({ text, isOurs }) => [text, isOurs]))].flatMap(([text, isOurs]) =>

@@ -4,7 +4,6 @@ import type { Check, Problem } from '../../model/check.ts';
 import { type Cluster, isAdopted, masters, movesEndpoint } from '../../model/cluster.ts';
 import { argumentOf } from '../../model/component-argument.ts';
 import type { ReadFact } from '../../model/fact.ts';
-import { Failure } from '../../model/failure.ts';
 import type { Host } from '../../model/host.ts';
 import type { Json, JsonObject } from '../../model/json.ts';
 import { asObject } from '../apply-difference.ts';
@@ -13,7 +12,7 @@ import { endpointAsBuilt } from '../host/endpoint-as-built.ts';
 import { completedMaster } from '../kubeadm/joining.ts';
 import type { ClusterSettings } from '../kubeadm/kubeadm-config.ts';
 import { byJoin } from '../kubeadm/kubernetes-state.ts';
-import { currentSettings } from './cluster-settings.ts';
+import { settingsIfReadable } from './cluster-settings.ts';
 import { sameSettings, wantedSettings } from './settings.ts';
 
 interface Fixed {
@@ -69,21 +68,17 @@ export const fixedSettings: Check = {
   run: async ({ cluster, hosts, read }) => {
     const master = await completedMaster({ ...cluster, hosts: masters(cluster).filter((host) => hosts.includes(host)) }, read);
     if (master === undefined) return otherDataDirectory(cluster);
-    try {
-      const [before, { scheme }] = await Promise.all([
-        currentSettings(cluster, master, read),
-        read(master, endpointAsBuilt(master.internalAddress)),
-      ]);
-      const after = wantedSettings(cluster, before);
-      return [
-        ...changedFixedSettings(cluster, before.cluster, after.cluster, scheme),
-        ...changedFixedArguments(cluster, before, after),
-        ...(await joinsWithoutEndpoint(cluster, hosts, before.cluster, read)),
-      ];
-    } catch (error) {
-      if (error instanceof Failure && error.code === 'KUBERNETES_UNREACHABLE') return [];
-      throw error;
-    }
+    const [before, { scheme }] = await Promise.all([
+      settingsIfReadable(cluster, master, read),
+      read(master, endpointAsBuilt(master.internalAddress)),
+    ]);
+    if (before === undefined) return [];
+    const after = wantedSettings(cluster, before);
+    return [
+      ...changedFixedSettings(cluster, before.cluster, after.cluster, scheme),
+      ...changedFixedArguments(cluster, before, after),
+      ...(await joinsWithoutEndpoint(cluster, hosts, before.cluster, read)),
+    ];
   },
 };
 

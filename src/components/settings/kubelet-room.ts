@@ -4,7 +4,6 @@ import type { KubeNode } from '../../model/api-objects.ts';
 import type { Check, Problem } from '../../model/check.ts';
 import { masters, nodes } from '../../model/cluster.ts';
 import type { Fact } from '../../model/fact.ts';
-import { Failure } from '../../model/failure.ts';
 import type { JsonObject } from '../../model/json.ts';
 import type { PlanInput } from '../../model/phase.ts';
 import { asObject } from '../apply-difference.ts';
@@ -13,7 +12,7 @@ import { milli } from '../drain/objects.ts';
 import { type Pod, podsOn, requested } from '../drain/pods.ts';
 import { hostCapacity } from '../host/capacity.ts';
 import { completedMaster } from '../kubeadm/joining.ts';
-import { currentSettings } from './cluster-settings.ts';
+import { settingsIfReadable } from './cluster-settings.ts';
 import { askedReservation, nextReservation, withReservation } from './reservation.ts';
 import { sameSettings, wantedSettings } from './settings.ts';
 
@@ -44,9 +43,7 @@ export const kubeletRoom: Check = {
     const own = nodes({ ...cluster, hosts });
     const tooSmall = (await Promise.all(own.map((host) => withoutRoom({ cluster, host, read })))).flat();
     if (master === undefined || tooSmall.length > 0) return tooSmall;
-    const before = await currentSettings(cluster, master, read).catch((error: unknown) => {
-      if (!(error instanceof Failure && error.code === 'KUBERNETES_UNREACHABLE')) throw error;
-    });
+    const before = await settingsIfReadable(cluster, master, read);
     if (before === undefined) return [];
     const { kubelet } = wantedSettings(cluster, before);
     const changed = [...new Set(Object.values(limiting).flat())].filter(
