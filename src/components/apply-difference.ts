@@ -73,3 +73,8 @@ export function asObject(value: Json | undefined): JsonObject {
 export function asList(value: Json | undefined): readonly Json[] {
   return Array.isArray(value) ? value : [];
 }
+
+/** False for an empty list, which removes all items. */
+export function isNamedList(value: Json): value is readonly JsonObject[] {
+  return Array.isArray(value) && value.length > 0 && value.every((item) => isObject(item) && typeof item.name === 'string');
+}

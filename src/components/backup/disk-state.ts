@@ -4,6 +4,7 @@ import type { Cluster } from '../../model/cluster.ts';
 import type { RunResult } from '../../model/connection.ts';
 import type { Fact, ReadFact } from '../../model/fact.ts';
 import type { Host } from '../../model/host.ts';
+import { lastLine } from '../../model/text.ts';
 import type { BackupManifest } from './backup-manifest.ts';
 import { backupArgv, backupSeconds } from './backup-program.ts';
 
@@ -63,7 +64,7 @@ function databaseBytes(data: string): Fact<number | undefined> {
 function parseDisk({ code, stdout, stderr }: RunResult, { name }: Host): Pick<MemberDisk, 'state' | 'problem' | 'damaged'> {
   const [, revision, keys, bytes, members, term, index] = /^state (\d+) (\d+) (\d+) (?:(\w+) (\d+) (\d+))?$/m.exec(stdout) ?? [];
   if (code !== 0 || revision === undefined) {
-    return { state: undefined, problem: stderr.trim().split('\n').at(-1) || `exit status ${code}`, damaged: code === 3 };
+    return { state: undefined, problem: lastLine(stderr) || `exit status ${code}`, damaged: code === 3 };
   }
   const log = members === undefined ? {} : { log: { members, term: Number(term), index: Number(index) } };
   const state = { revision: Number(revision), keys: Number(keys), bytes: Number(bytes), disk: { host: name, ...log } };

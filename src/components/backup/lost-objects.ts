@@ -2,6 +2,7 @@
 
 import type { RunResult } from '../../model/connection.ts';
 import type { Fact } from '../../model/fact.ts';
+import { lastLine } from '../../model/text.ts';
 import { shellProgram } from '../shell-program.ts';
 
 /** `deployments shop/web`. The newest first. Objects that were deleted since are not listed: the restore brings them back. */
@@ -53,7 +54,7 @@ function parseObjects({ stdout, stderr }: RunResult, revision: number): LostObje
   const nodes = all.flatMap(({ name, isNew }) => (isNew && name.startsWith(node) ? [name.slice(node.length)] : []));
   const names = (isNew: boolean) => objects.slice(0, most).flatMap((object) => (object.isNew === isNew ? [object.name] : []));
   const cut = objects.length > most ? `these are the newest ${most} of ${objects.length} objects` : undefined;
-  const incomplete = /^complete$/m.test(stdout) ? cut : stderr.trim().split('\n').at(-1) || 'etcd did not answer';
+  const incomplete = /^complete$/m.test(stdout) ? cut : lastLine(stderr) || 'etcd did not answer';
   return { created: names(true), changed: names(false), ...(nodes.length > 0 && { nodes }), ...(incomplete && { incomplete }) };
 }
 

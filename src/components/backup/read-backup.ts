@@ -2,6 +2,7 @@
 
 import { createHash } from 'node:crypto';
 import { createReadStream, type ReadStream } from 'node:fs';
+import { buffer } from 'node:stream/consumers';
 import { createGunzip } from 'node:zlib';
 import { extract } from 'tar-stream';
 import { Failure, messageOf } from '../../model/failure.ts';
@@ -63,11 +64,11 @@ async function contentOf(source: ReadStream, entries: 'first' | 'all'): Promise<
   try {
     for await (const entry of tar) {
       if (entry.header.name === 'manifest.json') {
-        manifest = parseManifest((await contentOfEntry(entry)).toString(), String(source.path));
+        manifest = parseManifest((await buffer(entry)).toString(), String(source.path));
       }
       if (entries === 'first') break;
-      if (entry.header.name === 'encryption') encryptionPath = (await contentOfEntry(entry)).toString().trim();
-      if (entry.header.name === 'files.tar') files = await filesIn(await contentOfEntry(entry));
+      if (entry.header.name === 'encryption') encryptionPath = (await buffer(entry)).toString().trim();
+      if (entry.header.name === 'files.tar') files = await filesIn(await buffer(entry));
       if (entry.header.name === 'etcd.db') dataBytes = entry.header.size ?? 0;
       entry.resume();
     }
@@ -82,18 +83,12 @@ async function contentOf(source: ReadStream, entries: 'first' | 'all'): Promise<
   return { manifest, files: [...files.keys()], ...(encryption && { encryption: new Secret(encryption.toString()) }) };
 }
 
-async function contentOfEntry(entry: AsyncIterable<unknown>): Promise<Buffer> {
-  const chunks: Buffer[] = [];
-  for await (const chunk of entry) if (Buffer.isBuffer(chunk)) chunks.push(chunk);
-  return Buffer.concat(chunks);
-}
-
 async function filesIn(archive: Buffer): Promise<ReadonlyMap<string, Buffer>> {
   const files = new Map<string, Buffer>();
   const tar = extract();
   tar.end(archive);
   for await (const entry of tar) {
-    const content = await contentOfEntry(entry);
+    const content = await buffer(entry);
     // A file that was listed twice is an empty link the second time.
     if (content.length > 0 || !files.has(entry.header.name)) files.set(entry.header.name, content);
   }

@@ -6,6 +6,7 @@ import { Failure } from '../../model/failure.ts';
 import type { Host } from '../../model/host.ts';
 import type { Phase } from '../../model/phase.ts';
 import type { Step } from '../../model/step.ts';
+import { lastLine } from '../../model/text.ts';
 import { clusterTraces } from '../host/cluster-traces.ts';
 import { backupDirectory, backupSuffix, snapshotDirectory, timeStamp } from './backup-paths.ts';
 import { backupArgv, backupSeconds } from './backup-program.ts';
@@ -75,7 +76,7 @@ export function readiness(cluster: Cluster, host: Host): Fact<Readiness> {
       const [, revision, bytes, leader] = /^member (\d+) (\d+) (\d+)?$/m.exec(stdout) ?? [];
       const member = revision === undefined ? undefined : { revision: Number(revision), bytes: Number(bytes), leader };
       const locks = stdout.match(/(?<=^busy ).*/gm) ?? [];
-      return { host, member, locks, problem: code === 0 && member !== undefined ? undefined : (stderr.trim().split('\n').at(-1) ?? '') };
+      return { host, member, locks, problem: code === 0 && member !== undefined ? undefined : lastLine(stderr) };
     },
   };
 }

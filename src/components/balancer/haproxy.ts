@@ -1,6 +1,6 @@
 /** haproxy's configuration: TCP to the apiservers, with a few health checks a second for each. */
 
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import { distributionPrograms, type HostPrograms } from '../tools/installed-tools.ts';
 
 export interface Backend {
@@ -48,10 +48,7 @@ function servers({ backends }: BalancerInput, words: string): string {
 
 /** Identifies everything in the file except the list of servers. */
 export function haproxyFingerprint(input: BalancerInput): string {
-  return `trivet-${createHash('sha256')
-    .update(settings(input) + serverOptions(input))
-    .digest('hex')
-    .slice(0, 16)}`;
+  return `trivet-${hash('sha256', settings(input) + serverOptions(input)).slice(0, 16)}`;
 }
 
 /** Budgets in milliseconds for three failed checks: of a dead host, and of an apiserver that accepts connections but does not answer. */

@@ -7,7 +7,7 @@ import type { Fact } from '../../model/fact.ts';
 import type { Host } from '../../model/host.ts';
 import { completedMarker } from '../../model/receipt.ts';
 import { etcdPki } from '../etcd/etcd-paths.ts';
-import { lines, readSections, sections } from '../host/sections.ts';
+import { lines, readFiles, readSections, sections } from '../host/sections.ts';
 import { certificateSets, renewalUnit } from './certificate-renewal.ts';
 import { neededFiles } from './needed-files.ts';
 import { controlPlaneCertificates, kubeconfigs, kubernetesPki, stackedEtcdCertificates } from './renewal-script.ts';
@@ -112,7 +112,7 @@ export function hostCertificates(cluster: Cluster, host: Host): Fact<HostCertifi
         [kubeletClient, inKubeconfigs.get('/etc/kubernetes/kubelet.conf') ?? section('client')],
         [kubeletServer, section('server')],
         ...inKubeconfigs,
-        ...headed(section('files')),
+        ...readFiles(section('files')),
       ]);
       // Signed certificates replace the self-signed one, whose file remains.
       if (section('server') !== '') files.delete(selfSigned);
@@ -197,12 +197,6 @@ function certificatesOn(cluster: Cluster, host: Host): ReadonlyMap<string, Known
 
 function keyOf(certificate: string): string {
   return certificate.replace(/\.crt$/, '.key');
-}
-
-/** Splits the output of `tail -v`, which has the heading `==> PATH <==` before each file. */
-function headed(text: string): readonly (readonly [path: string, content: string])[] {
-  const parts = text.split(/^==> (.+) <==$/m).slice(1);
-  return parts.flatMap((part, index) => (index % 2 === 0 ? [[part, parts[index + 1] ?? ''] as const] : []));
 }
 
 /** `/etc/kubernetes/admin.conf:    client-certificate-data: LS0t…` */

@@ -30,3 +30,9 @@ export function lines(text: string): readonly string[] {
     .map((line) => line.trim())
     .filter((line) => line !== '');
 }
+
+/** Reads the output of `tail -v -n +1`: each file's content by its path. */
+export function readFiles(stdout: string): ReadonlyMap<string, string> {
+  const parts = stdout.split(/^==> (.+) <==$/m).slice(1);
+  return new Map(parts.flatMap((path, index) => (index % 2 === 0 ? [[path, (parts[index + 1] ?? '').trim()]] : [])));
+}

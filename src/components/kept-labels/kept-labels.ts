@@ -9,6 +9,7 @@ import type { JsonObject } from '../../model/json.ts';
 import type { Phase } from '../../model/phase.ts';
 import type { Step } from '../../model/step.ts';
 import { refuseNewerFormat } from '../../model/stored-format.ts';
+import { listed } from '../../model/text.ts';
 import { type Lacks, requestAction } from '../drain/cluster-objects.ts';
 import { cordonMark } from '../drain/drain-phases.ts';
 import { type HostCapacity, hostCapacity } from '../host/capacity.ts';
@@ -101,10 +102,7 @@ export async function lostLabels(cluster: Cluster, leaving: readonly LeavingHost
   return gone.flatMap(({ host }) => {
     const node = known.find(({ name }) => name === host.name);
     const lost = node === undefined ? [] : byHand(node, host);
-    const more = lost.length > 8 ? ` and ${lost.length - 8} more` : '';
-    return lost.length === 0
-      ? []
-      : [`labels and taints of ${host.name} that are not in the cluster file: ${lost.slice(0, 8).join(', ')}${more}`];
+    return lost.length === 0 ? [] : [`labels and taints of ${host.name} that are not in the cluster file: ${listed(lost, 8)}`];
   });
 }
 

@@ -2,6 +2,7 @@
 
 import type { Problem } from '../../model/check.ts';
 import { clusterNamePath } from '../../model/receipt.ts';
+import { listed } from '../../model/text.ts';
 import { kernelStateProgram, kernelStateUnit } from './kernel-state.ts';
 
 export interface MissingState {
@@ -30,9 +31,7 @@ export function missingStateProblems(host: string, { unit, missing }: MissingSta
   });
   // Two components may need the same sysctl.
   const names = [...new Set(missing.map((line) => line.slice(line.indexOf(':') + 1).replace(/^check (.*?) -- .*/, '$1')))];
-  const named = names.slice(0, 4);
   const inKernel = missing.every((line) => !line.includes(':check ')) ? ' in the kernel' : '';
-  const more = names.length > named.length ? ` and ${names.length - named.length} more` : '';
   const of = [...new Set(missing.map((line) => line.slice(0, line.indexOf(':'))))].join(', ');
   return [
     ...(missing.length === 0
@@ -40,7 +39,7 @@ export function missingStateProblems(host: string, { unit, missing }: MissingSta
       : [
           problem(
             'error',
-            `missing${inKernel}: ${named.join(', ')}${more} (${of})`,
+            `missing${inKernel}: ${listed(names, 4)} (${of})`,
             `another program removed it, or the component is starting: it returns within 20 s; if not: journalctl -u ${kernelStateUnit}`,
           ),
         ]),

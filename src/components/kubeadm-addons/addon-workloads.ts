@@ -4,7 +4,8 @@ import type { Fact } from '../../model/fact.ts';
 import { Failure } from '../../model/failure.ts';
 import type { Json, JsonObject } from '../../model/json.ts';
 import { podCounts } from '../../model/readiness.ts';
-import { apiFunction, wholeLines } from '../kubeadm/api-curl.ts';
+import { lastLine } from '../../model/text.ts';
+import { apiFunction, jsonLines } from '../kubeadm/api-curl.ts';
 
 export interface AddonWorkload {
   readonly spec: JsonObject;
@@ -37,7 +38,7 @@ done; exit 1`,
   timeoutSeconds: 60,
   parse: ({ code, stdout, stderr }) => {
     if (code !== 0) {
-      throw new Failure('KUBERNETES_UNREACHABLE', `cannot read CoreDNS and kube-proxy: ${stderr.trim().split('\n').at(-1) ?? ''}`, {
+      throw new Failure('KUBERNETES_UNREACHABLE', `cannot read CoreDNS and kube-proxy: ${lastLine(stderr)}`, {
         remedy: 'on that host: kubectl --kubeconfig /etc/kubernetes/admin.conf -n kube-system get deployments,daemonsets',
       });
     }
@@ -47,7 +48,7 @@ done; exit 1`,
 
 /** `stdout`: lists of Deployments and DaemonSets, each on a line. */
 export function parseWorkloads(stdout: string): AddonWorkloads {
-  const lists: readonly WorkloadList[] = wholeLines(stdout).map((line) => JSON.parse(line));
+  const lists: readonly WorkloadList[] = jsonLines(stdout).map((list) => Object(list));
   const find = (kind: string, name: string): AddonWorkload | undefined => {
     const list = lists.find((candidate) => candidate.kind === `${kind}List`);
     const object = list?.items?.find((candidate) => candidate.metadata?.name === name);

@@ -3,6 +3,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Json, JsonObject } from '../../model/json.ts';
 import { isObject } from '../../model/json.ts';
+import { asList, isNamedList } from '../apply-difference.ts';
 
 /**
  * Whether the patch would change nothing. Compares objects key by key, and as a whole with `$patch: replace`; lists of named items
@@ -19,7 +20,7 @@ export function isPatched(have: Json | undefined, patch: Json): boolean {
 /** The object as the apiserver would patch it. */
 export function patched(have: Json | undefined, patch: Json): Json {
   if (isNamedList(patch)) {
-    const kept = isList(have) ? have.filter((item) => !patch.some((other) => isObject(item) && item.name === other.name)) : [];
+    const kept = asList(have).filter((item) => !patch.some((other) => isObject(item) && item.name === other.name));
     return [...kept, ...patch.map((item) => patched(namesake(have, item), item))];
   }
   return isObject(patch) ? patchedObject(have, patch) : patch;
@@ -32,13 +33,5 @@ export function patchedObject(have: Json | undefined, { $patch: directive, ...wa
 }
 
 function namesake(have: Json | undefined, { name }: JsonObject): Json | undefined {
-  return isList(have) ? have.find((item) => isObject(item) && item.name === name) : undefined;
-}
-
-function isNamedList(value: Json): value is readonly JsonObject[] {
-  return isList(value) && value.length > 0 && value.every((item) => isObject(item) && typeof item.name === 'string');
-}
-
-function isList(value: Json | undefined): value is readonly Json[] {
-  return Array.isArray(value);
+  return asList(have).find((item) => isObject(item) && item.name === name);
 }

@@ -1,5 +1,7 @@
 /** Requests to the Kubernetes API from a shell on a control-plane node, with curl: a much smaller program than kubectl. */
 
+import { parseJson } from '../../model/json.ts';
+
 export const adminClientPath = '/run/trivet/admin.pem';
 
 /**
@@ -43,19 +45,7 @@ export const apiFunction = `api() {
 
 /** Each object of a response to one or more requests, one on a line. Skips everything that is not JSON. */
 export function jsonLines(stdout: string): readonly unknown[] {
-  return wholeLines(stdout).map((line) => JSON.parse(line));
-}
-
-/** The same as text. */
-export function wholeLines(stdout: string): readonly string[] {
-  return stdout.split('\n').filter((line) => {
-    if (!line.startsWith('{') && !line.startsWith('[')) return false;
-    try {
-      JSON.parse(line);
-      return true;
-    } catch {
-      // Cut off by curl's time limit.
-      return false;
-    }
-  });
+  const lines = stdout.split('\n').filter((line) => line.startsWith('{') || line.startsWith('['));
+  // curl's time limit may have cut one off.
+  return lines.map(parseJson).filter((value) => value !== undefined);
 }

@@ -5,6 +5,7 @@ import type { Fact } from '../../model/fact.ts';
 import { Failure } from '../../model/failure.ts';
 import type { Host } from '../../model/host.ts';
 import { Secret } from '../../model/secret.ts';
+import { lastLine } from '../../model/text.ts';
 
 const pki = '/etc/kubernetes/pki';
 
@@ -43,7 +44,7 @@ export function certificateFiles(paths: readonly string[]): Fact<readonly Secret
     parse: ({ code, stdout, stderr }) => {
       const lines = stdout.split('\n').filter((line) => line !== '');
       if (code !== 0 || lines.length !== paths.length) {
-        throw new Failure('KUBERNETES', `the control plane's certificates cannot be copied: ${stderr.trim().split('\n').at(-1) ?? ''}`, {
+        throw new Failure('KUBERNETES', `the control plane's certificates cannot be copied: ${lastLine(stderr)}`, {
           remedy: `list the files on that host: ls -l ${pki} ${pki}/etcd`,
         });
       }

@@ -2,7 +2,7 @@
  * `certificates: copy`: copies the control plane's shared files over SSH to a joining control-plane node, without a Secret in the cluster.
  */
 
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import type { Cluster } from '../../model/cluster.ts';
 import type { ReadFact } from '../../model/fact.ts';
 import { Failure } from '../../model/failure.ts';
@@ -27,7 +27,7 @@ export async function copyCertificates({ cluster, host, read }: PlanInput, maste
   const contents = master === undefined ? [] : await contentsOn(cluster, master, wanted.length, read);
   const foreign = shared.filter((path, index) => {
     const content = contents[index];
-    return there.has(path) && content !== undefined && there.get(path) !== digest(content);
+    return there.has(path) && content !== undefined && there.get(path) !== hash('sha256', content.reveal());
   });
   if (foreign.length > 0) throw foreignFiles(cluster, host, foreign);
   return wanted.map((path, index) => copyStep(host, path, contents[index] ?? new Secret('copied when needed')));
@@ -52,8 +52,4 @@ function foreignFiles(cluster: Cluster, host: Host, paths: readonly string[]): F
     findings: paths.map((path) => `${path} differs from the one on the other control-plane nodes`),
     remedy: `remove ${host.name} from the cluster file; or, if its cluster is no longer needed, delete /etc/kubernetes there`,
   });
-}
-
-function digest(content: Secret): string {
-  return createHash('sha256').update(content.reveal()).digest('hex');
 }

@@ -3,6 +3,7 @@
 import type { Fact } from '../../model/fact.ts';
 import { Failure } from '../../model/failure.ts';
 import { Secret } from '../../model/secret.ts';
+import { lastLine } from '../../model/text.ts';
 
 /** A bootstrap token, valid for one hour. */
 export const joinToken: Fact<Secret> = {
@@ -59,7 +60,3 @@ export const clusterCa: Fact<string | undefined> = {
   argv: ['cat', '/etc/kubernetes/pki/ca.crt'],
   parse: ({ code, stdout }) => (code === 0 ? stdout : undefined),
 };
-
-function lastLine(text: string): string {
-  return text.trim().split('\n').at(-1) ?? '';
-}

@@ -270,9 +270,7 @@ function ownDisk({ etcd, kubernetes: { kubeadm } }: Cluster, host: Host): readon
 /** Ignores kubeadm's checks for etcd's disk, and for a port of the scheme's balancer, even if the user has a list of their own. */
 function ignoreExpected(configuration: JsonObject, cluster: Cluster, host: Host): JsonObject {
   const balancer = cluster.scheme.ports(cluster, host).some(({ port }) => port === 6443) ? ['Port-6443'] : [];
-  const { nodeRegistration } = configuration;
-  const given = isObject(nodeRegistration) ? nodeRegistration.ignorePreflightErrors : undefined;
-  const own = Array.isArray(given) ? given : [];
+  const own = asList(asObject(configuration.nodeRegistration).ignorePreflightErrors);
   // kubeadm refuses other names beside "all".
   if (own.some((name) => String(name).toLowerCase() === 'all')) return configuration;
   const ignored = new Set([...own, ...ownDisk(cluster, host), ...balancer]);

@@ -3,6 +3,7 @@
 import { Failure } from '../../model/failure.ts';
 import type { Json, JsonObject } from '../../model/json.ts';
 import { isObject } from '../../model/json.ts';
+import { isNamedList } from '../apply-difference.ts';
 
 /**
  * Keys of `over` win. Objects are merged, and so are lists of named items (arguments, variables, volumes); other lists are replaced. null is a
@@ -31,9 +32,4 @@ function mergeLists(below: readonly Json[], value: readonly Json[]): readonly Js
   if (!isNamedList(below) || !isNamedList(value)) return value;
   const names = value.map(({ name }) => name);
   return [...below.filter(({ name }) => !names.includes(name)), ...value];
-}
-
-/** False for an empty list, which removes all items. */
-function isNamedList(value: Json | undefined): value is readonly JsonObject[] {
-  return Array.isArray(value) && value.length > 0 && value.every((item) => isObject(item) && typeof item.name === 'string');
 }

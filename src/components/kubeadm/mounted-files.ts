@@ -4,6 +4,7 @@ import type { Check, Problem } from '../../model/check.ts';
 import { type Cluster, masters } from '../../model/cluster.ts';
 import type { Fact } from '../../model/fact.ts';
 import { isObject, type JsonObject } from '../../model/json.ts';
+import { asList, asObject } from '../apply-difference.ts';
 import { kubernetesState } from './kubernetes-state.ts';
 import { apiserverManifest } from './security/level.ts';
 
@@ -104,9 +105,7 @@ function namedFiles(cluster: Cluster): readonly NamedFile[] {
 }
 
 function listOf({ kubernetes: { kubeadm } }: Cluster, component: string, key: string): readonly JsonObject[] {
-  const settings = kubeadm.cluster[component];
-  const list = isObject(settings) ? settings[key] : undefined;
-  return Array.isArray(list) ? list.filter(isObject) : [];
+  return asList(asObject(kubeadm.cluster[component])[key]).filter(isObject);
 }
 
 function withoutSlash(path: string): string {

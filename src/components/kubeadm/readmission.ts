@@ -2,6 +2,7 @@
 
 import type { Fact } from '../../model/fact.ts';
 import { Failure } from '../../model/failure.ts';
+import { lastLine } from '../../model/text.ts';
 import { recordsOf, removalRecord } from '../host/removal-record.ts';
 import { lines } from '../host/sections.ts';
 import { kubectlArgv } from './kubectl.ts';
@@ -29,13 +30,9 @@ export function readmitted(node: string, machine: string): Fact<true> {
     instead: true,
     parse: ({ code, stderr }) => {
       if (code === 0) return true;
-      throw new Failure(
-        'KUBERNETES',
-        `the record that ${node} was removed could not be deleted: ${stderr.trim().split('\n').at(-1) ?? ''}`,
-        {
-          remedy: 'run the same command again: with the record, the host would stay out of service',
-        },
-      );
+      throw new Failure('KUBERNETES', `the record that ${node} was removed could not be deleted: ${lastLine(stderr)}`, {
+        remedy: 'run the same command again: with the record, the host would stay out of service',
+      });
     },
   };
 }

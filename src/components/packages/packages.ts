@@ -1,5 +1,6 @@
 /** Phase: install the bundle's private root, or those of its Debian packages that a host lacks, without a network. */
 
+import { basename } from 'node:path';
 import { hasAddon } from '../../model/addon.ts';
 import type { BundledPackage, BundleFile } from '../../model/bundle.ts';
 import { type Cluster, nodes } from '../../model/cluster.ts';
@@ -98,7 +99,7 @@ async function packageSteps(input: PlanInput): Promise<readonly Step[]> {
           '-c',
           shellProgram('components/packages/install.sh', { archive, unsynced: unsyncedPackages }),
           'install',
-          ...missing.map(fileName),
+          ...missing.map(({ path }) => basename(path)),
         ],
         check: [
           'sh',
@@ -125,10 +126,6 @@ async function runtimePackages(input: PlanInput): Promise<readonly string[]> {
   const plugins = bundled === undefined ? ['containernetworking-plugins'] : [];
   if (getsBundled(cluster, containerd)) return plugins;
   return containerd.other?.path.startsWith('/usr/local/') ? ['runc', ...plugins] : ['containerd', 'runc', ...plugins];
-}
-
-function fileName(file: BundleFile): string {
-  return file.path.slice(file.path.lastIndexOf('/') + 1);
 }
 
 type PackageFile = BundleFile & { readonly package: BundledPackage };

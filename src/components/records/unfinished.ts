@@ -9,6 +9,7 @@ import { restoredMarker } from '../backup/backup-paths.ts';
 import { type RestoreRecord, stoppedMarker, storedRestore } from '../backup/restore-record.ts';
 import { type MoveRecord, storedMove } from '../endpoint-move/move-record.ts';
 import { type MaintenanceRecord, storedMaintenance } from '../host/maintenance-record.ts';
+import { readFiles } from '../host/sections.ts';
 import { storedUpgrade, type UpgradeRecord } from '../kubeadm/upgrade-record.ts';
 import { type OperationRecord, operationPath, storedOperation } from './operation-record.ts';
 
@@ -58,10 +59,7 @@ export const recordFiles: Fact<Files> = {
 tail -v -n +1 ${[...places, stoppedMarker, restoredMarker].join(' ')} "$@" 2> /dev/null`,
     'record-files',
   ],
-  parse: ({ stdout }) => {
-    const parts = stdout.split(/^==> (.+) <==$/m).slice(1);
-    return new Map(parts.flatMap((path, index) => (index % 2 === 0 ? [[path, (parts[index + 1] ?? '').trim()]] : [])));
-  },
+  parse: ({ stdout }) => readFiles(stdout),
 };
 
 /** `hosts`: by name. */

@@ -1,6 +1,6 @@
 /** Phase: stores the settings in the cluster, once its nodes have them, and applies those of kube-proxy, which reads them there. */
 
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import { parse, stringify } from 'yaml';
 import { isAdopted, nodes, reachableHosts } from '../../model/cluster.ts';
@@ -149,7 +149,7 @@ function patchOf(record: string, proxyConfig?: string): string {
 
 /** A patch of the DaemonSet that replaces its pods whenever the record changes. */
 function versionOf(record: string): JsonObject {
-  return { spec: { template: { metadata: { annotations: { [settingsAnnotation]: digest(record) } } } } };
+  return { spec: { template: { metadata: { annotations: { [settingsAnnotation]: hash('sha256', record) } } } } };
 }
 
 /** undefined: it stays. */
@@ -178,10 +178,6 @@ function hasAnnotation(configMap: string, text: string): readonly string[] {
     'annotation',
     configMap,
     path,
-    digest(text),
+    hash('sha256', text),
   ];
-}
-
-function digest(text: string): string {
-  return createHash('sha256').update(text).digest('hex');
 }

@@ -2,7 +2,7 @@
 
 import { createHash } from 'node:crypto';
 import type { Fact } from '../../model/fact.ts';
-import { apiCurl, apiFunction, wholeLines } from '../kubeadm/api-curl.ts';
+import { apiCurl, apiFunction, jsonLines } from '../kubeadm/api-curl.ts';
 
 export interface DeprecatedApi {
   /** flowcontrol.apiserver.k8s.io/v1beta3 flowschemas */
@@ -50,7 +50,7 @@ paths=$(api '/apis/apiregistration.k8s.io/v1/apiservices?labelSelector=kube-aggr
   parse: ({ stdout }) => {
     const counts = stdout.matchAll(/^apiserver_resource_objects\{group="(.*)",resource="(.*)"\} [1-9]/gm);
     const used = new Set([...counts].map(([, group, resource]) => `${group} ${resource}`));
-    const lists: readonly ResourceList[] = wholeLines(stdout).map((line) => JSON.parse(line));
+    const lists: readonly ResourceList[] = jsonLines(stdout).map((list) => Object(list));
     return lists.flatMap(({ groupVersion, resources }) =>
       resources
         .filter(({ name }) => used.has(`${groupVersion.split('/')[0]} ${name}`))
