@@ -8,7 +8,7 @@ import { commandPath } from './help/command-path.ts';
 export interface KeptClusterUse {
   /** --master and --node name new hosts, not the cluster. Default false. */
   readonly joins?: boolean;
-  /** withCluster() looks for the file. Default false. */
+  /** withCluster() looks for the file, except with -y. Default false. */
   readonly finds?: boolean;
 }
 
@@ -23,7 +23,7 @@ type Given = {
 export function addKeptClusterOption(command: Command, { joins = false, finds = false }: KeptClusterUse = {}): Command {
   const option = new Option('--cluster <name>', 'a cluster that trivet up has set up from this computer');
   command.addOption(option.conflicts(joins ? ['file'] : ['file', 'master', 'node']));
-  return finds ? command : command.hook('preAction', () => useKeptCluster(command, joins));
+  return command.hook('preAction', () => (finds && !command.opts<Given>().yes ? undefined : useKeptCluster(command, joins)));
 }
 
 /** Sets --file, unless the flags or the directory have a cluster. */

@@ -146,7 +146,7 @@ describe.concurrent('a mistake on the command line', () => {
     for (const line of ['plan', 'certs', 'reset --cluster demo --dry-run', 'up -y --cluster demo']) {
       expect((await trivet.run(line.split(' '))).stderr, line).toMatch(/^using .*demo\.yaml\n[\s\S]*connection timed out/);
     }
-    for (const line of ['reset', 'up -y', 'remove w1 -y']) {
+    for (const line of ['reset', 'up -y', 'remove w1 -y', 'doctor --fix -y', 'access revoke ana -y', 'access add ana --role view -y']) {
       expect((await trivet.run(line.split(' '))).stderr, line).toMatch(/does not guess the cluster\nnext: add --cluster demo/);
     }
   });
