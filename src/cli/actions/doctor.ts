@@ -38,18 +38,22 @@ const examined = `  checked on the hosts of the cluster file: the automated rule
 `;
 
 async function fixCluster(options: RunOptions): Promise<void> {
+  let found: Diagnosis | undefined;
   await changeCluster(options, {
     command: 'doctor',
     bundle: false,
     finds: true,
-    decide: async (session) => decideFix(session, (await diagnose(session)).problems),
+    decide: async (session) => {
+      found = await diagnose(session);
+      return decideFix(session, found.problems);
+    },
     present: ({ outcome: { leftAlone } }) => ({
       explanation: leftAlone.map(({ host, reason }) => `${host.name} ${reason}, so it is left alone: trivet up joins it again\n`).join(''),
       question: 'Apply these fixes?',
       whyEmpty: 'doctor has found nothing that it can fix',
     }),
     report: async (_, { changed }, session) => {
-      const left = await diagnose(session);
+      const left = found?.problems.every(({ fix }) => fix === undefined) ? found : await diagnose(session);
       process.exitCode = doctorExitCode(left.problems);
       return { text: `${changed} fixed\n\n${doctorText(left)}`, json: { fixed: changed, ...doctorJson(left) } };
     },
