@@ -343,6 +343,14 @@ describe('stateOfSurvey', () => {
     expect(state(installed(1700, true))).toBe(before);
   });
 
+  test('ignores a backup that a timer makes meanwhile, and an older one that it prunes', () => {
+    const withBackups = (...made: (readonly [string, string])[]) =>
+      state({ ...installed(1500), backups: made.map(([name, reason]) => ({ name, fileBytes: 1, manifest: { ...backup, reason } })) });
+    const asked = withBackups(['1', 'manual'], ['2', 'before removing m3']);
+    expect(withBackups(['2', 'before removing m3'], ['3', 'timer'])).toBe(asked);
+    expect(withBackups(['2', 'before removing m3'], ['3', 'before removing m2'], ['4', 'timer'])).not.toBe(asked);
+  });
+
   test('of an unfinished restore stays the same while its cluster starts, and differs once it has ended', () => {
     const record: RestoreRecord = { id: '20261218T171003Z', backup: backup.name, members: ['m1', 'm2', 'm3'] };
     const [down, started] = [survey(dead), survey({ ...dead, m1: installed(1500, true) }, true)];

@@ -149,15 +149,15 @@ export function restoreId({ hosts }: RestoreSurvey, { revision, storedRevision =
 
 /**
  * Identifies what the operator agreed to lose. Differs once another operator has repaired, restored or changed the cluster, which begins with
- * a backup. Ignores etcd's revision, which rises all the time in a cluster that works. An `unfinished` restore has replaced data already, and its
- * hosts change by themselves as etcd and the apiservers start: only its id counts.
+ * a backup. Ignores etcd's revision and the timer's backups, which change in a cluster that works. An `unfinished` restore has replaced data
+ * already, and its hosts change by themselves as etcd and the apiservers start: only its id counts.
  */
 export function stateOfSurvey({ hosts, hasQuorum }: RestoreSurvey, unfinished?: RestoreRecord): string {
   if (unfinished !== undefined) return `restore ${unfinished.id}`;
   const states = [...hosts].map(([{ name }, facts]) => {
     if (facts === undefined) return { name };
     const { etcd: _, disks: __, backups, ...lasting } = facts;
-    return { name, ...lasting, backups: backups.map((backup) => backup.name) };
+    return { name, ...lasting, backup: backups.findLast(({ manifest }) => manifest?.reason !== 'timer')?.name };
   });
   return JSON.stringify({ hasQuorum, states });
 }
