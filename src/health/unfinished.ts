@@ -88,7 +88,7 @@ function describe({ kind, host, command, on }: OperationRecord): readonly [strin
       return ['a change of settings is unfinished', finish, (one) => one.check === 'static-pods' && one.severity === 'warning'];
     case 'restored':
       return [
-        'since a restore, the objects of trivet in the API are older than the cluster file',
+        'since a restore, objects in the API are older than the cluster file or the nodes',
         `bring them up to date: ${command}`,
         (one) => one.check === 'endpoint-agreement' && one.host === undefined,
       ];

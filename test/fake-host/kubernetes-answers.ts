@@ -7,6 +7,7 @@ import { hostClock } from '../../src/components/host/clock.ts';
 import { hostEnvironment } from '../../src/components/host/environment.ts';
 import { kubectl } from '../../src/components/kubeadm/kubectl.ts';
 import { installedPackages } from '../../src/components/packages/installed-packages.ts';
+import { podAddresses } from '../../src/components/pod-network/former-range.ts';
 import { schedulers } from '../../src/components/priority/priority.ts';
 import { podsMemory } from '../../src/components/settings/kubelet-room.ts';
 import type { RunResult } from '../../src/model/connection.ts';
@@ -136,6 +137,8 @@ const smallScripts: Answer = (argv, machine) => {
     };
   if (program === 'sh' && args[2] === 'digests') return { stdout: digests(machine, args.slice(3)) };
   if (program === 'cat' && args.length === 1) return cat(machine, args[0] ?? '');
+  // No pod has an address.
+  if (is(argv, podAddresses.argv)) return { code: 2 };
   if (program === 'ls' && args[0] === '-d') {
     const there = args.slice(1).filter((path) => pathsUnder(machine, path).length > 0);
     return { code: there.length === args.length - 1 ? 0 : 2, stdout: there.map((path) => `${path}\n`).join('') };

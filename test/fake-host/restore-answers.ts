@@ -22,7 +22,7 @@ export function restoreAnswers({ id, order, hosts, restored }: RestoreAnswers): 
   return (argv, machine) => {
     const [program, flags, script = '', name, verb = '', file = ''] = argv;
     const { files } = machine;
-    if (name === 'outdated-objects') return { code: 1 };
+    if (name === 'outdated-objects' || flags === '/etc/trivet/pod-routes') return { code: 1 };
     if (name === 'restore') {
       if (verb === 'prepare' && !files.has(file)) return { code: 1, stderr: `no ${file}\n` };
       order.push(`${machine.host.name} ${verb}`);

@@ -91,7 +91,7 @@ async function restoreFrom(
       present: ({ outcome, ...run }) => {
         if (outcome.kind === 'restore') return present(run.cluster, outcome);
         if (outcome.kind !== 'refresh') return up.present({ ...run, outcome });
-        return { explanation: 'The cluster file has changed since the backup: applying it again.\n', question: '' };
+        return { explanation: 'The cluster file or the nodes have changed since the backup: applying the file again.\n', question: '' };
       },
       report: async ({ outcome, ...run }, result, session) => {
         const { cluster } = run;

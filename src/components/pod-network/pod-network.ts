@@ -13,14 +13,14 @@ import { kubernetesState } from '../kubeadm/kubernetes-state.ts';
 import { joinedNodes } from '../nodes/cluster-nodes.ts';
 import { registersLater } from '../nodes/registered-nodes.ts';
 import { fileStep, serviceStep, unitStep } from '../steps.ts';
+import { formerRangeSteps, podAddresses } from './former-range.ts';
 import { hostPortSteps, portGateSteps } from './host-ports.ts';
 import { manifestSteps } from './network-manifest.ts';
 import { routesToOthers } from './other-nodes.ts';
-import { cniConfig, podRoutes, podRoutesProgram, podRoutesUnit, undoPodNetwork } from './pod-routes.ts';
+import { cniConfig, podRoutes, podRoutesProgram, podRoutesUnit, routesFile, undoPodNetwork } from './pod-routes.ts';
 import { serviceRulesSteps } from './service-rules.ts';
 import { tunnelDevice, tunnelMtu, tunnelPort } from './tunnel.ts';
 
-const routesFile = '/etc/trivet/pod-routes';
 const program = '/usr/local/lib/trivet/pod-routes';
 const unit = 'trivet-pod-routes.service';
 
@@ -33,10 +33,11 @@ const networkManager: Fact<boolean> = {
 };
 
 /** A node keeps the MTU of its pods: a bridge silently drops the large packets of older pods for newer ones with a smaller MTU. */
-const configuredBridge: Fact<{ readonly mtu: number | undefined } | undefined> = {
+const configuredBridge: Fact<{ readonly mtu: number | undefined; readonly range: string | undefined } | undefined> = {
   name: 'configured-bridge',
   argv: ['cat', cniPath],
-  parse: ({ code, stdout }) => (code === 0 ? { mtu: Number(/"mtu": (\d+)/.exec(stdout)?.[1]) || undefined } : undefined),
+  parse: ({ code, stdout }) =>
+    code === 0 ? { mtu: Number(/"mtu": (\d+)/.exec(stdout)?.[1]) || undefined, range: /"subnet": "(.*)"/.exec(stdout)?.[1] } : undefined,
 };
 
 /** NetworkManager configures every interface that it finds when it starts. `+=` keeps the list of the distribution and the user. */
@@ -67,10 +68,11 @@ async function hasOtherNetwork({ host, read }: PlanInput): Promise<boolean> {
 }
 
 async function builtin({ cluster, host, read }: PlanInput): Promise<readonly Step[]> {
-  const [ranges, hasNetworkManager, bridge] = await Promise.all([
+  const [ranges, hasNetworkManager, bridge, addresses] = await Promise.all([
     podRanges({ cluster, host, read }),
     read(host, networkManager),
     read(host, configuredBridge),
+    read(host, podAddresses),
     read(host, hostNetwork),
   ]);
   const own = ranges.get(host.name) ?? 'known once the node has joined';
@@ -106,6 +108,7 @@ async function builtin({ cluster, host, read }: PlanInput): Promise<readonly Ste
     fileStep(host, 'pod-network/cni', cniPath, cniConfig(own, (bridge ?? end)?.mtu), { restarts: 'kubelet.service' }),
     // Only when the network is new: without a restart the kubelet may take more than 10 s to notice it.
     serviceStep(host, 'pod-network/kubelet', 'kubelet.service', 'restart the kubelet if the pod network is new', { active: undefined }),
+    ...formerRangeSteps(host, own, bridge?.range, addresses),
   ];
 }
 

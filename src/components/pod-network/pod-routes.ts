@@ -6,6 +6,8 @@ import { shellProgram } from '../shell-program.ts';
 import { tableLeft, undoScript } from '../undo.ts';
 import { tunnelDevice } from './tunnel.ts';
 
+export const routesFile = '/etc/trivet/pod-routes';
+
 export interface PodRoute {
   readonly podCidr: string;
   /** The address of the node. */
@@ -50,9 +52,9 @@ export function podRoutes(
 }
 
 /** A program for sh: sets the kernel's routes as the file lists them. */
-export function podRoutesProgram(routesFile: string, port: number): string {
+export function podRoutesProgram(routes: string, port: number): string {
   return shellProgram('components/pod-network/pod-routes.sh', {
-    routes: routesFile,
+    routes,
     protocol: routeProtocol,
     device: tunnelDevice,
     port,

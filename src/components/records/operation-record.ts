@@ -10,7 +10,7 @@ import { type RecordDefinition, recordText } from '../../model/stored-format.ts'
 import { removeStep } from '../steps.ts';
 
 const schema = z.object({
-  /** restored: a restore has brought back objects from before the last change of the cluster file. */
+  /** restored: a restore has brought back objects from before the last change of the cluster file or of the nodes. */
   kind: z.enum(['settings', 'restored', 'rotation', 'removal', 'reset']),
   /** The host that is removed. */
   host: z.string().optional(),

@@ -25,7 +25,10 @@ export async function decideAfterRestore(site: Site, cluster: Cluster, joins: bo
   const host = hosts.find(({ name }) => names.includes(name));
   if (host === undefined) return undefined;
   const ask = (why: string) =>
-    void site.emit({ kind: 'warning', message: `the backup is from before the last change of the cluster file: run trivet up. ${why}` });
+    void site.emit({
+      kind: 'warning',
+      message: `the backup is from before the last change of the cluster file or the nodes: run trivet up. ${why}`,
+    });
   if ((await (await site.connect(host, site.signal)).read(clusterFilePath)) !== portableClusterFile(await site.files.spec()))
     return ask('The restore has not, as the file has changes that are not applied yet');
   try {

@@ -4,6 +4,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { outdatedObjects } from '../../../src/components/restored/outdated-objects.ts';
 import { controlPlaneSettings } from '../../../src/components/settings/phases.ts';
 import { up } from '../../../src/operations/up/stages.ts';
 import { versionsToBuild } from '../../../src/versions/versions.ts';
@@ -80,4 +81,17 @@ test("up issues a certificate again that lacks the endpoint's address", async ()
     return steps.map(({ title }) => title).filter((title) => title.includes('certificate with'));
   };
   expect([await titles('192.0.2.100'), await titles('192.0.2.101')]).toEqual([[], ["issue the apiserver's certificate with 192.0.2.101"]]);
+});
+
+test("a restore asks for up if a node's range differs from the routes of the hosts", async () => {
+  const { fake, read, cluster } = await restored((text) => text);
+  const host = cluster.hosts[0] ?? expect.fail();
+  const plan = () => outdatedObjects([host]).plan({ cluster, host, read: read() });
+  expect(await plan()).toEqual([]);
+  const [machine, path] = [fake.machines.get(host.name), '/etc/trivet/pod-routes'];
+  const routes = machine?.files.get(path)?.content ?? expect.fail();
+  for (const kind of ['self', 'route']) {
+    machine?.put(path, { content: routes.replace(new RegExp(`^${kind} \\S+`, 'm'), `${kind} 10.244.99.0/24`) });
+    expect(await plan(), kind).toMatchObject([{ id: 'record-operation/unfinished-restored.json' }]);
+  }
 });
