@@ -7,6 +7,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { z } from 'zod';
+import { cacheDirectory } from '../src/local/directories.ts';
 import { type BenchLab, freshLab, removeLab } from './parts/bench-lab.ts';
 import { gapSeconds } from './parts/clients-schema.ts';
 import { untilHealthy } from './parts/cluster-state.ts';
@@ -35,10 +36,14 @@ const without = '  backup: { every: never }\n  addons: [{ name: network-policy, 
 await interruptible(Number(values['limit-minutes']), async (signal) => {
   const on = await surroundings();
   const runs: DefaultsRun[] = [];
+  // It does not open today's bundle.
+  const earlierBundle = join(cacheDirectory(), 'bundles', 'of-earlier-release');
+  const made = await timedRun([programs.earlier, 'bundle', 'create', '--from', 'source', '--output', earlierBundle], signal);
+  if (made.code !== 0) throw new Error(made.stderr);
   const peers = ['earlier', 'today', 'without'] as const;
   const rounds = Array.from({ length: Number(values.rounds) }, (_, index) => (index % 2 === 0 ? peers : peers.toReversed()));
   for (const peer of rounds.flat()) {
-    const benchLab = await freshLab({ name: values.name, vip: false }, signal);
+    const benchLab = await freshLab({ name: values.name, vip: false, bundle: peer === 'earlier' ? earlierBundle : undefined }, signal);
     runs.push(await measure(peer, benchLab, signal).finally(() => removeLab(benchLab, false)));
     console.error(JSON.stringify(runs.at(-1)));
     await saveResult('defaults', { on, runs });

@@ -21,7 +21,7 @@ import { issuer, securityLab } from '../lab/parts/security-lab.ts';
 
 const [name, release] = ['security', '4464cec2'];
 const { file, directory, set, run, ask, write, kubectl, refusal, given, follow, onAll, kubectlWith, ...lab } = securityLab(name);
-const figures = measuredLab(name, securitySchema, {}, name, () => lab.runRelease(release, 'up', '-y'));
+const figures = measuredLab(name, securitySchema, {}, name, () => lab.upWithRelease(release));
 let provider: Awaited<ReturnType<typeof lab.startProvider>>;
 beforeAll(async () => {
   provider = await lab.startProvider();

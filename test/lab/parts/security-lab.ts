@@ -5,6 +5,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { afterAll, expect } from 'vitest';
+import { verifyBundle } from '../../../src/bundle/verify-bundle.ts';
 import { requireLab } from '../../../src/lab/lab-file.ts';
 import { enterLab } from '../../../src/lab/run-in-lab.ts';
 import { packageRoot } from '../../../src/local/package-root.ts';
@@ -28,15 +29,24 @@ export function securityLab(name: string) {
     expect(code, stderr).toBe(0);
     return stdout;
   };
+  const release = async (commit: string, ...args: string[]) => {
+    await shell('[ -e "$1" ] || { mkdir "$1"; git -C "$0" archive "$1" | tar -xC "$1"; ln -s "$0/node_modules" "$1"; }', commit);
+    return shell('"$@"', process.execPath, `${commit}/src/cli/main.ts`, ...args);
+  };
   return {
     ...lab,
     directory,
     onAll: (script: string, hosts = ['m1', 'm2', 'm3']) => Promise.all(hosts.map((host) => outputOf(name, host, script))),
     ask: (...args: string[]) => trivet([...args, '-f', lab.file]),
     kubectlWith: (...args: string[]) => trivet(['lab', 'exec', '--name', name, '--', 'kubectl', ...args]),
-    async runRelease(commit: string, ...args: string[]) {
-      await shell('[ -e "$1" ] || { mkdir "$1"; git -C "$0" archive "$1" | tar -xC "$1"; ln -s "$0/node_modules" "$1"; }', commit);
-      return shell('"$@"', process.execPath, `${commit}/src/cli/main.ts`, ...args, '-f', lab.file);
+    runRelease: (commit: string, ...args: string[]) => release(commit, ...args, '-f', lab.file),
+    /** With a bundle of its own: it does not open those of later releases. */
+    async upWithRelease(commit: string) {
+      const bundle = join(directory, 'bundle');
+      await release(commit, 'bundle', 'create', '--from', 'source', '--output', bundle);
+      lab.set('bundle', bundle);
+      lab.set('kubernetes.version', (await verifyBundle(bundle)).versions[0]?.kubernetesVersion);
+      return release(commit, 'up', '-y', '-f', lab.file);
     },
     async startProvider() {
       const [certificate, both] = [join(directory, 'oidc.crt'), join(directory, 'oidc.pem')];

@@ -4,20 +4,20 @@ import { beforeAll, expect, test } from 'vitest';
 import { labDown } from '../../../src/lab/lab-down.ts';
 import { requireLab } from '../../../src/lab/lab-file.ts';
 import { labUp } from '../../../src/lab/lab-up.ts';
-import { emit, expectNothingToChange, healthyStatus, testBundle } from '../../lab/on-lab.ts';
+import { emit, expectNothingToChange, healthyStatus, testBundle, trivetOk } from '../../lab/on-lab.ts';
 import { endLabAfterAll, keptLab } from '../../lab/parts/end-lab.ts';
 import { fill, harmingNothing } from '../../lab/parts/in-use.ts';
 import { securityLab } from '../../lab/parts/security-lab.ts';
 import { lostWrites, startSteadyClients } from '../../lab/parts/steady-clients.ts';
 
 const name = 'fromrelease';
-const { file, run, kubectl, onAll, runRelease } = securityLab(name);
+const { file, run, kubectl, onAll, upWithRelease } = securityLab(name);
 
 beforeAll(async () => {
   if ((await keptLab(name)) !== undefined) return;
   await labDown(name, { emit });
   await labUp({ name, shape: { masters: 3, workers: 1, etcd: 0, lb: 0 }, bundle: await testBundle(), emit });
-  await runRelease('cfe6aa0f', 'up', '-y');
+  await upWithRelease('cfe6aa0f');
   await fill(name);
 });
 endLabAfterAll(name, file);
@@ -30,6 +30,8 @@ const state = async () => ({
 
 test('up brings the safe defaults to a cluster of 0.3.0, and fails no request', async () => {
   expect(await state()).toEqual({ mayFound: ['yes', 'no', 'no'], barePod: '15 15', enforcers: '' });
+  // As the changelog asks.
+  await trivetOk('bundle', 'create', '-f', file);
   const lab = await requireLab(name);
   const namespace = `clients-${Date.now()}`;
   const clients = await startSteadyClients(lab, { scheme: 'local-care' }, { namespace, pace: { everyMs: 250, othersEveryMs: 250 } });
