@@ -78,6 +78,7 @@ function podOf({ metadata, spec, status = {} }: PodObject) {
     emptyDirs: volumes.flatMap((volume) => (volume.emptyDir ? volume.name : volume.ephemeral ? `${volume.name} (an ephemeral claim)` : [])),
     claims: volumes.flatMap(({ persistentVolumeClaim: claim }) => (claim === undefined ? [] : [`${namespace}/${claim.claimName}`])),
     requests: requestsOf(spec),
+    hostNetwork: spec.hostNetwork === true,
     priority: spec.priority ?? 0,
     hostPorts: spec.containers.flatMap(({ ports = [] }) =>
       ports.flatMap(({ hostPort, protocol }) => (hostPort ? [`${hostPort}/${protocol}`] : [])),

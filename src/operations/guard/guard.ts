@@ -6,6 +6,7 @@ import { etcdAlarms } from '../../components/etcd/etcd-alarms.ts';
 import { lostLabels } from '../../components/kept-labels/kept-labels.ts';
 import { keysByHost } from '../../components/kubeadm/security/key-steps.ts';
 import { joiningNodes } from '../../components/nodes/accepts-writes.ts';
+import { endedTasks } from '../../components/pod-network/former-range.ts';
 import { withEvictions } from '../../components/settings/evicting-taints.ts';
 import { batchingFactReader } from '../../engine/fact-reader.ts';
 import { joinEffects } from '../../model/change.ts';
@@ -99,7 +100,7 @@ export function guarded<Request, Outcome, Next = Outcome>(
     await refuseLivingNodes(site, cluster, leaving, read);
     // 3. Will the cluster let us finish? 4. What is destroyed?
     const joinedBefore = leavingNext.length === 0 ? [] : await joiningNodes(cluster, read);
-    const [alarms, writes, drain, labels, owned, taints, whole, pruned] = await Promise.all([
+    const [alarms, writes, drain, labels, owned, taints, whole, pruned, tasks] = await Promise.all([
       // A dry run never reaches etcd.
       needsWrites && !('alarms' in exempt) ? etcdAlarms.run({ cluster, hosts: [], read }) : [],
       needsWrites ? writeProblems(cluster, leaving, read) : [],
@@ -109,6 +110,7 @@ export function guarded<Request, Outcome, Next = Outcome>(
       withEvictions(cluster, proposal.operation, read),
       withUnlistedAddons(cluster, read, site.emit, removedAddons),
       refuseMissingLines(cluster, proposal.operation, read),
+      endedTasks(cluster, proposal.operation, read),
       // For withSecurity(), in the same round trip.
       cluster.controlPlaneFiles && keysByHost(cluster, read),
     ]);
@@ -121,7 +123,7 @@ export function guarded<Request, Outcome, Next = Outcome>(
       ...(proposal.effects && { effects: joinEffects(proposal.effects, { interrupts: drain.evicts }) }),
       file: await fileChanges(secured.cluster, read),
       operation: operation && (await withRecords({ cluster: secured.cluster, operation, leavingNext, command }, underWay, read)),
-      destroys: [...destroys, ...drain.destroys, ...labels, ...owned, ...pruned, ...taints.destroys, ...secured.destroys],
+      destroys: [...destroys, ...drain.destroys, ...labels, ...owned, ...pruned, ...tasks, ...taints.destroys, ...secured.destroys],
     };
   };
 }

@@ -4,10 +4,13 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { endedTasks, podAddresses } from '../../../src/components/pod-network/former-range.ts';
 import { outdatedObjects } from '../../../src/components/restored/outdated-objects.ts';
 import { controlPlaneSettings } from '../../../src/components/settings/phases.ts';
+import type { ReadFact } from '../../../src/model/fact.ts';
 import { up } from '../../../src/operations/up/stages.ts';
 import { versionsToBuild } from '../../../src/versions/versions.ts';
+import { fakePod } from '../../fake-host/fake-apiserver.ts';
 import { fakeBundle } from '../../fake-host/fake-bundle.ts';
 import { livingCluster } from '../../fake-host/living-cluster.ts';
 import { serverMaps } from '../../fake-host/move-answers.ts';
@@ -94,4 +97,17 @@ test("a restore asks for up if a node's range differs from the routes of the hos
     machine?.put(path, { content: routes.replace(new RegExp(`^${kind} \\S+`, 'm'), `${kind} 10.244.99.0/24`) });
     expect(await plan(), kind).toMatchObject([{ id: 'record-operation/unfinished-restored.json' }]);
   }
+});
+
+test("up names the tasks that end with a node's former range", async () => {
+  const { fake, read, cluster } = await restored((text) => text);
+  const pod = (name: string, node: string, spec: object) => ({ ...fakePod(name, node), spec: { ...fakePod(name, node).spec, ...spec } });
+  const [own, other] = [cluster.hosts[3]?.name ?? '', cluster.hosts[0]?.name ?? ''];
+  const once = { restartPolicy: 'Never' };
+  fake.objects.set('pods', [pod('job', own, once), pod('on-host', own, { ...once, hostNetwork: true }), pod('elsewhere', other, once)]);
+  const stdout = '10.244.99.2\n';
+  const withAddress: ReadFact = async (host, fact) =>
+    fact.name === podAddresses.name && host.name === own ? fact.parse({ code: 0, stdout, stderr: '' }) : read()(host, fact);
+  expect(await endedTasks(cluster, up, read())).toEqual([]);
+  expect(await endedTasks(cluster, up, withAddress)).toEqual([expect.stringMatching(`^the work of these pods on ${own}, .*: \\w+/job$`)]);
 });
