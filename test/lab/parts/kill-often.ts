@@ -98,10 +98,11 @@ export async function runKilledAfter(
   }
   const { code, stdout, stderr } = await run;
   const steps = seen();
-  if (code !== 137 && code !== 0) throw new Error(`trivet ${args.join(' ')} ended by itself with ${code}:\n${stderr}`);
+  // 4: doctor has only warnings.
+  if (![0, 137, ...(args[0] === 'doctor' ? [4] : [])].includes(code)) throw new Error(`trivet ${args.join(' ')} ended by itself with ${code}:\n${stderr}`);
   const last = steps.at(-1);
   return {
-    killed: code !== 0,
+    killed: code === 137,
     complete: stdout !== '',
     events: steps.length,
     begun: steps.map((step) => `${step.host} ${step.step}`),
