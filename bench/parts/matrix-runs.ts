@@ -15,6 +15,8 @@ const runSchema = z.object({
   why: z.string().optional(),
   seconds: z.number().optional(),
   seed: z.number().optional(),
+  /** The step at which a random life went on, with the cluster of its failed run. */
+  resumedAt: z.number().optional(),
   commit: z.string().optional(),
   date: z.string().optional(),
   /** As from sourceDigest(). */

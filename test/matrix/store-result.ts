@@ -16,7 +16,13 @@ if (story === undefined) throw new Error(`${file} belongs to no story: add it to
 const source = sourceDigest(file, story);
 
 /** With such a variable a file registers only some of its tests, which would pass for all of them. */
-const isExcerpt = Object.keys(process.env).some((name) => /^TRIVET_\w+_ONLY$/.test(name));
+const excerpts = Object.keys(process.env).filter((name) => /^TRIVET_\w+_ONLY$/.test(name));
+
+/** A life that goes on where its stored run has failed leaves no step out. */
+const { TRIVET_SEED: seed, TRIVET_LIFE_FROM_ONLY: from } = process.env;
+const resumes =
+  excerpts.length === 1 && (await loadRuns(file)).some(({ why }) => why?.startsWith(`TRIVET_SEED=${seed} failed at step ${from}:`));
+const isExcerpt = excerpts.length > 0 && !resumes;
 
 // biome-ignore lint/correctness/noEmptyPattern: vitest demands a pattern, and passes the suite after it.
 afterAll(async ({}, suite) => {
@@ -26,7 +32,7 @@ afterAll(async ({}, suite) => {
 
 function runsOf(task: RunnerTask): readonly TestRun[] {
   const { state, errors = [], duration = 0 } = task.result ?? {};
-  const ran = { commit: on.commit, date: on.date.slice(0, 10), source, seed: task.meta.seed };
+  const ran = { commit: on.commit, date: on.date.slice(0, 10), source, seed: task.meta.seed, ...(resumes && { resumedAt: Number(from) }) };
   const failed = { result: 'failed', why: brief(errors[0]?.message ?? ''), ...ran } as const;
   if (task.type === 'suite') return [...(errors.length > 0 ? [{ name: 'its hooks', ...failed }] : []), ...task.tasks.flatMap(runsOf)];
   const [name, seconds] = [task.fullTestName ?? task.name, Math.round(duration / 1000)];
