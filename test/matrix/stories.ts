@@ -78,7 +78,9 @@ export const stories: readonly Story[] = [
   {
     name: 'defaults',
     proves: 'with the file that init writes, nothing is lost, leaked or wrongly called healthy',
-    files: ['failures', 'records', 'backups', 'volumes', 'network', 'keys', 'operator', 'from-release'].map((name) => `defaults/${name}`),
+    files: ['failures', 'records', 'backups', 'volumes', 'network', 'keys', 'operator', 'one-node', 'from-release'].map(
+      (name) => `defaults/${name}`,
+    ),
     source: [...restore, 'addons', 'health', '**/security', 'care', 'components/{access,node-failover,settings}'],
   },
   {

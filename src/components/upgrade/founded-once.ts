@@ -3,30 +3,37 @@
 import { restarting } from '../../model/change.ts';
 import { masters } from '../../model/cluster.ts';
 import type { Fact } from '../../model/fact.ts';
+import type { Host } from '../../model/host.ts';
 import type { JsonObject } from '../../model/json.ts';
 import type { Phase } from '../../model/phase.ts';
+import type { Step } from '../../model/step.ts';
 import { asList, asObject, keyOf } from '../apply-difference.ts';
 import { existingFlag as flag } from '../kubeadm/found-etcd.ts';
 import { kubernetesState } from '../kubeadm/kubernetes-state.ts';
 import { readDocument, writeDocument } from '../kubeadm/yaml-documents.ts';
 import { areReplaced, replaceProgram, replaceSeconds } from '../settings/replace-file.ts';
 import { shellProgram } from '../shell-program.ts';
+import { fileStep, serviceStep, unitStep } from '../steps.ts';
 import { successorOf } from './successor.ts';
 import { manifest } from './upgrade-control-plane.ts';
 
-/** For a rolling stage, and a member that was founded otherwise. It restarts with its apiserver, so the others must have a quorum. */
+/**
+ * For a rolling stage, and a member that was founded otherwise. It restarts with its apiserver, so the others must have a quorum. Where they
+ * never have one, it gets the flag at its next boot.
+ */
 export const foundedOnce: Phase = {
   name: 'etcd-founded',
   summary: 'keep the first member of etcd from founding another cluster if it loses its data',
   usualSeconds: 1,
   hosts: (cluster) => {
     const control = masters(cluster);
-    return cluster.etcd.name === 'stacked' && control.length > 2 && !control.some((host) => cluster.skipped?.includes(host)) ? control : [];
+    return cluster.etcd.name === 'stacked' && !control.some((host) => cluster.skipped?.includes(host)) ? control : [];
   },
   plan: async ({ cluster, host, read }) => {
     const [{ completed }, text] = await Promise.all([read(host, kubernetesState), read(host, manifestText)]);
     const pod = completed && text !== '' ? asExisting(readDocument(text)) : undefined;
     if (pod === undefined) return [];
+    if (masters(cluster).length < 3) return atBoot(host);
     const content = writeDocument(pod);
     const programs = [manifest('kube-apiserver'), manifest('etcd')].map((file) => replaceProgram(host, file));
     return [
@@ -54,6 +61,30 @@ export const foundedOnce: Phase = {
     ];
   },
 };
+
+const [unitName, program] = ['trivet-etcd-founded.service', '/usr/local/lib/trivet/etcd-founded'];
+
+const unit = `# Written by trivet.
+[Unit]
+Description=trivet: keeps etcd from founding another cluster
+Before=kubelet.service
+
+[Service]
+Type=oneshot
+ExecStart=${program}
+
+[Install]
+WantedBy=multi-user.target
+`;
+
+function atBoot(host: Host): readonly Step[] {
+  const script = shellProgram('components/upgrade/found-once.sh', { manifest: manifest('etcd').path, flag });
+  return [
+    fileStep(host, 'etcd-founded/program', program, script, { mode: 0o755 }),
+    unitStep(host, 'etcd-founded/unit', unitName, unit),
+    serviceStep(host, 'etcd-founded/service', unitName, `give etcd ${flag} at the next boot`, { active: undefined }),
+  ];
+}
 
 const manifestText: Fact<string> = { name: 'etcd-manifest-text', argv: ['cat', manifest('etcd').path], parse: ({ stdout }) => stdout };
 
