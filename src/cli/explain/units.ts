@@ -26,11 +26,6 @@ export const units: Readonly<Record<string, UnitExplanation>> = {
     hosts: 'control-plane nodes, with a security level or the add-on metrics-server',
     stopped: 'The other control-plane nodes approve them. Without any, a new kubelet serves no logs and no metrics.',
   },
-  'trivet-etcd-founded.service': {
-    does: 'keeps etcd from founding another cluster',
-    hosts: 'the first node of a cluster from before 0.4 with fewer than three control-plane nodes; it runs at boot',
-    stopped: 'If etcd loses its data in a power cut, it may start as an empty cluster.',
-  },
   'trivet-backup.service': {
     does: 'backs up etcd and the keys of the cluster',
     hosts: 'control-plane nodes, unless etcd is your own',
@@ -163,6 +158,11 @@ export const units: Readonly<Record<string, UnitExplanation>> = {
 
 /** Units that exist for a while. @internal */
 export const temporaryUnits: Readonly<Record<string, UnitExplanation>> = {
+  'trivet-etcd-founded.service': {
+    does: 'keeps etcd from founding another cluster',
+    hosts: 'the first node of a cluster from before 0.4 with fewer than three control-plane nodes; it runs at boot',
+    stopped: 'If etcd loses its data in a power cut, it may start as an empty cluster.',
+  },
   'trivet-drill-agent-ID.service': {
     does: 'acts as a client during a drill or an upgrade',
     hosts: 'hosts of `trivet drill run --clients-on`; one node in an upgrade',
