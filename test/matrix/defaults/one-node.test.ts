@@ -5,7 +5,7 @@ import { existingFlag, existingPatchPath } from '../../../src/components/kubeadm
 import { labDown } from '../../../src/lab/lab-down.ts';
 import { labUp } from '../../../src/lab/lab-up.ts';
 import { powerOff, powerOn } from '../../../src/lab/power.ts';
-import { emit, expectNothingToChange, healthyStatus, onHost, outputOf, testBundle, until } from '../../lab/on-lab.ts';
+import { emit, expectNothingToChange, healthyStatus, onHost, outputOf, testBundle, trivetOk, until } from '../../lab/on-lab.ts';
 import { addonLab } from '../../lab/parts/addon-lab.ts';
 import { endLabAfterAll } from '../../lab/parts/end-lab.ts';
 
@@ -32,7 +32,7 @@ test('up restarts nothing, and after a power cut with lost data no empty cluster
   const before = await processes();
   await run('up');
   expect(await processes()).toBe(before);
-  await run('backup', 'now');
+  await trivetOk('backup', 'now', '-f', file);
 
   await outputOf(name, machine, 'systemctl stop kubelet; pkill -KILL -x etcd; rm -r /var/lib/etcd/member');
   await powerOff({ lab: name, machine, emit });
