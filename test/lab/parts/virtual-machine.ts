@@ -35,8 +35,19 @@ shift 2
 while [ $# -gt 0 ]; do mkdir -p ".$(dirname "$1")"; cp -aT "$2" ".$1"; shift 2; done
 mke2fs -q -t ext4 -d . ../disk 60G`;
 
-/** `files`: of this computer, by their path in the machine. */
-export async function virtualMachine(lab: string, directory: string, files: Readonly<Record<string, string>>, { cores = 1 } = {}) {
+/** The kernel takes the processor's counter for faster than it is, so all of its clocks run slower. */
+function slowClocks(factor: number): string {
+  const megahertz = Number(/^cpu MHz\s*: (.*)/m.exec(readFileSync('/proc/cpuinfo', 'utf8'))?.[1]);
+  return hasKvm || factor === 1 ? '' : ` tsc=reliable tsc_early_khz=${Math.round(megahertz * 1000 * factor)}`;
+}
+
+/** `files`: of this computer, by their path in the machine. `slower`: if it is emulated, one of its seconds takes so many. */
+export async function virtualMachine(
+  lab: string,
+  directory: string,
+  files: Readonly<Record<string, string>>,
+  { cores = 1, slower = 1 } = {},
+) {
   await runTool(['sh', '-c', 'command -v qemu-system-x86_64 || apt-get install -y --no-install-recommends qemu-system-x86']);
   const image = await cachedImage({ release: 'trixie', packages }, { emit });
   const { key, knownHosts } = labDirectories(lab);
@@ -53,7 +64,7 @@ export async function virtualMachine(lab: string, directory: string, files: Read
       '-initrd',
       'root/initrd.img',
       '-append',
-      'root=/dev/vda rw console=ttyS0 mitigations=off init_on_alloc=0',
+      `root=/dev/vda rw console=ttyS0 mitigations=off init_on_alloc=0${slowClocks(slower)}`,
     ],
   ];
   let running: ReturnType<typeof spawn> | undefined;
