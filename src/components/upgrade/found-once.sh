@@ -4,7 +4,7 @@ set -eu
 : "${manifest:?}" "${flag:?}"
 
 # A running etcd would restart.
-[ -e "$manifest" ] && ! grep -q -e "${flag%=*}" "$manifest" && ! grep -qsx etcd "${proc:?}"/[0-9]*/comm || exit 0
+[ -e "$manifest" ] && ! grep -q -e "${flag%=*}" "$manifest" && ! grep -qsx etcd "${proc:-/proc}"/[0-9]*/comm || exit 0
 # The kubelet ignores names with a dot in front.
 new=${manifest%/*}/.etcd.new
 cp -p "$manifest" "$new"
