@@ -99,7 +99,8 @@ export async function runKilledAfter(
   const { code, stdout, stderr } = await run;
   const steps = seen();
   // 4: doctor has only warnings.
-  if (![0, 137, ...(args[0] === 'doctor' ? [4] : [])].includes(code)) throw new Error(`trivet ${args.join(' ')} ended by itself with ${code}:\n${stderr}`);
+  if (![0, 137, ...(args[0] === 'doctor' ? [4] : [])].includes(code))
+    throw new Error(`trivet ${args.join(' ')} ended by itself with ${code}:\n${stderr}`);
   const last = steps.at(-1);
   return {
     killed: code === 137,
