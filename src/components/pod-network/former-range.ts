@@ -3,6 +3,7 @@
 import { restarting } from '../../model/change.ts';
 import { type Cluster, nodes, reachableHosts } from '../../model/cluster.ts';
 import type { Fact, ReadFact } from '../../model/fact.ts';
+import { unlessUnreadable } from '../../model/failure.ts';
 import type { Host } from '../../model/host.ts';
 import { contains, parseIpv4, parseSubnet } from '../../model/ipv4.ts';
 import type { Operation } from '../../model/operation.ts';
@@ -45,11 +46,14 @@ export async function endedTasks(cluster: Cluster, operation: Operation | undefi
   const runs = operation?.stages.some(({ phases }) => phases.some(({ name }) => name === 'pod-network'));
   if (!runs || cluster.network.podNetwork.kind !== 'builtin') return [];
   const hosts = reachableHosts(cluster, nodes(cluster)).filter(({ name }) => !cluster.leaving?.some(({ host }) => host.name === name));
-  const [living, ...addresses] = await Promise.all([livingCluster(cluster, read), ...hosts.map((host) => read(host, podAddresses))]);
+  const [living, ...addresses] = await Promise.all([
+    livingCluster(cluster, read),
+    ...hosts.map((host) => unlessUnreadable(read(host, podAddresses))),
+  ]);
   const lines = hosts.map(async ({ name }, index) => {
     const range = living?.nodes.find((node) => node.name === name)?.podCidr ?? '';
     const subnet = parseSubnet(range);
-    if (living === undefined || subnet === undefined || addresses[index]?.every((address) => contains(subnet, address))) return [];
+    if (living === undefined || subnet === undefined || (addresses[index] ?? []).every((address) => contains(subnet, address))) return [];
     // Not by their addresses: after a restore, the API may still have those of the backup.
     const pods = await podsOn({ master: living.master, read }, [name]);
     const tasks = pods.flatMap(({ id, lasts, ended, hostNetwork }) => (lasts || ended || hostNetwork ? [] : id));
