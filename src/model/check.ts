@@ -31,8 +31,8 @@ export interface Problem {
   readonly fix?: Fix;
 }
 
-/** A step for the host of its problem. */
-export type Fix = Omit<Step, 'host'>;
+/** A step for the host of its problem, and those that must precede it. */
+export type Fix = Omit<Step, 'host'> & { readonly after?: readonly Fix[] };
 
 export interface CheckInput {
   readonly cluster: Cluster;

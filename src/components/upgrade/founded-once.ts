@@ -33,7 +33,7 @@ export const foundedOnce: Phase = {
     const [{ completed }, text] = await Promise.all([read(host, kubernetesState), read(host, manifestText)]);
     const pod = completed && text !== '' ? asExisting(readDocument(text)) : undefined;
     if (pod === undefined) return [];
-    if (masters(cluster).length < 3) return atBoot(host);
+    if (masters(cluster).length < 3) return foundedAtBoot(host);
     const content = writeDocument(pod);
     const programs = [manifest('kube-apiserver'), manifest('etcd')].map((file) => replaceProgram(host, file));
     return [
@@ -62,7 +62,8 @@ export const foundedOnce: Phase = {
   },
 };
 
-const [unitName, program] = ['trivet-etcd-founded.service', '/usr/local/lib/trivet/etcd-founded'];
+export const foundedUnit = 'trivet-etcd-founded.service';
+const program = '/usr/local/lib/trivet/etcd-founded';
 
 const unit = `# Written by trivet.
 [Unit]
@@ -77,12 +78,12 @@ ExecStart=${program}
 WantedBy=multi-user.target
 `;
 
-function atBoot(host: Host): readonly Step[] {
+export function foundedAtBoot(host: Host): readonly Step[] {
   const script = shellProgram('components/upgrade/found-once.sh', { manifest: manifest('etcd').path, flag });
   return [
     fileStep(host, 'etcd-founded/program', program, script, { mode: 0o755 }),
-    unitStep(host, 'etcd-founded/unit', unitName, unit),
-    serviceStep(host, 'etcd-founded/service', unitName, `give etcd ${flag} at the next boot`, { active: undefined }),
+    unitStep(host, 'etcd-founded/unit', foundedUnit, unit),
+    serviceStep(host, 'etcd-founded/service', foundedUnit, `give etcd ${flag} at the next boot`, { active: undefined }),
   ];
 }
 

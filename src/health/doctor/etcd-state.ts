@@ -1,6 +1,7 @@
-/** Subjects: etcd accepts writes, has room, and its disk is fast enough. */
+/** Subjects: etcd accepts writes, has room, never starts empty, and its disk is fast enough. */
 
 import { defaultQuota } from '../../components/etcd/etcd-alarms.ts';
+import { foundedAtBoot, foundedUnit } from '../../components/upgrade/founded-once.ts';
 import { podsOf } from './static-pods.ts';
 import { type Examined, type Finding, type Subject, warning } from './subject.ts';
 
@@ -29,6 +30,23 @@ function quotaOf({ name, quotaBytes }: Examined['facts']['members'][number], { h
   const flag = flags.find((each) => each.startsWith('--quota-backend-bytes='));
   return Number(flag?.split('=')[1] ?? 0) || defaultQuota;
 }
+
+/** `up` does this on its own hosts. An adopted one changes only when the user asks. */
+export const etcdFounder: Subject = {
+  means: 'If this node loses the data of etcd, it starts an empty cluster and serves that to clients.',
+  see: 'grep initial-cluster /etc/kubernetes/manifests/etcd.yaml',
+  reads: { 'etcd-founded': `systemctl is-enabled ${foundedUnit}` },
+  judge: ({ hosts }) =>
+    hosts.flatMap((on) => {
+      const flags = podsOf(on).find(({ name }) => name === 'etcd')?.flags;
+      const isSafe = on.text('etcd-founded') === 'enabled' || flags?.some((flag) => flag.startsWith('--initial-cluster-state='));
+      if (!on.host.adopted || flags === undefined || isSafe) return [];
+      const [last, ...after] = foundedAtBoot(on.host).toReversed();
+      const remedy =
+        'add --initial-cluster-state=existing to /etc/kubernetes/manifests/etcd.yaml, which restarts etcd; or at its next boot';
+      return [warning(on.host.name, 'without its data, etcd would found an empty cluster', remedy, last && { fix: { ...last, after } })];
+    }),
+};
 
 /** Enough writes for a percentile, and slower than etcd's heartbeat of 100 ms; a bound of its histogram. */
 const enoughWrites = 1000;

@@ -13,6 +13,10 @@ export const safeFixes: readonly { readonly does: string; readonly undo: string 
   { does: 'set a sysctl that Kubernetes needs, until the next boot', undo: 'needs none: no file changes' },
   { does: 'restore routes, firewall tables and sysctls that another program removed', undo: 'needs none: they are recorded already' },
   { does: 'make a private key or an admin kubeconfig readable by root only', undo: 'needs none: kubeadm creates them so' },
+  {
+    does: "from the next boot on, keep an adopted node's etcd from founding another cluster",
+    undo: 'recorded: reset removes the unit; the flag that it has added to the manifest stays, and is harmless',
+  },
 ];
 
 export function runUnit(unit: string): Fix {

@@ -58,7 +58,9 @@ test('the same cluster, if it had been set up by hand: nothing of trivet is expe
   );
   if (spec === undefined) throw new Error('no nodes');
   expect(spec.hosts.map(({ name, roles }) => `${name} ${roles}`)).toEqual(['m1 master', 'm2 master', 'm3 master', 'w1 worker']);
-  expect(await findings({ cluster: bind(spec, undefined) })).toEqual([]);
+  expect(lines(await findings({ cluster: bind(spec, undefined) }))).toEqual([
+    'warning etcd-founder m1: without its data, etcd would found an empty cluster',
+  ]);
 });
 
 test('a name that was added to the endpoint after the certificates were made', async () => {

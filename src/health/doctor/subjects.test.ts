@@ -371,6 +371,15 @@ test('a firewall that accepts pods, VRRP that is accepted, a check by the pod ne
   expect(found(subjects['vrrp-filter'] ?? fail(), m1({ 'base-chains': inputChain('ip protocol 112 accept', 'drop') }))).toEqual([]);
 });
 
+test('etcd-founder: only an adopted node that neither has the flag nor gets it at boot', () => {
+  const cluster = { ...examinedCluster, hosts: examinedCluster.hosts.map((host) => ({ ...host, adopted: true as const })) };
+  const founder = { manifests: manifest('etcd') };
+  const joined = { manifests: manifest('etcd', '3.6.5', 'etcd.yaml:- --initial-cluster-state=existing\n') };
+  const texts = { m1: founder, m2: joined, m3: { ...founder, 'etcd-founded': 'enabled' } };
+  expect(found(subjects['etcd-founder'] ?? fail(), { cluster, texts })).toEqual([expect.stringMatching(/^m1: .*found an empty cluster/)]);
+  expect(found(subjects['etcd-founder'] ?? fail(), { texts })).toEqual([]);
+});
+
 test('a closed chain for IPv6, as Docker and ufw have it: no findings', () => {
   expect(found(subjects.forwarding ?? fail(), w1({ 'base-chains': forwardChain('').replaceAll('ip filter', 'ip6 filter') }))).toEqual([]);
 });

@@ -13,7 +13,7 @@ import { balancerFiles } from './balancer-files.ts';
 import { certificateNames, keyFiles } from './certificates.ts';
 import { drift } from './drift.ts';
 import { endpointAgreement } from './endpoint-agreement.ts';
-import { etcdDisk, etcdState } from './etcd-state.ts';
+import { etcdDisk, etcdFounder, etcdState } from './etcd-state.ts';
 import { firewallReload, forwarding, vrrpFilter } from './firewall.ts';
 import { keepalived } from './keepalived.ts';
 import { containerRuntime, kubeletFlags, packageHolds, swap } from './kubelet.ts';
@@ -53,6 +53,7 @@ export const subjects: Readonly<Record<string, Subject>> = {
   'certificate-names': certificateNames,
   keys: keyFiles,
   'etcd-state': etcdState,
+  'etcd-founder': etcdFounder,
   'etcd-disk': etcdDisk,
   'static-pods': staticPods,
   versions,

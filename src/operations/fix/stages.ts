@@ -6,7 +6,11 @@ import { type Operation, parallel } from '../../model/operation.ts';
 
 export function fix(problems: readonly Problem[]): Operation {
   const fixesOn = ({ name }: Host) =>
-    new Map(problems.flatMap(({ host, fix: one }) => (host === name && one ? [[one.id, one] as const] : [])));
+    new Map(
+      problems
+        .flatMap(({ host, fix: one }) => (host === name && one ? [...(one.after ?? []), one] : []))
+        .map(({ after: _, ...step }) => [step.id, step]),
+    );
   return {
     name: 'fix',
     summary: 'apply the safe fixes of doctor',
