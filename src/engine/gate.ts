@@ -81,21 +81,20 @@ export async function passWatch(run: Run, { check, steadySeconds, seconds = 300 
 const settlingSeconds = 90;
 
 /** Waits until no check reports an error. Returns the problems that are left after the deadline: the work is done in any case. */
-export async function settle(run: Run, gate: readonly Check[]): Promise<Failure | undefined> {
-  try {
-    await passGate(run, { gate, gateSeconds: settlingSeconds }, undefined, 'for a healthy cluster');
-    return undefined;
-  } catch (error) {
-    if (run.signal.aborted || !(error instanceof Failure)) throw error;
-    const read = factReader(run);
-    const problems = (await Promise.all(gate.map((check) => problemsOf(run, check, undefined, read)))).flat();
-    const first = problems.find(({ lasting }) => lasting) ?? problems[0];
-    const findings = problems.filter((problem) => problem !== first).map(line);
-    return (
-      first &&
-      new Failure('WAIT_EXPIRED', `all changes are made, but ${line(first)}`, { findings, remedy: `${first.remedy}; then: trivet status` })
-    );
-  }
+export async function settle(run: Run, gate: readonly Check[], once: readonly Check[] = []): Promise<Failure | undefined> {
+  const failing = await passGate(run, { gate, gateSeconds: settlingSeconds }, undefined, 'for a healthy cluster').then(
+    () => [],
+    (error: unknown) => (run.signal.aborted || !(error instanceof Failure) ? Promise.reject(error) : gate),
+  );
+  const read = factReader(run);
+  const problems = (await Promise.all([...failing, ...once].map((check) => problemsOf(run, check, undefined, read)))).flat();
+  const first = problems.find(({ lasting }) => lasting) ?? problems[0];
+  const findings = problems.filter((problem) => problem !== first).map(line);
+  const remedy = `${first?.remedy}; then: trivet status`;
+  return (
+    first &&
+    new Failure(failing.length > 0 ? 'WAIT_EXPIRED' : 'STEP_FAILED', `all changes are made, but ${line(first)}`, { findings, remedy })
+  );
 }
 
 /** Never throws: whoever waits for the check afterwards reports why. */

@@ -110,7 +110,9 @@ export async function runOperation(input: RunOperationInput): Promise<RunOperati
   await Promise.allSettled([...run.toReload].map((host) => host.run(['systemctl', 'daemon-reload'], { signal: input.signal })));
   const checks = operation.settled?.filter((check) => changed > 0 || (check === proof && !isProved)) ?? [];
   const gate = input.only === undefined ? checks.map((check) => without(leftOut, check)) : [];
-  const unsettled = await settle(run, gate).catch((error: unknown) => void stopAt(asFailure(error, input.signal)));
+  const unsettled = await settle(run, gate, input.mode === 'apply' && input.only === undefined ? operation.finally : []).catch(
+    (error: unknown) => void stopAt(asFailure(error, input.signal)),
+  );
   const seconds = secondsSince(clock, start);
   emit({ ...common, state: 'finished', changed, seconds });
   // Waiting alone is no change: a node or an apiserver may only have answered late.

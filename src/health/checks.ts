@@ -67,6 +67,7 @@ import { benchmark } from './security/benchmark.ts';
 import { dormantPolicies, enforcedPolicies } from './security/network-policies.ts';
 import { storedSecrets } from './security/stored-secrets.ts';
 import { starved } from './starved.ts';
+import { strandedForLong } from './stranded-pods.ts';
 import { unfinished } from './unfinished.ts';
 import { webhooks } from './webhooks.ts';
 
@@ -96,6 +97,7 @@ export const doctorChecks: readonly Check[] = [
   starved,
   addonCheck,
   releasedVolumes,
+  strandedForLong,
   podTrafficInFull,
   dormantPolicies,
   enforcedPolicies,

@@ -23,6 +23,8 @@ export interface Operation {
   readonly settled?: readonly Check[];
   /** One of them that must also pass in a run without changes: the same command again must not turn its failure into a success. */
   readonly proof?: Check;
+  /** Must pass in the end too, but waiting would not help. */
+  readonly finally?: readonly Check[];
 }
 
 export type Stage = ParallelStage | RollingStage;

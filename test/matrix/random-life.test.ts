@@ -73,10 +73,10 @@ async function live(step: LifeStep, index: number): Promise<void> {
   if (!isComplete) return;
   await healthyStatus(file);
   if (args?.[0] === 'up') await expectNothingToChange(file);
-  if (accepted.length > 0 || step.name === 'join') await fill(name);
+  if (accepted.length > 0 || failed || step.name === 'join') await fill(name);
 }
 
-/** Returns whether it has failed, which it may while another host is missing. */
+/** Returns whether it has failed, which it may while another host is missing, or has left. */
 async function command(args: readonly string[], { host, absent, interruption }: LifeStep, index: number): Promise<boolean> {
   const start = printedByTrivet.length;
   if (absent !== undefined && absent !== host) return !(await attempt(args));
@@ -91,6 +91,8 @@ async function command(args: readonly string[], { host, absent, interruption }: 
   const { code, stderr } = await spawnTrivet([...args, '-f', file, '-y']);
   // The killed run, or the command after it, has done all of the work.
   if (interruption !== undefined && stderr.includes('has no add-on')) return expectNothingToChange(file).then(() => false);
+  // The backup is from before the removal of a node with a volume.
+  if (args[0] === 'restore' && code === 1 && /all changes are made, but the pod shop\/db-\d cannot run/.test(stderr)) return true;
   expect(args[0] === 'doctor' ? [0, 4] : [0], stderr).toContain(code);
   // A restore asks for it if hosts have to join again.
   if (args[0] === 'restore' && printedByTrivet.some((text, at) => at >= start && text.includes('run trivet up'))) await run('up');

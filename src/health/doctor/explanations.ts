@@ -15,6 +15,10 @@ const ofStatus: Readonly<Record<string, Explanation>> = {
     means: 'An add-on cannot be applied, or does not work fully. The control plane does not depend on it.',
     see: 'trivet addon list',
   },
+  'stranded-pods': {
+    means: 'The pod stays Pending until that node returns, or its claim is deleted.',
+    see: 'kubectl get pods -A --field-selector status.phase=Pending',
+  },
   'released-volumes': {
     means: 'Its files stay on the node until you erase them. trivet past restore gives them back to the claim.',
     see: 'kubectl get persistentvolumes',

@@ -7,6 +7,7 @@ import { cordon, keepNodes } from '../../components/nodes/leaving-nodes.ts';
 import { forgetOperation, type OperationRecord, reachableNames, recordOperation } from '../../components/records/operation-record.ts';
 import { type UnderWay, type Unfinished, underWay } from '../../components/records/unfinished.ts';
 import { controlPlaneSettings } from '../../components/settings/phases.ts';
+import { strandedPods } from '../../health/stranded-pods.ts';
 import { unfinishedProblems } from '../../health/unfinished.ts';
 import { type Cluster, type LeavingHost, masters, movesEndpoint, reachableHosts, rejoins, upgradesFrom } from '../../model/cluster.ts';
 import type { ReadFact } from '../../model/fact.ts';
@@ -96,7 +97,8 @@ export async function withRecords(recording: Recording, { operations }: UnderWay
   const on = reachableNames(cluster, masters(cluster));
   const kept = ended.flatMap(({ host }) => (host === undefined || cluster.leaving?.some((one) => one.host.name === host) ? [] : [host]));
   const last = [...(kept.length === 0 ? [] : [keepNodes(kept)]), parallel(forgetOperation(ended.map((one) => ({ ...one, on }))))];
-  return { ...operation, stages: ended.length === 0 ? stages : [...stages, ...last] };
+  const afterRestore = ended.some(({ kind }) => kind === 'restored') && { finally: [strandedPods] };
+  return { ...operation, ...afterRestore, stages: ended.length === 0 ? stages : [...stages, ...last] };
 }
 
 /** Each record with the index of the first stage that can leave it half done; -1: the operation has none. */
