@@ -82,6 +82,11 @@ export const units: Readonly<Record<string, UnitExplanation>> = {
     hosts: 'hosts with the role `etcd`',
     stopped: 'One member is missing. Without a majority of the members, the cluster accepts no changes.',
   },
+  'trivet-etcd-founded.service': {
+    does: 'keeps etcd from starting without its data',
+    hosts: 'control-plane nodes with a stacked etcd; it runs before the kubelet',
+    stopped: 'If it is disabled, a member that has lost its data in a power cut may found an empty cluster, or lose the last writes.',
+  },
   'trivet-etcd-watch.service': {
     does: 'resets connections to etcd members that no longer answer',
     hosts: 'hosts with an etcd member, if there are several, and control-plane nodes that use them',
@@ -158,11 +163,6 @@ export const units: Readonly<Record<string, UnitExplanation>> = {
 
 /** Units that exist for a while. @internal */
 export const temporaryUnits: Readonly<Record<string, UnitExplanation>> = {
-  'trivet-etcd-founded.service': {
-    does: 'keeps etcd from founding another cluster',
-    hosts: 'the first node of a cluster from before 0.4 with fewer than three control-plane nodes; it runs at boot',
-    stopped: 'If etcd loses its data in a power cut, it may start as an empty cluster.',
-  },
   'trivet-drill-agent-ID.service': {
     does: 'acts as a client during a drill or an upgrade',
     hosts: 'hosts of `trivet drill run --clients-on`; one node in an upgrade',

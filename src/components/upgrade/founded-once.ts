@@ -1,4 +1,4 @@
-/** Phase: keeps the first member of a running etcd from founding another cluster. */
+/** Phases: a stacked member without its data neither founds another cluster, nor returns to its own. */
 
 import { restarting } from '../../model/change.ts';
 import { masters } from '../../model/cluster.ts';
@@ -6,6 +6,7 @@ import type { Fact } from '../../model/fact.ts';
 import type { Host } from '../../model/host.ts';
 import type { JsonObject } from '../../model/json.ts';
 import type { Phase } from '../../model/phase.ts';
+import { completedMarker } from '../../model/receipt.ts';
 import type { Step } from '../../model/step.ts';
 import { asList, asObject, keyOf } from '../apply-difference.ts';
 import { existingFlag as flag } from '../kubeadm/found-etcd.ts';
@@ -19,7 +20,7 @@ import { manifest } from './upgrade-control-plane.ts';
 
 /**
  * For a rolling stage, and a member that was founded otherwise. It restarts with its apiserver, so the others must have a quorum. Where they
- * never have one, it gets the flag at its next boot.
+ * never have one, lostMembers is enough.
  */
 export const foundedOnce: Phase = {
   name: 'etcd-founded',
@@ -32,8 +33,7 @@ export const foundedOnce: Phase = {
   plan: async ({ cluster, host, read }) => {
     const [{ completed }, text] = await Promise.all([read(host, kubernetesState), read(host, manifestText)]);
     const pod = completed && text !== '' ? asExisting(readDocument(text)) : undefined;
-    if (pod === undefined) return [];
-    if (masters(cluster).length < 3) return foundedAtBoot(host);
+    if (pod === undefined || masters(cluster).length < 3) return [];
     const content = writeDocument(pod);
     const programs = [manifest('kube-apiserver'), manifest('etcd')].map((file) => replaceProgram(host, file));
     return [
@@ -65,9 +65,18 @@ export const foundedOnce: Phase = {
 export const foundedUnit = 'trivet-etcd-founded.service';
 const program = '/usr/local/lib/trivet/etcd-founded';
 
-const unit = `# Written by trivet.
+export const lostMembers: Phase = {
+  name: 'lost-members',
+  summary: 'keep a member of etcd from starting if it loses its data',
+  usualSeconds: 1,
+  hosts: (cluster) => (cluster.etcd.name === 'stacked' ? masters(cluster) : []),
+  plan: async ({ host }) => foundedAtBoot(host),
+};
+
+/** On an adopted host only at boot: its owner may run kubeadm, which starts the kubelet for a new member. */
+const unit = ({ adopted }: Host): string => `# Written by trivet.
 [Unit]
-Description=trivet: keeps etcd from founding another cluster
+Description=trivet: keeps etcd from starting without its data
 Before=kubelet.service
 
 [Service]
@@ -75,15 +84,16 @@ Type=oneshot
 ExecStart=${program}
 
 [Install]
-WantedBy=multi-user.target
+WantedBy=multi-user.target${adopted ? '' : ' kubelet.service'}
 `;
 
 export function foundedAtBoot(host: Host): readonly Step[] {
-  const script = shellProgram('components/upgrade/found-once.sh', { manifest: manifest('etcd').path, flag });
+  const member = host.adopted ? '/etc/kubernetes/kubelet.conf' : completedMarker;
+  const script = shellProgram('components/upgrade/found-once.sh', { manifest: manifest('etcd').path, flag, member });
   return [
     fileStep(host, 'etcd-founded/program', program, script, { mode: 0o755 }),
-    unitStep(host, 'etcd-founded/unit', foundedUnit, unit),
-    serviceStep(host, 'etcd-founded/service', foundedUnit, `give etcd ${flag} at the next boot`, { active: undefined }),
+    unitStep(host, 'etcd-founded/unit', foundedUnit, unit(host)),
+    serviceStep(host, 'etcd-founded/service', foundedUnit, 'keep etcd from starting without its data', { active: undefined }),
   ];
 }
 

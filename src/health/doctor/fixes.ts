@@ -15,7 +15,7 @@ export const safeFixes: readonly { readonly does: string; readonly undo: string 
   { does: 'make a private key or an admin kubeconfig readable by root only', undo: 'needs none: kubeadm creates them so' },
   {
     does: "from the next boot on, keep an adopted node's etcd from founding another cluster",
-    undo: 'recorded: reset removes the unit; the flag that it has added to the manifest stays, and is harmless',
+    undo: 'recorded: reset removes the unit, which edits the manifest only if the data are lost',
   },
 ];
 

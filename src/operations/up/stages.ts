@@ -47,7 +47,7 @@ import { controlPlaneSettings, etcdSettings, kubeletSettings, workerSettings } f
 import { publishSettings } from '../../components/settings/publish-settings.ts';
 import { reservedMemory, workersMemory } from '../../components/settings/reserved-memory.ts';
 import { replacedTools } from '../../components/tools/tools.ts';
-import { foundedOnce } from '../../components/upgrade/founded-once.ts';
+import { foundedOnce, lostMembers } from '../../components/upgrade/founded-once.ts';
 import { joinedServe, settledChecks } from '../../health/checks.ts';
 import { podTraffic } from '../../health/pod-traffic.ts';
 import { enforcedPolicies } from '../../health/security/network-policies.ts';
@@ -90,7 +90,7 @@ export const up: Operation = {
     parallel(restoredKernelState, fencedBalancers, movableVip, networkAddons),
     parallel(finish, clusterFile, monitoringNodes, listLimit, kubeletCertificates, keepRevoked([]), personalAccess, backupOfUp(false)),
     rolling([foundedOnce], [etcdRedundancy, ...joinedServe]),
-    parallel(metrics, offSite, ephemeralVolumes),
+    parallel(metrics, offSite, ephemeralVolumes, lostMembers),
     parallel(installAddons),
     parallel(retainedVolumes),
     parallel(backupOfUp(true)),

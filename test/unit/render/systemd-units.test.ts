@@ -70,6 +70,7 @@ describe('trivet explain and docs/reference/units.md', () => {
   /** The wording for hosts, and what it means. */
   const runsOn: Readonly<Record<string, (host: Host, cluster: Cluster) => boolean>> = {
     'control-plane nodes': isMaster,
+    'control-plane nodes with a stacked etcd; it runs before the kubelet': (host, { etcd }) => isMaster(host) && etcd.name === 'stacked',
     'control-plane nodes, unless `controlPlaneFirst: false`': isMaster,
     'control-plane nodes and workers, unless `controlPlaneFirst: false`': isNode,
     'control-plane nodes, with spec.backup.copies.url': (host, { backup }) => isMaster(host) && backup.storage !== undefined,
