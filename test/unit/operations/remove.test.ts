@@ -421,7 +421,7 @@ describe('withBackup', () => {
       'copy-backups',
       'before-drain',
       'cordon,runtime,kernel-state',
-      'drain,detach-volumes,discard-replicas,await-workloads',
+      'drain,detach-volumes,await-workloads',
       'accepts-writes,keep-labels',
       'release-vip,clear-leftovers',
       'stop-serving',
