@@ -76,7 +76,7 @@ const processes = () => vm.run("pgrep -lx 'kubelet|containerd|etcd|kube-apiserve
 test.for(['pods-take-cpu', 'pods-take-memory', 'pods-take-disk', 'api-flooded'])('%s loses no write and restarts nothing', async (load) => {
   await until('the cluster is healthy', slower * 120, async () => (await trivet('status')) !== '');
   const before = await processes();
-  const row = drillRow(await vm.run(`./trivet drill run ${load} --half-rate --hold 30 -f cluster.yaml ${drillFlags.join(' ')} || true`));
+  const row = drillRow(await vm.run(`./trivet drill run ${load} --half-rate -f cluster.yaml ${drillFlags.join(' ')} || true`));
   console.log(JSON.stringify(row));
   expect(row).toMatchObject({ writesLost: 0 });
   expect(row.writesAcknowledged).toBeGreaterThan(0);
