@@ -72,9 +72,11 @@ export function newUser(lab: string) {
   function drill(command: string) {
     // Without a power switch the drill only isolates the host.
     writeFileSync(file, readFileSync(file, 'utf8').replace(/^spec:\n/m, `spec:\n  lab: ${lab}\n`));
+    // Its clients can overload a busy computer, and then it injects no fault.
+    const rates = ['', '--half-rate'];
     return expectDrill(async () => {
       await healthyStatus(labFile);
-      return (await shell(`${command} ${drillFlags.join(' ')}`)).stdout;
+      return (await shell(`${command} ${rates.shift()} ${drillFlags.join(' ')}`)).stdout;
     });
   }
 
