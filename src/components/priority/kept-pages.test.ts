@@ -108,7 +108,7 @@ describe('the writes of pods', () => {
     write('devices/8:0/stat', stat(0));
     write('seconds', flushMs.map((_, index) => stat(index + 1)).join('\n'));
     const writes = `echo write_bytes: $(((100 - $(wc -l < seconds)) * ${bytes})) > proc/7/io`;
-    run('watch', `cd ${root}; [ -s seconds ] || kill $PPID; ${writes}; head -n 1 seconds > devices/8:0/stat; sed -i 1d seconds`);
+    run('watch', `cd ${root}; [ -s seconds ] || { kill $PPID; exit; }; ${writes}; head -n 1 seconds > devices/8:0/stat; sed -i 1d seconds`);
   }
 
   beforeEach(() => {
