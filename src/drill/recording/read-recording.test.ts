@@ -161,7 +161,7 @@ describe('readRecording', () => {
       fc.asyncProperty(fc.array(mutation, { maxLength: 8 }), fc.nat(60_000), async (mutations, cutAt) => {
         const text = [...lines];
         for (const { line, text: other, field, value } of mutations) {
-          const own = text[line] ?? '';
+          const own = lines[line] ?? '';
           text[line] = other.length % 2 === 0 || !own.startsWith('{') ? other : JSON.stringify({ ...JSON.parse(own), [field]: value });
         }
         try {
