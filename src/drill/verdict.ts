@@ -12,7 +12,7 @@ import { judgeDetect, judgeRecover, type Took, vipOwnerAt } from './judge/judge-
 import { judgeWatches, type WatchFigures, watchedUntil } from './judge/judge-watches.ts';
 import { type FaultTimes, faultTimes, type Lane, lanesOf, ownDelay, probedUntil } from './judge/lanes.ts';
 import { loadReasons } from './judge/load-reasons.ts';
-import { excuseOverload, overloadOf } from './judge/overload.ts';
+import { excuseOverload, hasRested, overloadOf } from './judge/overload.ts';
 import { type OwnDelay, ownDelaysOf } from './judge/own-delays.ts';
 import { podReasons } from './judge/pod-reasons.ts';
 import type { Reason } from './judge/reason.ts';
@@ -62,6 +62,7 @@ export function judgeRecording(
   const writes = judgeWrites(recording);
   const judged = judgeBudgets({
     budgets: budgetsFor(recording, fault, budgets),
+    rested: hasRested(recording),
     gaps,
     watches,
     lanes,

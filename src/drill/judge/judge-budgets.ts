@@ -20,6 +20,8 @@ export interface BudgetFigures extends Budget {
 
 export interface BudgetInput {
   readonly budgets: readonly Budget[];
+  /** As hasRested(). */
+  readonly rested: boolean;
   readonly gaps: readonly GapFigures[];
   readonly watches: readonly WatchFigures[];
   readonly lanes: readonly Lane[];
@@ -68,7 +70,8 @@ function judgeGaps(budget: Budget, name: string, place: string | undefined, inpu
   const fromMs = worst.beginMs ?? 0;
   const toMs = worst.endMs ?? (worst.beginMs === undefined ? input.window.untilMs : fromMs + worst.gapMs);
   const client = worst.client === undefined ? '' : ` (client ${worst.client})`;
-  const text = `${worst.probe} from ${worst.from}${client}: ${seconds(worst.gapMs)} without success, the budget is ${seconds(budget.limitMs)}${worst.endMs === undefined ? '; not served again' : ''}`;
+  const open = input.rested ? '; then the drill stopped its clients' : '; not served again';
+  const text = `${worst.probe} from ${worst.from}${client}: ${seconds(worst.gapMs)} without success, the budget is ${seconds(budget.limitMs)}${worst.endMs === undefined ? open : ''}`;
   return overBudget(figures, { text, lateMs: lateAt(input.lanes, worst.from, fromMs, toMs), where: { lines: worst.lines, atMs: fromMs } });
 }
 

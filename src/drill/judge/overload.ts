@@ -6,6 +6,13 @@ import type { FaultTimes } from './lanes.ts';
 import { isLoad } from './load-reasons.ts';
 import { type Reason, reason, seconds } from './reason.ts';
 
+export const restWords = 'stopped the clients, so that the cluster can recover';
+
+/** Whether the drill has stopped its clients early. A gap that was open then says nothing about its end. */
+export function hasRested({ lines }: Recording): boolean {
+  return lines.some(({ event }) => event.kind === 'warning' && event.message.endsWith(restWords));
+}
+
 /** Mean number of runnable tasks for each core. Drills on a lab of two cores caused 4 to 7, and 10 where two hosts booted. */
 export const overloadedTasksPerCore = 8;
 

@@ -2,7 +2,7 @@
 
 import type { Emit, RecordedEvent } from '../../model/event.ts';
 import { Failure } from '../../model/failure.ts';
-import { busiest, type Overload, overloadText } from '../judge/overload.ts';
+import { busiest, type Overload, overloadText, restWords } from '../judge/overload.ts';
 import type { Clients } from './clients.ts';
 import type { RunClock } from './drill-tools.ts';
 import type { RecordingFile } from './recording-file.ts';
@@ -130,7 +130,7 @@ export function running({
     rest(why) {
       if (resting) return;
       resting = true;
-      const message = `${overloadText(why)}; stopped the clients, so that the cluster can recover`;
+      const message = `${overloadText(why)}; ${restWords}`;
       run.record({ kind: 'warning', atMs: clock.nowMs(), message });
       clients.rest();
     },

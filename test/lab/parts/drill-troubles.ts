@@ -1,5 +1,6 @@
 /** What a test demands of a drill, however busy the computer was. Its budgets of time are left to bench/. Pure. */
 
+import { hasRested } from '../../../src/drill/judge/overload.ts';
 import type { Recording } from '../../../src/drill/recording/recording.ts';
 import { judged } from '../../../src/drill/report/judged.ts';
 import { countsFailures } from '../../../src/model/drill-budgets.ts';
@@ -24,7 +25,7 @@ export function drillTroubles(recording: Recording): readonly string[] {
     );
   const late = verdict.gaps.filter(({ gapMs, beginMs = 0, endMs }) => {
     const excusedMs = recording.header.expects === 'no-writes' ? Math.max(0, (verdict.fault.healedMs ?? 0) - beginMs) : 0;
-    return gapMs - excusedMs > longestGapMs || (endMs === undefined && beginMs < firstHealedMs);
+    return gapMs - excusedMs > longestGapMs || (endMs === undefined && beginMs < firstHealedMs && !hasRested(recording));
   });
   return [
     ...verdict.reasons.filter((one) => one.verdict !== 'note' && !aboutTime.includes(one.rule)).map(({ text }) => text),

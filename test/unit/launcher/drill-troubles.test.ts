@@ -1,7 +1,9 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { faultTimes } from '../../../src/drill/judge/lanes.ts';
+import { restWords } from '../../../src/drill/judge/overload.ts';
 import { readRecording } from '../../../src/drill/recording/read-recording.ts';
+import { judgeRecording } from '../../../src/drill/verdict.ts';
 import { packageRoot } from '../../../src/local/package-root.ts';
 import { drillTroubles } from '../../lab/parts/drill-troubles.ts';
 
@@ -29,4 +31,18 @@ test('drillTroubles: an overload excuses neither writes that wait for the victim
   expect(failing('writes', 0)).toBe('');
   expect(failing('writes', healedMs)).toContain('writes from outside: not served during the fault');
   expect(failing('linearizable reads', Number.POSITIVE_INFINITY)).toContain('linearizable reads from outside: not served again');
+});
+
+test('a short gap in which the drill stops its clients is not taken for one without an end', async () => {
+  const recording = await readRecording(join(packageRoot(), 'bench/results/power-cut.ndjson.gz'));
+  const restMs = (faultTimes(recording).firstHealedMs ?? 0) - 100;
+  const lines = recording.lines.flatMap(({ line, event }): typeof recording.lines => {
+    if (event.kind !== 'probe') return event.kind === 'warning' ? [] : [{ line, event }];
+    const fails = event.probe === 'new connections' && event.endedMs > restMs - 4000;
+    return event.endedMs > restMs ? [] : [{ line, event: fails ? { ...event, ok: false } : event }];
+  });
+  const rested = { ...recording, lines: [...lines, { line: 0, event: { kind: 'warning', atMs: restMs, message: restWords } as const }] };
+  expect(drillTroubles({ ...recording, lines }).join()).toContain('not served again');
+  expect(drillTroubles(rested).join()).not.toContain('not served');
+  expect(JSON.stringify(judgeRecording(rested).reasons)).toContain('then the drill stopped its clients');
 });
