@@ -25,6 +25,8 @@ const { values } = parseArgs({
     earlier: { type: 'string' },
     /** On each cluster; etcd's leader is the victim in every other one. */
     trials: { type: 'string', default: '4' },
+    /** How often the worker dies on each. */
+    workers: { type: 'string', default: '3' },
     rounds: { type: 'string', default: '2' },
     'limit-minutes': { type: 'string', default: '60' },
   },
@@ -66,7 +68,9 @@ async function measure(peer: DefaultsRun['peer'], { lab, clusterFile }: BenchLab
     const { clients, writes, leaderThere, lost = Number.NaN } = await failoverTrial(input);
     trials.push({ leaderThere, lost, connections: gapSeconds(clients, 'new connections'), writes });
   }
-  return { peer, seconds, trials, replaced: await replacement(clusterFile, signal) };
+  const replaced = [];
+  for (let trial = 0; trial < Number(values.workers); trial++) replaced.push(await replacement(clusterFile, signal));
+  return { peer, seconds, trials, replaced };
 }
 
 /** The seconds from the power-off of the worker until its Deployment has all replicas again. */

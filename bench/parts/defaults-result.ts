@@ -10,7 +10,7 @@ const runSchema = z.object({
   /** Of `up`. */
   seconds: z.number(),
   trials: z.array(z.object({ leaderThere: z.boolean(), lost: z.number(), connections: z.number(), writes: z.number() })),
-  replaced: z.number().optional(),
+  replaced: z.array(z.number()).optional(),
 });
 
 export const defaultsSchema = z.object({ on: environmentSchema, runs: z.array(runSchema) });
