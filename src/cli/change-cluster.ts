@@ -82,7 +82,12 @@ export async function changeCluster<Outcome>(options: RunOptions, change: Change
   };
 
   const confirmed = async (site: Session, { decision, plan: planned, follows, agreed }: Asking<Outcome>): Promise<boolean> => {
-    await change.check?.(decision, site);
+    const ofCheck: string[] = [];
+    const emit: Site['emit'] = (event) => {
+      if (event.kind === 'warning') ofCheck.push(event.message);
+      site.emit(event);
+    };
+    await change.check?.(decision, { ...site, emit });
     const { explanation = '', question, whyEmpty, shows } = present(decision);
     const view = { explanation, whyEmpty, verbose };
     const asks = !options.yes && !agreed && approve === undefined;
@@ -90,7 +95,7 @@ export async function changeCluster<Outcome>(options: RunOptions, change: Change
       // On a terminal, phases that are planned look like phases that run.
       if (!json && process.stderr.isTTY) show('Planning; nothing is changed yet.\n');
       const own = await planned();
-      const plan = { ...own, warnings: [...site.fileWarnings, ...own.warnings] };
+      const plan = { ...own, warnings: [...ofCheck, ...site.fileWarnings, ...own.warnings] };
       screen.pause();
       if (options.dryRun) {
         const isStrict = options.exitCode || save !== undefined;

@@ -70,6 +70,7 @@ test('a file that lacks the copies or a login is refused, and none ends them', a
 
 test('remove needs a flag for the only copy of a volume', async () => {
   expect(await refusal('remove', 'w1')).toMatch(/PersistentVolume[\s\S]*--discard-volumes/);
+  expect(JSON.parse(await run('remove', 'w1', '--dry-run', '-o', 'json')).warnings[0]).toContain('this will be refused');
   expect(await kubectl("get node w1 -o 'jsonpath={.spec.unschedulable}'")).toBe('');
 });
 
