@@ -84,7 +84,7 @@ export function leavingLine({ host, state }: Pick<LeavingHost, 'host' | 'state'>
   const kinds = { master: 'control-plane node', worker: 'worker', etcd: 'etcd member', lb: 'load balancer' };
   const isNode = host.roles.includes('master') || host.roles.includes('worker');
   const then = {
-    serving: `${isNode ? 'its pods move to other nodes, and ' : ''}${host.adopted ? 'kubeadm reset removes Kubernetes from it; its packages stay' : 'everything that trivet installed on it is removed'}${host.roles.includes('master') ? '; another control-plane node keeps its backups and its audit log' : ''}`,
+    serving: `${isNode ? 'its pods are evicted, and ' : ''}${host.adopted ? 'kubeadm reset removes Kubernetes from it; its packages stay' : 'everything that trivet installed on it is removed'}${host.roles.includes('master') ? '; another control-plane node keeps its backups and its audit log' : ''}`,
     unreachable:
       isNode && !host.roles.includes('master')
         ? 'it cannot be reached; if it boots again, the cluster refuses it'
