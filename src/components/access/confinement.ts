@@ -66,6 +66,8 @@ export async function confinementOf(host: Host, namespace: string, read: ReadFac
 
 function untried({ stderr }: RunResult): Failure {
   return new Failure('KUBERNETES', `Pod Security cannot be tried: ${lastLine(stderr)}`, {
-    remedy: 'fix that, and run the same command again',
+    remedy: stderr.includes('serviceaccount "default" not found')
+      ? 'a controller manager gives each new namespace that account: wait until trivet status shows one that leads, and try again'
+      : 'fix that, and run the same command again',
   });
 }
