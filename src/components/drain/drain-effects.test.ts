@@ -293,5 +293,7 @@ test('single replicas are named, and pods that no other node can run', async () 
 
 test('an only replica that stays down is not said to start again', async () => {
   const pods = [fakePod('db-0', 'w1', { spec: { nodeSelector: { [hostname]: 'w1' } } })];
-  expect((await removal({ pods })).problems.map(({ message }) => message)).toEqual(['the pod shop/db-0 stays down: it selects no other node']);
+  expect((await removal({ pods })).problems.map(({ message }) => message)).toEqual([
+    'the pod shop/db-0 stays down: it selects no other node',
+  ]);
 });

@@ -57,12 +57,12 @@ export async function removalEffects(
   const moving = returning.length > 0 ? [] : evicted.filter((pod) => pod.controller !== undefined && pod.ready);
   const stranded = new Map(moving.length === 0 ? [] : (await seen.stranded())(moving, names));
   const homeless = [...stranded].slice(0, most);
-  const returning = evicted.filter((pod) => !(pod.lasts && stranded.has(pod)));
+  const restarting = evicted.filter((pod) => !(pod.lasts && stranded.has(pod)));
   const problems = [
     ...(await successorProblems(seen.api, evicted)),
     ...(await drainProblems(seen, evicted, { names, seconds, leaves: true })),
     ...homeless.map(([pod, why]) => warning(pod, 'drain-workloads', `stays down: ${why}`, 'to avoid that, add a node that can run it')),
-    ...(await interruptions(seen.api, returning, seen.everywhere)),
+    ...(await interruptions(seen.api, restarting, seen.everywhere)),
   ];
   return { destroys: destroys.flatMap(bounded), problems, volumes: bounded(volumes), evicts: workloadsOf([...evicted, ...unasked]) };
 }
