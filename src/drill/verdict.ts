@@ -62,7 +62,7 @@ export function judgeRecording(
   const writes = judgeWrites(recording);
   const judged = judgeBudgets({
     budgets: budgetsFor(recording, fault, budgets),
-    rested: hasRested(recording),
+    rested: hasRested(recording, fault),
     gaps,
     watches,
     lanes,

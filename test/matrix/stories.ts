@@ -133,7 +133,7 @@ export const stories: readonly Story[] = [
   {
     name: 'load',
     proves:
-      'five minutes without CPU time, memory or disk bandwidth, or of a flooded API, fail no write; under a kubelet on cgroup v2 they lose none',
+      'five minutes without CPU time, memory or disk bandwidth, or of a flooded API, fail no write; one minute of each loses none on cgroup v2',
     files: ['load', 'load-cgroup-v2', 'kubelet-on-cgroup-v2'],
     source: ['components/{priority,kubelet,keepalived}', 'care', 'drill/faults/load*', 'health/starved*'],
     release: true,

@@ -8,9 +8,9 @@ import { type Reason, reason, seconds } from './reason.ts';
 
 export const restWords = 'stopped the clients, so that the cluster can recover';
 
-/** Whether the drill has stopped its clients early. A gap that was open then says nothing about its end. */
-export function hasRested({ lines }: Recording): boolean {
-  return lines.some(({ event }) => event.kind === 'warning' && event.message.endsWith(restWords));
+/** Whether the drill stopped its clients before the fault had ended. A gap that was open then says nothing about its end. */
+export function hasRested({ lines }: Recording, { firstHealedMs = 0 }: FaultTimes): boolean {
+  return lines.some(({ event }) => event.kind === 'warning' && event.atMs < firstHealedMs && event.message.endsWith(restWords));
 }
 
 /** Mean number of runnable tasks for each core. Drills on a lab of two cores caused 4 to 7, and 10 where two hosts booted. */

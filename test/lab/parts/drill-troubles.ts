@@ -25,7 +25,7 @@ export function drillTroubles(recording: Recording): readonly string[] {
     );
   const late = verdict.gaps.filter(({ gapMs, beginMs = 0, endMs }) => {
     const excusedMs = recording.header.expects === 'no-writes' ? Math.max(0, (verdict.fault.healedMs ?? 0) - beginMs) : 0;
-    return gapMs - excusedMs > longestGapMs || (endMs === undefined && beginMs < firstHealedMs && !hasRested(recording));
+    return gapMs - excusedMs > longestGapMs || (endMs === undefined && beginMs < firstHealedMs && !hasRested(recording, verdict.fault));
   });
   return [
     ...verdict.reasons.filter((one) => one.verdict !== 'note' && !aboutTime.includes(one.rule)).map(({ text }) => text),

@@ -37,7 +37,8 @@ test('a short gap in which the drill stops its clients is not taken for one with
   const recording = await readRecording(join(packageRoot(), 'bench/results/power-cut.ndjson.gz'));
   const restMs = (faultTimes(recording).firstHealedMs ?? 0) - 100;
   const lines = recording.lines.flatMap(({ line, event }): typeof recording.lines => {
-    if (event.kind !== 'probe') return event.kind === 'warning' ? [] : [{ line, event }];
+    // The sample's own clients were stopped after the fault, which excuses nothing.
+    if (event.kind !== 'probe') return [{ line, event }];
     const fails = event.probe === 'new connections' && event.endedMs > restMs - 4000;
     return event.endedMs > restMs ? [] : [{ line, event: fails ? { ...event, ok: false } : event }];
   });
