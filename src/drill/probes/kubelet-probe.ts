@@ -1,11 +1,10 @@
-/** Measures a kubelet's watch: binds pods to its node, bypassing the endpoint, and waits for the kubelet to answer. */
+/** Measures a kubelet's watch: changes a pod on its node, bypassing the endpoint, and waits for the kubelet to answer. */
 
 import * as z from 'zod';
-import { type ApiDialer, type ApiTarget, apiDialer } from './api-dialer.ts';
+import { type ApiTarget, apiDialer } from './api-dialer.ts';
 import { attempt, sendRequest } from './attempt.ts';
 import { monotonicMs } from './monotonic.ts';
 import type { ProbeEvent } from './probe-event.ts';
-import { runLabel } from './write-probe.ts';
 
 export interface KubeletTarget extends ApiTarget {
   readonly namespace: string;
@@ -16,67 +15,67 @@ export interface KubeletTarget extends ApiTarget {
 
 export interface KubeletOptions {
   readonly from: string;
-  /** Interval between two pods. */
+  /** Interval between two changes. */
   readonly everyMs: number;
   readonly timeoutMs: number;
   readonly signal: AbortSignal;
 }
 
-const listSchema = z.object({
-  items: z.array(z.object({ metadata: z.object({ name: z.string() }), status: z.object({ phase: z.string().optional() }).optional() })),
+const podSchema = z.object({
+  status: z.object({ phase: z.string().optional(), containerStatuses: z.array(z.object({ image: z.string() })).optional() }).optional(),
 });
 
 /**
- * Each pod requires a label that no node has, so the kubelet rejects it at once with the phase Failed, without using an image or the
- * runtime. A success is one pod, from its creation to that answer.
+ * The pod names an image that does not exist, with a rising number as its tag. A success is one number, until the kubelet reports it. With a
+ * new pod for each, the firewall of every node would write all its rules again. A node that is full rejects the pod, which is an answer too.
  */
 export async function kubeletProbe(target: KubeletTarget, options: KubeletOptions, emit: (event: ProbeEvent) => void): Promise<void> {
   const api = apiDialer(target);
-  const bound = new Map<string, number>();
+  const { from, everyMs, timeoutMs } = options;
+  const name = `kubelet-${target.run}`;
   const collection = `/api/v1/namespaces/${target.namespace}/pods`;
+  const path = `${collection}/${name}`;
+  /** When each number without an answer was sent. */
+  const sent = new Map<number, number>();
   let number = 0;
+  let created = 0;
   let lastMs = Number.NEGATIVE_INFINITY;
   while (!options.signal.aborted) {
-    if (monotonicMs() - lastMs >= options.everyMs) {
+    if (monotonicMs() - lastMs >= everyMs) {
       lastMs = monotonicMs();
-      const name = `kubelet-${target.run}-${number++}`;
-      const { ok } = await attempt(api, { path: collection, method: 'POST', body: podOf(name, target), timeoutMs: options.timeoutMs });
-      if (ok) bound.set(name, lastMs);
+      const image = `trivet.invalid/never:${++number}`;
+      const body = JSON.stringify([{ op: 'replace', path: '/spec/containers/0/image', value: image }]);
+      const { status } = await sendRequest(api, { path, method: 'PATCH', contentType: 'application/json-patch+json', body, timeoutMs });
+      if (status === 404) {
+        created = number;
+        await attempt(api, { path: collection, method: 'POST', body: podOf(name, image, target.node), timeoutMs });
+      }
+      sent.set(number, lastMs);
     }
-    for (const name of bound.size === 0 ? [] : await answered(api, collection, target.run, options.timeoutMs)) {
-      const startedMs = bound.get(name);
-      if (startedMs === undefined) continue;
-      bound.delete(name);
-      emit({ kind: 'probe', probe: 'kubelet', from: options.from, startedMs, endedMs: monotonicMs(), ok: true, detail: `pod ${name}` });
-      // Not awaited: it only keeps the list short.
-      void attempt(api, { path: `${collection}/${name}?gracePeriodSeconds=0`, method: 'DELETE', timeoutMs: options.timeoutMs });
+    const answer = sent.size === 0 ? undefined : await sendRequest(api, { path, timeoutMs });
+    const { phase, containerStatuses = [] } = (answer?.ok && podSchema.parse(JSON.parse(answer.body)).status) || {};
+    const reported = phase === 'Failed' ? created : Number(containerStatuses[0]?.image.split(':').at(-1));
+    const startedMs = sent.get(reported);
+    if (startedMs !== undefined) {
+      emit({ kind: 'probe', probe: 'kubelet', from, startedMs, endedMs: monotonicMs(), ok: true, detail: `change ${reported}` });
+      for (const one of sent.keys()) if (one <= reported) sent.delete(one);
     }
-    await new Promise((resolve) => setTimeout(resolve, options.everyMs / 4));
+    if (phase === 'Failed') await attempt(api, { path, method: 'DELETE', timeoutMs });
+    await new Promise((resolve) => setTimeout(resolve, everyMs / 4));
   }
 }
 
-/** Returns the names of the run's pods that the kubelet has rejected. */
-async function answered(api: ApiDialer, collection: string, run: string, timeoutMs: number): Promise<readonly string[]> {
-  const { ok, body } = await sendRequest(api, {
-    path: `${collection}?labelSelector=${encodeURIComponent(`${runLabel}=${run}`)}`,
-    timeoutMs,
-  });
-  if (!ok) return [];
-  const { items } = listSchema.parse(JSON.parse(body));
-  return items.filter((pod) => pod.status?.phase === 'Failed').map((pod) => pod.metadata.name);
-}
-
-function podOf(name: string, { node, run }: KubeletTarget): string {
+function podOf(name: string, image: string, node: string): string {
   return JSON.stringify({
     apiVersion: 'v1',
     kind: 'Pod',
-    metadata: { name, labels: { [runLabel]: run } },
+    metadata: { name },
     spec: {
       nodeName: node,
-      nodeSelector: { 'trivet.dev/no-node-has': 'this-label' },
+      tolerations: [{ operator: 'Exists' }],
       automountServiceAccountToken: false,
-      restartPolicy: 'Never',
-      containers: [{ name: 'never', image: 'trivet.dev/never:v1' }],
+      terminationGracePeriodSeconds: 0,
+      containers: [{ name: 'never', image, imagePullPolicy: 'Never' }],
     },
   });
 }

@@ -268,28 +268,39 @@ describe('the probes', () => {
     expect((event?.endedMs ?? 0) - (event?.startedMs ?? 0)).toBeGreaterThan(550);
   });
 
-  it('kubelet: measures the time from a pod’s creation to its rejection, and deletes it', async () => {
-    const pods = new Map<string, number>();
-    const removed: string[] = [];
+  /** A kubelet that reports after 300 ms. Returns the methods of the requests. */
+  function kubelet(report: (image: string) => object): readonly string[] {
+    const methods: string[] = [];
+    let images: { image: string; atMs: number }[] = [];
     answer = (request, response) => {
       let body = '';
       request.on('data', (chunk) => {
         body += chunk;
       });
       request.on('end', () => {
-        if (request.method === 'POST') pods.set(JSON.parse(body).metadata.name, Date.now());
-        if (request.method === 'DELETE') removed.push(request.url);
-        const items = [...pods].map(([name, ms]) => ({
-          metadata: { name },
-          status: { phase: Date.now() - ms > 300 ? 'Failed' : 'Pending' },
-        }));
-        response.end(JSON.stringify({ items }));
+        methods.push(request.method);
+        if (images.length === 0 && request.method !== 'POST') return void response.writeHead(404).end('{}');
+        if (request.method === 'DELETE') images = [];
+        for (const image of body.match(/trivet\.invalid[^"]*/) ?? []) images.push({ image, atMs: Date.now() });
+        const seen = images.findLast(({ atMs }) => Date.now() - atMs > 300);
+        response.end(JSON.stringify({ status: seen && report(seen.image) }));
       });
     };
-    const events = await record({ probes: ['kubelet'], direct: api.endpoints, node: 'w1' }, 2);
-    expect(events[0]).toMatchObject({ probe: 'kubelet', ok: true, detail: 'pod kubelet-r1-0' });
-    expect((events[0]?.endedMs ?? 0) - (events[0]?.startedMs ?? 0)).toBeGreaterThan(290);
-    expect(removed[0]).toBe('/api/v1/namespaces/default/pods/kubelet-r1-0?gracePeriodSeconds=0');
+    return methods;
+  }
+
+  it('kubelet: measures the time from a change of one pod to its report', async () => {
+    const methods = kubelet((image) => ({ phase: 'Pending', containerStatuses: [{ image }] }));
+    const events = await record({ probes: ['kubelet'], direct: api.endpoints, node: 'w1' }, 3);
+    expect(new Set(events.map(({ detail }) => detail)).size).toBe(3);
+    for (const { ok, startedMs, endedMs } of events) expect([ok, endedMs - startedMs > 290]).toEqual([true, true]);
+    expect(methods.filter((method) => method === 'POST' || method === 'DELETE')).toEqual(['POST']);
+  });
+
+  it('kubelet: a pod that it rejects is an answer, and is made anew', async () => {
+    const methods = kubelet(() => ({ phase: 'Failed' }));
+    await record({ probes: ['kubelet'], direct: api.endpoints, node: 'w1' }, 2);
+    expect(methods.filter((method) => method === 'POST' || method === 'DELETE').slice(0, 3)).toEqual(['POST', 'DELETE', 'POST']);
   });
 
   it('counter: creates the watched object, then updates it', async () => {

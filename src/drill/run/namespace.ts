@@ -83,7 +83,7 @@ function lifetime(seconds: number): number {
 /** /livez and /readyz need no rule, as Kubernetes grants them to all clients (system:public-info-viewer). */
 const outsideRules: readonly JsonObject[] = [
   { apiGroups: [''], resources: ['configmaps'], verbs: ['create', 'patch', 'watch'] },
-  { apiGroups: [''], resources: ['pods'], verbs: ['create', 'list', 'delete'] },
+  { apiGroups: [''], resources: ['pods'], verbs: ['create', 'get', 'patch', 'delete'] },
   { apiGroups: [''], resources: ['events'], verbs: ['list'] },
 ];
 
