@@ -3,7 +3,7 @@
  * again at any time: it continues from what is there.
  */
 
-import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { defaultRelease } from '../src/bundle/bundle-paths.ts';
@@ -52,12 +52,9 @@ async function demo(): Promise<void> {
     // Another bundle may have come since, with a version that the cluster cannot reach in one step.
     async () => (await readLabFile(name))?.bundle ?? (await demoBundle()),
   );
-  const isNew = !existsSync(file);
   await part('Lab: three control-plane nodes and a worker', '2 min the first time, then 15 s', () =>
     trivet(['lab', 'up', '--name', name, '--masters', '3', '--workers', '1', '--vip', '--bundle', bundle]),
   );
-  // As in the files of trivet init.
-  if (isNew) writeFileSync(file, readFileSync(file, 'utf8').replace(/^ {2}hosts:/m, '  nodeFailover: fast\n$&'));
   await part('A cluster from one command', '2 to 4 min the first time, then seconds', () => trivet(['up', '-f', file, '-y']));
   await part('An application: three copies behind a node port', '10 s', async () => {
     await trivet([...kubectl, 'apply', '-f', '-'], readFileSync(join(import.meta.dirname, 'hello.yaml'), 'utf8'));
