@@ -61,7 +61,7 @@ async function files(context: BuildContext): Promise<readonly SourceFile[]> {
     names.map((name) => sourceFile(part, prefix + name, { part: 'binary', path: `binaries/${name}`, names: [name] }));
   return [
     ...binaries(kubernetes, 'bin/', 'kubeadm', 'kubectl', 'kubelet'),
-    ...binaries(own.etcd, '', 'etcdctl', 'etcdutl'),
+    ...binaries(own.etcd, '', 'etcd', 'etcdctl', 'etcdutl'),
     await imageFile(context, architecture, 'control-plane', [...controlPlane.map(image), etcdImage(own.etcd, versions)]),
     await imageFile(context, architecture, 'node', [image('kube-proxy'), ...nodeImages(own, versions)]),
     await imageFile(context, architecture, 'hello', helloImages(own.hello)),
