@@ -83,7 +83,7 @@ Remove it:
 async function powerOff(url: string, page: string): Promise<boolean> {
   rmSync(page, { force: true });
   const flags = Object.entries(budgets).flatMap(([budget, ms]) => ['--budget', `${budget}=${ms}`]);
-  const drill = ['drill', 'run', 'machine-power-off', '-f', file, '-y', '--hold', '15', '--clients-on', 'w1', '--url', url];
+  const drill = ['drill', 'run', 'machine-power-off', '-f', file, '-y', '--hold', '15', '--half-rate', '--clients-on', 'w1', '--url', url];
   console.log('  The budgets are more generous than the defaults, as four hosts and their clients share this computer.');
   const status = await trivetStatus(...drill, '--html', page, ...flags);
   if (!existsSync(page)) throw new Error('the drill did not run');
