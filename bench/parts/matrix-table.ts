@@ -69,7 +69,7 @@ const schemesMethod = `Every scheme in a lab with three control-plane nodes and 
 
 The tables below hold for the commits and the Kubernetes version under [Environment](#environment). They are generated from the results of the [story](matrix.md) every-scheme.
 
-Clients outside use the endpoint. If it is node-local, they use the control-plane nodes directly, and try the next one too after 0.3 s without a connection. Clients on the worker use the same endpoint as its kubelet. New connections are opened every 50 ms, with a timeout of 1 s. Silent connections are closed after 6 s, as trivet configures it for kubelets. The kubelet's watch is measured twice a second, by pods that are bound to its node directly and that it must reject.
+Clients outside use the endpoint. If it is node-local, they use the control-plane nodes directly, and try the next one too after 0.3 s without a connection. Clients on the worker use the same endpoint as its kubelet. New connections are opened every 50 ms, with a timeout of 1 s. Silent connections are closed after 6 s, as trivet configures it for kubelets. The kubelet's watch is measured twice a second, by its report on a pod that is bound to its node directly.
 `;
 
 /** outside / worker */
