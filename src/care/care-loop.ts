@@ -119,9 +119,10 @@ export function startCareLoop(input: CareLoopInput): CareLoop {
   const reportTransition = (address: Address, was: BackendHealth, is: BackendHealth, probe: Probe): void => {
     const backend = addressText(address);
     record(backend, `${was.state} → ${is.state}`, is.why);
-    const { kind, result, startedMs: begunMs, endedMs, ownDelayMs } = probe;
+    const { kind, result, startedMs: begunMs, endedMs, ownDelayMs, answeredMs } = probe;
     const times = { begunMs: Math.round(begunMs), endedMs: Math.round(endedMs), ownDelayMs: Math.round(ownDelayMs) };
-    const fields = { backend, from: was.state, to: is.state, why: is.why, look: { kind, result, ...times }, misses: is.misses };
+    const look = { kind, result, ...times, answeredMs: answeredMs && Math.round(answeredMs) };
+    const fields = { backend, from: was.state, to: is.state, why: is.why, look, misses: is.misses };
     log(is.state === 'DOWN' || is.trouble === 'untrusted' ? 'warn' : 'info', `${backend} ${was.state} → ${is.state}: ${is.why}`, fields);
   };
   const countStall = ({ ownDelayMs, endedMs, startedMs: begunMs, result }: Probe): void => {

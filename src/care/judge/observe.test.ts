@@ -225,6 +225,17 @@ describe('observe, a slow backend', () => {
     expect(took).toEqual([5200, 5200, 5200, 5200]);
   });
 
+  it('is not DOWN while it answers late, and 5 s after its last answer', () => {
+    let health = up;
+    const states = Array.from({ length: 16 }, (_, second) => {
+      const answeredMs = 1000 * Math.min(second + 1, 10);
+      for (const kind of ['ping', 'fresh'] as const)
+        health = observe(health, { ...probe(kind, 'missed', 1000 * second + 900, 1000 * second + 1000), answeredMs }, policy, pace);
+      return health.state;
+    });
+    expect(states.indexOf('DOWN') + 1).toBe(15);
+  });
+
   it('one that accepts no connections is DOWN without delay', () => {
     const slow = back(silence(up, 1000).health, 3000);
     const words = ['ping missed', 'connect missed', 'connect missed', 'connect missed'];

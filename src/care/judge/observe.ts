@@ -18,7 +18,7 @@
  * state    becomes   if
  * any      DOWN      refused; or `fall` failed connections in a row; or 5 s of misses that count `fall`, including a fresh miss. At least 2
  *                    misses, so that one connection never decides: each connect is a new one, and one fresh miss alone counts too little.
- *                    Power off: 1 PING and 3 connects. Frozen: 5 s after the first miss.
+ *                    Power off: 1 PING and 3 connects. Frozen: 5 s after the first miss, and after the last answer, even a late one.
  * UP       SUSPECT   a miss; or a full check without an answer. A missed PING is not enough if that happens often (flicker.ts)
  * SUSPECT  UP        not silent, and the last full check succeeded (and recovered, if it was DOWN or DRAIN before)
  * DRAIN    UP        recovered: `rise` consecutive successes, the first of them a full check
@@ -106,7 +106,7 @@ function isVoid(health: BackendHealth, { kind, result, startedMs, endedMs, ownDe
 }
 
 function nextState(state: BackendState, facts: BackendHealth, { probe, policy, nowMs }: Circumstances): BackendState {
-  if (probe.result === 'refused' || hasFallen(facts, policy, nowMs)) return 'DOWN';
+  if (probe.result === 'refused' || hasFallen(facts, { probe, policy, nowMs })) return 'DOWN';
   if (probe.result === 'draining') return 'DRAIN';
   if (probe.result === 'untrusted') return 'SUSPECT';
   const well = facts.misses === 0 && facts.lastCheck === 'ok';
@@ -116,12 +116,12 @@ function nextState(state: BackendState, facts: BackendHealth, { probe, policy, n
   return nowMs < facts.heldUntilMs ? 'SUSPECT' : 'UP';
 }
 
-function hasFallen(facts: BackendHealth, policy: HealthPolicy, nowMs: number): boolean {
+function hasFallen(facts: BackendHealth, { probe, policy, nowMs }: Circumstances): boolean {
   const { misses, failedConnects, freshMisses } = facts;
   const fall = Math.max(2, policy.fall);
   if (failedConnects >= fall) return true;
   if (freshMisses === 0 || misses - freshMisses + freshMisses * (fall - 1) < fall) return false;
-  return nowMs - facts.firstMissBegunMs >= slowMs;
+  return nowMs - Math.max(facts.firstMissBegunMs, probe.answeredMs ?? Number.NEGATIVE_INFINITY) >= slowMs;
 }
 
 /** A backend that fell for silence is not held down: if all are slow, a hold would overload the remaining ones. */

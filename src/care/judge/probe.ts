@@ -34,6 +34,8 @@ export interface Probe {
   readonly endedMs: number;
   /** The delay of this process's own timers during the probe. */
   readonly ownDelayMs: number;
+  /** When the process last answered anything over HTTP/2, however late. */
+  readonly answeredMs?: number | undefined;
   /** For logs and status: `503 in 4 ms`, `no PING within 150 ms`. */
   readonly detail: string;
 }

@@ -38,6 +38,7 @@ export function openHttp2Session(socket: Socket, input: SessionInput): Session {
     const answer = inTime<Outcome>(ms, late, (settle) => {
       mine = (outcome) => {
         if (outcome !== givenUp) silentSinceMs = undefined;
+        if (outcome.result === 'ok' || outcome.result === 'draining') input.onAnswer();
         settle(outcome);
       };
       waiting.add(mine);

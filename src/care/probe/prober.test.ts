@@ -127,6 +127,17 @@ describe('openProber over HTTP/2', () => {
     expect(sessions).toHaveLength(1);
   });
 
+  it('probe: tells of an answer that has come too late', async () => {
+    const waiting: Http2ServerResponse[] = [];
+    const { address } = await http2Backend((_, response) => (waiting.push(response) === 1 ? response.end() : undefined));
+    const prober = open(address);
+    await prober.probe('check');
+    const { result, endedMs, answeredMs } = await prober.probe('check');
+    expect([result, Number(answeredMs) < endedMs]).toEqual(['missed', true]);
+    waiting[1]?.end();
+    await expect.poll(async () => (await prober.probe('connect')).answeredMs, { timeout: 60_000 }).toBeGreaterThan(endedMs);
+  });
+
   it('probe: works with IPv6 too', async () => {
     const { address } = await http2Backend(200, { ip: '::1' });
     expect(await open(address).probe('check')).toMatchObject({ result: 'ok' });

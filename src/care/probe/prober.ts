@@ -53,12 +53,16 @@ export function openProber(address: Address, check: HealthCheck, pace: Pace, { c
   /** http/1.1: the backend closes anonymous HTTP/2 sessions after one request, as apiservers do, and may keep HTTP/1.1 connections. */
   let anonymousBy: 'either' | 'http/1.1' | 'h2' = 'either';
   let closed = false;
+  let answeredMs: number | undefined;
   let callback: (event: ClosedEvent) => void = () => undefined;
 
   const probeOf = (startedMs: number, { kind, result, detail, ownFault }: Seen, pausedMs = 0): Probe => {
     // Running out of file descriptors counts as a pause of this process.
     const ownDelayMs = ownFault === true ? Number.MAX_SAFE_INTEGER : pausedMs;
-    return { kind, result, startedMs, endedMs: clock.now(), ownDelayMs, detail };
+    return { kind, result, startedMs, endedMs: clock.now(), ownDelayMs, answeredMs, detail };
+  };
+  const onAnswer = (): void => {
+    answeredMs = clock.now();
   };
   const connectOnly = async (kind: ProbeKind): Promise<Seen> => {
     const startedMs = clock.now();
@@ -104,7 +108,7 @@ export function openProber(address: Address, check: HealthCheck, pace: Pace, { c
       if (end.kind === 'leaving') callback({ kind: 'leaving' });
       else callback({ kind: 'closed', probe: probeOf(clock.now(), { kind: 'ping', result: 'closed', detail: end.detail }) });
     };
-    const input = { address, check: http, anonymous: as === undefined, pace, now: clock.now, onEnd };
+    const input = { address, check: http, anonymous: as === undefined, pace, now: clock.now, onEnd, onAnswer };
     const session = opened.protocol === 'h2' ? openHttp2Session(opened.socket, input) : openHttp1Session(opened.socket, input);
     const outcome = await session.get(Math.max(1, pace.checkTimeoutMs - (clock.now() - startedMs)), path);
     if (as !== undefined && outcome.unauthenticated) {

@@ -27,6 +27,8 @@ export interface SessionInput {
   readonly pace: Pace;
   readonly now: () => number;
   readonly onEnd: (end: SessionEnd) => void;
+  /** HTTP/2: at each answer, also one that comes too late for its request. */
+  readonly onAnswer: () => void;
 }
 
 /** Reported at most once; not for close(), and not if a pending request reports it. */
