@@ -156,20 +156,28 @@ const onEach = ({ hosts, run }: LabCluster, role: string | undefined, script: st
       .map(async (host) => ({ host: host.name, output: (await run(host, ['sh', '-c', `${script}\ntrue`])).trim() })),
   );
 
+/** A backend that often misses PINGs stays UP for this long of its silence. */
+const flickerMs = 2500;
+
 /** By the log of trivet care, whose probes have monotonic times. */
 async function earlyCuts(cluster: LabCluster, { at }: Before): Promise<readonly string[]> {
   const logs = await onEach(cluster, undefined, `journalctl -u trivet-care -o cat --since @${at} | grep '"from":'`);
   return logs.flatMap(({ host, output }) => {
     const changes = output.split('\n').flatMap((line) => parseJson(line) ?? []) as Change[];
-    return changes.flatMap(({ backend, to, why, look }) => {
-      const silentMs = look.endedMs - look.answeredMs;
+    return changes.flatMap(({ backend, to, why, look }, index) => {
+      const well = changes.slice(0, index).findLast((one) => one.backend === backend && one.from === 'UP');
+      // Over HTTP/1.1, the log has no time of the last answer.
+      const answeredMs = look.answeredMs ?? (well ? well.look.begunMs - flickerMs : Number.NEGATIVE_INFINITY);
+      const silentMs = look.endedMs - answeredMs;
       const isEarly = to === 'DOWN' && why.startsWith('accepts connections') && silentMs < 4999;
       return isEarly ? [`${host} gave ${backend} up ${silentMs} ms after its last answer`] : [];
     });
   });
 }
 
-type Change = Record<'backend' | 'to' | 'why', string> & { readonly look: Record<'answeredMs' | 'endedMs', number> };
+type Change = Record<'backend' | 'from' | 'to' | 'why', string> & {
+  readonly look: Record<'begunMs' | 'endedMs', number> & { readonly answeredMs?: number };
+};
 
 /** A host that is off may have the only one. */
 async function missingBackup(cluster: LabCluster): Promise<readonly string[]> {
