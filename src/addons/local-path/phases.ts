@@ -4,7 +4,8 @@ import { apiList, itemsOf } from '../../components/kubeadm/api-list.ts';
 import { completedMaster } from '../../components/kubeadm/joining.ts';
 import { kubectl } from '../../components/kubeadm/kubectl.ts';
 import { shellProgram } from '../../components/shell-program.ts';
-import { fileStep, removeStep, serviceStep, stoppedStep, unitStep } from '../../components/steps.ts';
+import { removeStep, stoppedStep } from '../../components/steps.ts';
+import { timerSteps } from '../../components/timer-steps.ts';
 import { hasAddon } from '../../model/addon.ts';
 import { type Cluster, masters } from '../../model/cluster.ts';
 import type { Host } from '../../model/host.ts';
@@ -16,31 +17,7 @@ import type { KubeObject } from '../objects.ts';
 import { claimOf, volumesOf } from './volumes.ts';
 
 const name = 'ephemeral-volumes';
-const [timer, service] = [`trivet-${name}.timer`, `trivet-${name}.service`];
-const program = `/etc/trivet/${name}/run.sh`;
-const head = '# Written by trivet.\n[Unit]\nDescription=trivet: lets Kubernetes delete the ephemeral volumes of local-path\n';
-const timerText = `${head}
-[Timer]
-OnActiveSec=1
-OnUnitInactiveSec=60
-AccuracySec=1
-
-[Install]
-WantedBy=timers.target
-`;
-const serviceText = `${head}
-[Service]
-Type=oneshot
-ExecStart=-/bin/sh ${program}
-RuntimeDirectory=trivet-${name}
-Environment=HOME=/run/trivet-${name}
-Nice=10
-LogLevelMax=notice
-SyslogLevel=notice
-NoNewPrivileges=yes
-ProtectSystem=full
-ProtectHome=yes
-`;
+const timer = `trivet-${name}.timer`;
 
 const withAddon = (cluster: Cluster): readonly Host[] => (hasAddon(cluster, 'local-path') ? masters(cluster) : []);
 
@@ -50,12 +27,13 @@ export const ephemeralVolumes: Phase = {
   usualSeconds: 1,
   hosts: withAddon,
   adopted: true,
-  plan: async ({ host }) => [
-    fileStep(host, `${name}/program`, program, shellProgram(`addons/local-path/${name}.sh`, {}), { mode: 0o600 }),
-    fileStep(host, `${name}/service`, `/etc/systemd/system/${service}`, serviceText),
-    unitStep(host, `${name}/timer`, timer, timerText),
-    serviceStep(host, `${name}/${timer}`, timer, `run ${timer}`),
-  ],
+  plan: async ({ host }) =>
+    timerSteps(host, {
+      name,
+      description: 'lets Kubernetes delete the ephemeral volumes of local-path',
+      script: shellProgram(`addons/local-path/${name}.sh`, {}),
+      everySeconds: 60,
+    }),
 };
 
 export const removeEphemeralVolumes: Phase = {
