@@ -11,7 +11,11 @@ const gapBudgets = [
   'kubelet',
   'application',
   'dns',
+  'your-client',
 ] as const;
+
+/** The name of the probe of --client. */
+export const ownClientProbe = 'your client';
 
 /** Other budgets, in milliseconds. */
 export const specialBudgets = ['detect', 'fail-over', 'recover', 'watch-cut', 'own-delay'] as const;

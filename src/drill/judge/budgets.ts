@@ -1,6 +1,6 @@
 /** Budgets for the waiting time of clients under each scheme. The user can override them. */
 
-import { readBudgetValue, specialBudgets } from '../../model/drill-budgets.ts';
+import { ownClientProbe, readBudgetValue, specialBudgets } from '../../model/drill-budgets.ts';
 import { Failure } from '../../model/failure.ts';
 import type { Scheme, SchemeBudgets } from '../../model/scheme.ts';
 import { everyScheme } from '../../schemes/schemes.ts';
@@ -36,7 +36,7 @@ export interface Done {
   readonly vipOwner: string | undefined;
 }
 
-type Judged = Pick<RecordingHeader, 'scheme' | 'profile' | 'machines'> & { readonly drill?: string | undefined };
+type Judged = Pick<RecordingHeader, 'scheme' | 'profile' | 'machines'> & Partial<Pick<RecordingHeader, 'drill' | 'probes'>>;
 
 /** Exercises in which no request may fail, as pods are terminated gracefully. */
 const gentle = /^(scale|rolling-update|node-drain)$/;
@@ -66,6 +66,7 @@ export function schemeBudgets(header: Judged, done: Done): ReadonlyMap<string, n
     ...(faults.some((name) => gentle.test(name)) ? [['application-failures', 0] as const] : []),
     ...(effects.has('load') ? [['writes-failures', 0] as const] : []),
     ...(cutMs === undefined ? [] : [['watch-cut', cutMs] as const]),
+    ...(header.probes?.some(({ probe }) => probe === ownClientProbe) ? [['your-client', 120_000] as const] : []),
     ['recover', 120_000],
     ['own-delay', 250],
   ]);

@@ -1,5 +1,6 @@
 /** Checks data. Lost or stale data fails a drill, whatever its budgets are. */
 
+import { ownClientProbe } from '../../model/drill-budgets.ts';
 import { plural } from '../../model/text.ts';
 import type { Recording } from '../recording/recording.ts';
 import { acknowledgedBetween, type DataFinding, type WriteFigures } from './judge-data.ts';
@@ -58,7 +59,7 @@ function reasonsOfWrites({
   if (readBackLine === undefined && acknowledged > 0) {
     reasons.push(reason('inconclusive', 'not-read-back', `${plural(acknowledged, 'acknowledged write')} from ${from} never read back`));
   }
-  if (readBackLine !== undefined && acknowledged > 0 && !ordered) {
+  if (readBackLine !== undefined && acknowledged > 0 && !ordered && from !== ownClientProbe) {
     reasons.push(reason('note', 'order-not-told', `the order of writes from ${from} was not recorded, so it was not checked`));
   }
   return reasons;

@@ -1,5 +1,6 @@
 /** Checks writes: acknowledged ones must be stored, refused ones must not be, and all must be in order. */
 
+import { ownClientProbe } from '../../model/drill-budgets.ts';
 import type { ProbeEvent } from '../probes/probe-event.ts';
 import { isRejection } from '../probes/write-probe.ts';
 import type { Recording } from '../recording/recording.ts';
@@ -43,13 +44,14 @@ interface Write {
 export function judgeWrites({ lines, header }: Recording): readonly WriteFigures[] {
   const { apartMs } = clocksOf(header);
   const writes = lines.flatMap(({ line, event }) => {
-    const number = event.kind === 'probe' && event.probe === 'writes' ? writeNumber(event) : undefined;
+    const number = event.kind === 'probe' && ['writes', ownClientProbe].includes(event.probe) ? writeNumber(event) : undefined;
     return event.kind !== 'probe' || number === undefined ? [] : [{ line, event, number, outcome: outcomeOf(event) }];
   });
   const readBacks = lines.flatMap(({ line, event }) => (event.kind === 'read-back' ? [{ line, event }] : []));
-  const places = new Set([...writes.map(({ event }) => event.from), ...readBacks.map(({ event }) => event.from)]);
+  const placeOf = ({ event }: Write) => (event.probe === ownClientProbe ? ownClientProbe : event.from);
+  const places = new Set([...writes.map(placeOf), ...readBacks.map(({ event }) => event.from)]);
   return [...places].map((from) => {
-    const own = writes.filter(({ event }) => event.from === from);
+    const own = writes.filter((write) => placeOf(write) === from);
     const readBack = readBacks.findLast(({ event }) => event.from === from);
     const there = readBack === undefined ? undefined : new Map(readBack.event.writes);
     return judgePlace(from, own, { there, readBackLine: readBack?.line, apartMs: apartMs(from, from) });

@@ -6,6 +6,7 @@ import type { RunningAgent } from '../agent/agent.ts';
 import type { ClusterSampler } from '../samples/sample-cluster.ts';
 import type { DrillContext } from './context.ts';
 import type { DrillTools, OutsideProbes } from './drill-tools.ts';
+import type { RunningClient } from './own-client.ts';
 import { outside, type Places } from './places.ts';
 
 export interface Clients {
@@ -30,13 +31,14 @@ interface StartOptions {
   /** How long agents run without the operator. */
   readonly aloneSeconds: number;
   readonly signal: AbortSignal;
+  readonly startOwn?: (() => RunningClient) | undefined;
 }
 
 /** If one client cannot start, stops the others and throws. */
 export async function startClients(
   places: Places,
   context: Pick<DrillContext, 'connect' | 'tunnel' | 'program' | 'access'>,
-  { id, maximumSeconds, aloneSeconds, signal }: StartOptions,
+  { id, maximumSeconds, aloneSeconds, signal, startOwn }: StartOptions,
   tools: Pick<DrillTools, 'startAgent' | 'startProbes' | 'sampleCluster'>,
 ): Promise<Clients> {
   const { connect, tunnel, program, access } = context;
@@ -52,11 +54,11 @@ export async function startClients(
     throw failed.reason;
   }
   const probes = tools.startProbes(places.outside);
-  return together(agents, probes, tools.sampleCluster({ access, agents, signal }));
+  return together(agents, probes, tools.sampleCluster({ access, agents, signal }), startOwn?.());
 }
 
-function together(agents: readonly RunningAgent[], probes: OutsideProbes, sampler: ClusterSampler): Clients {
-  const sources = [probes, sampler, ...agents];
+function together(agents: readonly RunningAgent[], probes: OutsideProbes, sampler: ClusterSampler, own?: RunningClient): Clients {
+  const sources = [probes, sampler, ...agents, ...(own ? [own] : [])];
   const seen = sources.map(() => 0);
   let ended = false;
   let rested: Promise<StoppedOne> | undefined;
@@ -67,6 +69,8 @@ function together(agents: readonly RunningAgent[], probes: OutsideProbes, sample
     news() {
       if (ended && rested === undefined)
         throw new Failure('INTERNAL', 'the clients on this computer have exited unexpectedly; see the warning above');
+      const failure = own?.failure();
+      if (failure !== undefined) throw failure;
       return sources.flatMap(({ events }, index) => {
         const from = seen[index] ?? 0;
         seen[index] = events.length;
@@ -74,15 +78,17 @@ function together(agents: readonly RunningAgent[], probes: OutsideProbes, sample
       });
     },
     rest() {
+      own?.stop();
       rested ??= stopProbes(probes);
       for (const agent of agents) agent.rest();
     },
     async stop() {
+      own?.stop();
       const [here, ...machines] = await Promise.all([rested ?? stopProbes(probes), ...agents.map(stopAgent)]);
       // After the agents, as it needs all their observations.
       const merged = await sampler.stop();
       return {
-        events: [...here.events, ...machines.flatMap(({ events }) => events), ...merged],
+        events: [...here.events, ...machines.flatMap(({ events }) => events), ...merged, ...(own?.events ?? [])],
         clocks: machines.map(({ from, errorMs }) => ({ from, errorMs })),
         missing: [here, ...machines].flatMap(({ from, missing }) => (missing === undefined ? [] : [`${from}: ${missing}`])),
       };

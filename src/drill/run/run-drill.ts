@@ -4,6 +4,7 @@ import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import type { KubernetesClient } from '../../kubernetes/client.ts';
 import { nodes } from '../../model/cluster.ts';
+import { ownClientProbe } from '../../model/drill-budgets.ts';
 import type { RecordedEvent } from '../../model/event.ts';
 import { Failure, messageOf } from '../../model/failure.ts';
 import type { Application, ApplicationInput } from '../application/exercise.ts';
@@ -18,6 +19,7 @@ import { drillFaults } from './drill-faults.ts';
 import type { DrillTools } from './drill-tools.ts';
 import { notePods } from './harmed-pods.ts';
 import { type ClientTokens, makeNamespace, removeNamespace } from './namespace.ts';
+import { type OwnClient, ownReadBack, startOwnClient } from './own-client.ts';
 import { type ApplicationPlace, outside, type Places, placesOf } from './places.ts';
 import { type DrillPlan, exerciseSeconds, refused } from './plan-drill.ts';
 import { lostPods, podsAtRisk } from './pods-at-risk.ts';
@@ -40,6 +42,7 @@ export interface RunOptions {
   readonly halfRate?: boolean | undefined;
   /** URL of the user's application to measure too. */
   readonly url?: string | undefined;
+  readonly ownClient?: OwnClient | undefined;
 }
 
 export interface DrillResult {
@@ -126,7 +129,8 @@ async function withClients(ready: Ready): Promise<DrillResult> {
   const { plan, context, options, tools, namespace, tokens } = ready;
   const { cluster, access, signal, emit } = context;
   const { clock } = tools;
-  const places = placesOf({
+  const { ownClient } = options;
+  const usual = placesOf({
     ...options,
     cluster,
     plan,
@@ -138,10 +142,12 @@ async function withClients(ready: Ready): Promise<DrillResult> {
     maximumSeconds: maximumSeconds(plan),
     application: await applicationPlace(ready),
   });
+  const places = { ...usual, planned: [...usual.planned, ...(ownClient ? [{ probe: ownClientProbe, from: outside }] : [])] };
+  const startOwn = ownClient && (() => startOwnClient(ownClient, clock.nowMs));
   const clients = await startClients(
     places,
     context,
-    { id: options.id, maximumSeconds: maximumSeconds(plan), aloneSeconds: plan.limitSeconds + aloneSpareSeconds, signal },
+    { id: options.id, maximumSeconds: maximumSeconds(plan), aloneSeconds: plan.limitSeconds + aloneSpareSeconds, signal, startOwn },
     tools,
   );
   const victims = plan.victims.map(({ name }) => name);
@@ -211,7 +217,13 @@ async function recorded(
     run.record({ kind: 'warning', atMs: clock.nowMs(), message: `part of the recording could not be fetched: ${what}` });
   if (trouble === undefined) {
     run.report('reading the writes back', 2);
-    await readWritesBack(client, { namespace, run: options.id, first: firstWrite(events, startMs) }, run);
+    const { id, ownClient } = options;
+    await record(readBack(client, { namespace, run: id, first: firstWrite(events, startMs), from: outside }, clock.nowMs), run);
+    if (ownClient)
+      await record(
+        ownReadBack(ownClient, events, startMs).then((event) => ({ ...event, atMs: clock.nowMs() })),
+        run,
+      );
   }
   const path = file.end({
     events: [...run.own, ...events],
@@ -227,14 +239,9 @@ async function recorded(
 }
 
 /** If the cluster does not answer, the verdict reports that the writes were never read back. */
-async function readWritesBack(
-  client: KubernetesClient,
-  writes: { readonly namespace: string; readonly run: string; readonly first: number },
-  run: Running,
-): Promise<void> {
+async function record(reading: Promise<RecordedEvent>, run: Running): Promise<void> {
   try {
-    const event: RecordedEvent = await readBack(client, { ...writes, from: outside }, run.clock.nowMs);
-    run.record(event);
+    run.record(await reading);
   } catch (error) {
     if (!(error instanceof Failure)) throw error;
     run.record({ kind: 'warning', atMs: run.clock.nowMs(), message: `the writes could not be read back: ${error.message}` });

@@ -1,5 +1,6 @@
 /** Tracks which clients are served. */
 
+import { ownClientProbe } from '../../model/drill-budgets.ts';
 import type { RecordedEvent } from '../../model/event.ts';
 import type { PlannedProbe } from '../recording/recording.ts';
 
@@ -59,7 +60,11 @@ export function servedClients(planned: readonly PlannedProbe[]): Served {
     writtenMs: () => Math.max(...[...clients.values()].flatMap((client) => (client.planned.probe === 'writes' ? [client.servedMs] : []))),
     notYet() {
       return planned
-        .filter((one) => clientsOf(one).reduce((sum, { served }) => sum + served, 0) < (one.probe === 'kubelet' ? enoughPods : enough))
+        .filter(
+          (one) =>
+            clientsOf(one).reduce((sum, { served }) => sum + served, 0) <
+            (['kubelet', ownClientProbe].includes(one.probe) ? enoughPods : enough),
+        )
         .map((one) => {
           const attempted = clientsOf(one);
           const detail = attempted.length === 0 ? 'no attempt has ended' : attempted.find((client) => client.detail !== undefined)?.detail;
