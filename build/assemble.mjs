@@ -13,7 +13,7 @@ export async function assemble(parts, output, command = [process.execPath], fore
   const scratch = await mkdtemp(join(dirname(output), '.executable-'));
   try {
     const paths = (await readFile(join(parts, 'files.txt'), 'utf8')).trim().split('\n');
-    const names = ['cli', 'care', 'agent', 'recorder'];
+    const names = ['cli', 'care', 'agent', 'recorder', 'fencing'];
     for (const name of names)
       await (foreign ? writeFile(join(scratch, `${name}.cache`), 'none') : node(['-e', warm, name, parts, scratch]));
     const config = {
@@ -64,7 +64,7 @@ const keep = () => writeFileSync(scratch + '/' + name + '.cache', script.createC
 if (name === 'cli') {
   process.argv.splice(1, Infinity, 'trivet', '--version');
   part.exports.runCli().then(keep);
-} else if (name === 'recorder') {
+} else if (name === 'recorder' || name === 'fencing') {
   keep();
 } else if (name === 'agent') {
   const plan = { from: 'here', token: 'none', samples: { vip: '192.0.2.1' }, maximumSeconds: 0.2 };

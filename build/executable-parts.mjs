@@ -22,7 +22,7 @@ export const filesAtRunTime = [
 /** Wraps a part in a function expression with the arguments that CommonJS expects. */
 const asFunction = { banner: '(function(require,module){', footer: '})' };
 
-/** Replaces the directory with one that contains main.js, care.js, agent.js, recorder.js, cli.js and files/. */
+/** Replaces the directory with one that contains main.js, care.js, agent.js, recorder.js, fencing.js, cli.js and files/. */
 export async function executableParts(directory) {
   const temporary = `${directory}.${process.pid}`;
   await rm(temporary, { recursive: true, force: true });
@@ -32,6 +32,7 @@ export async function executableParts(directory) {
     bundle('src/cli/care/care-main.ts', join(temporary, 'care.js'), asFunction),
     bundle('src/drill/agent/agent-main.ts', join(temporary, 'agent.js'), asFunction),
     bundle('src/archive/recorder/recorder-main.ts', join(temporary, 'recorder.js'), asFunction),
+    bundle('src/fencer/fencing-main.ts', join(temporary, 'fencing.js'), asFunction),
     bundle('src/cli/run-cli.ts', join(temporary, 'cli.js'), asFunction),
     ...filesAtRunTime.map((path) => cp(join(root, path), join(temporary, 'files', path), { recursive: true })),
   ]);

@@ -5,7 +5,9 @@ import { Script } from 'node:vm';
 
 type Part = Readonly<Record<string, (args?: readonly string[]) => Promise<number>>>;
 
-const daemon = new Map(Object.entries({ care: 'care', 'drill-agent': 'agent', recorder: 'recorder' })).get(process.argv[2] ?? '');
+const daemon = new Map(Object.entries({ care: 'care', 'drill-agent': 'agent', recorder: 'recorder', 'fencing-agent': 'fencing' })).get(
+  process.argv[2] ?? '',
+);
 
 if (daemon === undefined) void load('cli').runCli?.();
 else {

@@ -10,6 +10,8 @@ if (process.argv[2] === 'care') {
 } else if (process.argv[2] === 'recorder') {
   const { recorderMain } = await import('../archive/recorder/recorder-main.ts');
   process.exit(await recorderMain(process.argv.slice(3)));
+} else if (process.argv[2] === 'fencing-agent') {
+  await (await import('../fencer/fencing-main.ts')).fencingMain();
 } else if (process.argv[2] === 'drill-agent') {
   const { agentMain } = await import('../drill/agent/agent-main.ts');
   process.exitCode = await agentMain(process.argv.slice(3));

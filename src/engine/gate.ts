@@ -52,7 +52,7 @@ export async function passGate(
 }
 
 /** Waits until the change of `host` has proved harmless. Throws STEP_FAILED for a lasting problem, and for any after the deadline. */
-export async function passWatch(run: Run, { check, steadySeconds, seconds = 300 }: Watch, host: Host): Promise<void> {
+export async function passWatch(run: Run, { check, steadySeconds, seconds = 300, precedes }: Watch, host: Host): Promise<void> {
   const start = run.clock.now();
   let since = start;
   let reported = '';
@@ -63,7 +63,10 @@ export async function passWatch(run: Run, { check, steadySeconds, seconds = 300 
     if (first !== undefined) {
       since = run.clock.now();
       if (first.lasting || since - start >= seconds * 1000) {
-        throw new Failure('STEP_FAILED', `after the change of ${host.name}, ${first.message}; no further host was started`, {
+        const message = precedes
+          ? `${host.name} stays in service, because ${first.message}`
+          : `after the change of ${host.name}, ${first.message}`;
+        throw new Failure('STEP_FAILED', `${message}; no further host was started`, {
           findings: problems.filter((problem) => problem !== first).map(line),
           remedy: first.remedy,
           host: host.name,

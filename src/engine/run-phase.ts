@@ -64,7 +64,7 @@ async function runRolling(run: Run, stage: RollingStage): Promise<StageResult> {
   const failures: Error[] = [];
   const ends = stage.phases.map((phase) => reportStart(run, phase));
   const turns = [...Map.groupBy(visits(run.cluster, stage), ({ host }) => host)];
-  const atOnce = stage.atOnce?.(run.cluster);
+  let atOnce = stage.atOnce?.(run.cluster);
   let common = factReader(run, run.shared);
   let changed = false;
   const spent = new Map<Phase, number>();
@@ -101,6 +101,8 @@ async function runRolling(run: Run, stage: RollingStage): Promise<StageResult> {
   };
   try {
     const unfinished = new Set(turns.length === 0 ? [] : await stage.unfinished?.(run.cluster, common));
+    for (const { phase, host } of (atOnce ?? 1) > 1 ? (turns[0]?.[1] ?? []) : [])
+      if (await phase.exclusive?.({ cluster: run.cluster, host, read: common })) atOnce = 1;
     const place = turnQueue(atOnce ?? 1);
     const limit = pLimit(atOnce === undefined ? 1 : Math.max(atOnce, run.limit.concurrency));
     const first = turns.filter(([{ name }]) => unfinished.has(name));

@@ -3,6 +3,7 @@
 import { maintenanceMark } from '../components/host/maintenance-record.ts';
 import { briefListFunction, listSeconds, parseList } from '../components/kubeadm/api-list.ts';
 import { shortLists } from '../components/kubeadm/short-lists.ts';
+import { fencedLabel } from '../components/node-fencing/fence-node.ts';
 import { type ClusterNode, nodeOf } from '../components/nodes/cluster-nodes.ts';
 import type { KubeNode, Lease } from '../model/api-objects.ts';
 import type { Fact } from '../model/fact.ts';
@@ -20,6 +21,7 @@ export interface NodeDetail extends ClusterNode {
   readonly cordoned: boolean;
   /** Cordoned for a reboot, or for maintenance. */
   readonly maintenance?: true;
+  readonly fenced?: true;
   /** MemoryPressure, DiskPressure, PIDPressure, NetworkUnavailable: those that are true. */
   readonly pressures: readonly string[];
 }
@@ -69,6 +71,7 @@ function detailOf(node: KubeNode): NodeDetail {
     kernel: status?.nodeInfo?.kernelVersion ?? '',
     cordoned: spec?.unschedulable ?? false,
     ...(spec?.unschedulable && metadata?.annotations?.[maintenanceMark] !== undefined && { maintenance: true }),
+    ...(metadata.labels?.[fencedLabel] !== undefined && { fenced: true }),
     pressures: (status?.conditions ?? []).filter(({ type, status }) => type !== 'Ready' && status === 'True').map(({ type }) => type),
   };
 }

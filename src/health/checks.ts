@@ -28,6 +28,7 @@ import { clusterJudges } from './cluster-judges.ts';
 import { examine } from './doctor/examine.ts';
 import type { Examined } from './doctor/subject.ts';
 import { subjects } from './doctor/subjects.ts';
+import { fencingWorks } from './fencing-works.ts';
 import { podTrafficInFull } from './pod-traffic.ts';
 import { addressRanges } from './preflight/checks/address-ranges.ts';
 import { adoptedHosts } from './preflight/checks/adopted-hosts.ts';
@@ -69,6 +70,7 @@ import { storedSecrets } from './security/stored-secrets.ts';
 import { starved } from './starved.ts';
 import { strandedForLong } from './stranded-pods.ts';
 import { unfinished } from './unfinished.ts';
+import { storageHosts, userData } from './user-data.ts';
 import { webhooks } from './webhooks.ts';
 
 /** Check a running cluster: for status, the gates between hosts and the drills. */
@@ -91,6 +93,8 @@ export const settledChecks: readonly Check[] = clusterChecks.filter(({ name }) =
 /** All checks of a running cluster, including one that was set up by hand: for doctor. */
 export const doctorChecks: readonly Check[] = [
   unfinished,
+  userData,
+  fencingWorks,
   ...clusterChecks,
   backedUp,
   webhooks,
@@ -98,6 +102,7 @@ export const doctorChecks: readonly Check[] = [
   addonCheck,
   releasedVolumes,
   strandedForLong,
+  storageHosts,
   podTrafficInFull,
   dormantPolicies,
   enforcedPolicies,

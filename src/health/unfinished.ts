@@ -7,6 +7,7 @@ import type { OperationRecord } from '../components/records/operation-record.ts'
 import { type Unfinished, type UnfinishedRestore, underWay } from '../components/records/unfinished.ts';
 import type { Check, Problem } from '../model/check.ts';
 import { quote } from '../model/quote.ts';
+import { workloadsCheck } from './down-nodes.ts';
 
 const check = 'unfinished';
 
@@ -21,13 +22,16 @@ export const unfinished: Check = {
   },
 };
 
-/** Puts unfinished operations first, and leaves out what follows from them, or from a host that is out of service. */
+/** Puts unfinished operations first, then workloads, and leaves out what follows from them, or from a host that is out of service. */
 export function causesFirst(problems: readonly Problem[]): readonly Problem[] {
   const causes = problems.filter((problem) => problem.check === check);
+  const rank = (problem: Problem) => -['fencing', workloadsCheck].indexOf(problem.check);
   const follows = (problem: Problem) => causes.some(({ explains }) => explains?.(problem));
   return [
     ...causes.map(({ explains: _, ...cause }) => cause),
-    ...unexplainedByAbsence(problems.filter((problem) => problem.check !== check && !follows(problem))),
+    ...unexplainedByAbsence(problems.filter((problem) => problem.check !== check && !follows(problem))).toSorted(
+      (one, other) => rank(one) - rank(other),
+    ),
   ];
 }
 

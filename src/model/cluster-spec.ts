@@ -127,6 +127,17 @@ export interface OidcOptions {
   readonly certificate?: string | undefined;
 }
 
+/** Objects whose `field`, such as status.phase, has one of the `healthy` values while all their replicas are there. */
+export interface ReplicatedData {
+  readonly apiVersion: string;
+  readonly resource: string;
+  readonly field: string;
+  readonly healthy: readonly string[];
+}
+
+/** How a node that is cut off is made to stop: by a command for bash on a control-plane node, or by its own watchdog device. */
+export type Fencing = { readonly powerOff: string } | { readonly watchdog: string };
+
 /** The cluster file as plain data. All paths are absolute. */
 export interface ClusterSpec extends HostExtras {
   readonly name: string;
@@ -147,6 +158,10 @@ export interface ClusterSpec extends HostExtras {
   readonly profile: 'standard' | 'good-lan';
   /** How soon a dead node leaves Services and loses its pods. Absent: standard, the defaults of Kubernetes. */
   readonly nodeFailover?: 'standard' | 'fast' | undefined;
+  /** Absent: only trivet fence frees the pods of a dead node. */
+  readonly fencing?: Fencing | undefined;
+  /** Besides CloudNativePG, Longhorn and Rook. */
+  readonly replicatedData?: readonly ReplicatedData[] | undefined;
   /** Absent: true, except on adopted hosts, and except for what would restart an apiserver. */
   readonly controlPlaneFirst?: boolean | undefined;
   /** auto, none, or a size such as 2Gi. Absent: auto for a new cluster; a running one stays as it is. */
@@ -185,7 +200,7 @@ export interface ClusterSpec extends HostExtras {
   readonly programs?: 'bundled' | 'host' | undefined;
   /** Private registries and mirrors. Absent: none. */
   readonly registryOptions?: readonly RegistryOptions[];
-  /** Settings that the file turns off by name: `copies`, `archive`, `proxy`, `REGISTRY login`, `REGISTRY caFile`. */
+  /** Settings that the file turns off by name: `copies`, `archive`, `proxy`, `fencing`, `REGISTRY login`, `REGISTRY caFile`. */
   readonly ended?: readonly string[];
   /** In the order of their installation. Absent: none. */
   readonly addons?: readonly Addon[];

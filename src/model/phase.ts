@@ -39,6 +39,8 @@ export interface Phase {
   readonly preliminary?: true;
   /** Earlier phases make its steps necessary: a plan lists them although their checks hold now. */
   readonly dueLater?: true;
+  /** In a rolling stage: true if no two turns may overlap, whatever the stage allows. */
+  readonly exclusive?: (input: PlanInput) => Promise<boolean>;
   /** Must pass before the phase first changes a host. */
   readonly awaits?: (input: PlanInput) => Promise<Watch | undefined>;
   /** Called before the phase first changes a host. The host's turn ends once the returned check has passed for some seconds. */
@@ -50,6 +52,8 @@ export interface Watch {
   readonly check: Check;
   /** For how long the check must pass without a break. */
   readonly steadySeconds: number;
+  /** The host has not been changed yet. */
+  readonly precedes?: true;
   /** Its limit. Default: 300. */
   readonly seconds?: number | undefined;
 }

@@ -128,6 +128,8 @@ export interface RequestAction {
   readonly changes: boolean;
   readonly deadlineSeconds: number;
   readonly hint: string;
+  /** Called after the deadline, to take back what only this goal needed. A result replaces the hint. */
+  readonly givesUp?: (read: ReadFact) => Promise<string | undefined>;
   /** The run goes on without it, with a warning. */
   readonly optional?: true;
 }

@@ -36,6 +36,8 @@ export function clusterFileData(spec: ClusterSpec, shared: Partial<Ssh> = common
       etcd: etcd(spec.etcdOptions),
       profile: spec.profile,
       ...(spec.nodeFailover && { nodeFailover: spec.nodeFailover }),
+      ...(spec.fencing && { fencing: spec.fencing }),
+      ...(spec.replicatedData && { replicatedData: spec.replicatedData }),
       ...(spec.controlPlaneFirst !== undefined && { controlPlaneFirst: spec.controlPlaneFirst }),
       ...(spec.reservedMemory && { reservedMemory: spec.reservedMemory }),
       ...(spec.security && !spec.keepsLevel && { security: spec.security }),

@@ -5,6 +5,7 @@ import { mostHosts } from '../model/host.ts';
 import { defaultKubernetesVersion } from '../versions/versions.ts';
 import { addons } from './addon-schema.ts';
 import { backup } from './backup-schema.ts';
+import { fencing, replicatedData } from './data-schema.ts';
 import { drill } from './drill-schema.ts';
 import { etcd } from './etcd-schema.ts';
 import { files, hooks, proxy } from './extras-schema.ts';
@@ -229,6 +230,8 @@ export const clusterSchema = z
               .describe(
                 "How soon a dead node leaves Services, and the pods of Deployments are replaced. fast, which trivet init writes: after 12 s and 27 s. Default: standard, Kubernetes' 50 s and 350 s.",
               ),
+            fencing,
+            replicatedData,
             controlPlaneFirst: z
               .boolean(expects('true or false'))
               .optional()

@@ -43,6 +43,7 @@ export function toClusterSpec(file: ClusterFile, context: PathContext): ClusterS
   const absent = { hosts: absentHosts, addons: absentAddons.map(({ name }) => name), access: absentAccess.map(({ name }) => name) };
   const { kubeadm } = spec.kubernetes;
   const [proxy, ended] = [unlessNone(spec.proxy), endedSettings(spec)];
+  const fencing = spec.fencing === 'watchdog' ? { watchdog: '/dev/watchdog' } : unlessNone(spec.fencing);
   const schemeOptions = toSchemeOptions(spec.scheme, spec.controlPlaneEndpoint.address !== undefined, spec.profile);
   if (schemeOptions === undefined) throw new Failure('INTERNAL', 'the schema accepted a scheme that cannot be read');
   const scheme = schemeOf(schemeOptions);
@@ -71,6 +72,8 @@ export function toClusterSpec(file: ClusterFile, context: PathContext): ClusterS
     etcdOptions: toEtcd(spec.etcd, path),
     profile: spec.profile,
     ...(spec.nodeFailover && { nodeFailover: spec.nodeFailover }),
+    ...(fencing && { fencing }),
+    ...(spec.replicatedData && { replicatedData: spec.replicatedData }),
     ...(spec.controlPlaneFirst !== undefined && { controlPlaneFirst: spec.controlPlaneFirst }),
     ...(spec.reservedMemory && { reservedMemory: wholeSize(spec.reservedMemory) }),
     ...(spec.security && { security: spec.security }),
@@ -176,11 +179,11 @@ function unlessNone<T extends object>(value: T | 'none' | undefined): T | undefi
   return value === 'none' ? undefined : value;
 }
 
-function endedSettings({ backup, proxy, registries }: ClusterFile['spec']): readonly string[] {
+function endedSettings({ backup, proxy, fencing, registries }: ClusterFile['spec']): readonly string[] {
   const ofRegistries = registries.flatMap(({ host, login, caFile }) =>
     Object.entries({ [`${host} login`]: login, [`${host} caFile`]: caFile }),
   );
-  const all = [...Object.entries({ copies: backup.copies, archive: backup.archive, proxy }), ...ofRegistries];
+  const all = [...Object.entries({ copies: backup.copies, archive: backup.archive, proxy, fencing }), ...ofRegistries];
   return all.flatMap(([key, value]) => (value === 'none' || value === false ? [key] : []));
 }
 

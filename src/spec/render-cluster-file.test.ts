@@ -133,6 +133,8 @@ const spec: fc.Arbitrary<ClusterSpec> = fc
       schemeOptions: fc.constant(scheme),
       etcdOptions: fc.constant(etcd),
       nodeFailover: fc.constantFrom('standard', 'fast'),
+      fencing: fc.constantFrom({ watchdog: '/dev/watchdog1' }, { powerOff: 'off "$TRIVET_HOST"' }),
+      replicatedData: fc.constant([{ apiVersion: 'example.org/v1', resource: 'queues', field: 'status.isSynced', healthy: ['true'] }]),
       controlPlaneFirst: fc.boolean(),
       security: fc.constantFrom('none', 'standard', 'strict'),
       oidc: fc.constant({ issuer: 'https://id.example.org', clientId: '123', groupsClaim: 'roles' }),

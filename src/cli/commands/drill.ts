@@ -77,6 +77,8 @@ function addRunOptions(command: Command, flags: Flags): Command {
     .option('--allow-downtime', 'allow drills that break the quorum of etcd: the cluster accepts no writes meanwhile')
     .option('--application', 'also measure a small application with one of its two replicas on the victim; the fault then lasts 60 s')
     .option('--url <url>', 'also measure your own application at this URL')
+    .option('--client <command>', 'also measure your own client, which prints the number of each acknowledged write on a line')
+    .option('--client-stored <command>', 'with --client: prints the numbers that are stored, after the drill')
     .option('--known-problem <text>', 'run although trivet status reports a problem with this text (repeatable)', flags.list)
     .option('--half-rate', 'open 10 connections a second instead of 20, if the clients overload the hosts')
     .option('--client-go-defaults', 'use the default timeouts of client-go: silent connections are closed after 45 s instead of 6 s');

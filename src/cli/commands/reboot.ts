@@ -1,4 +1,4 @@
-/** trivet reboot, maintenance, stop and start */
+/** trivet reboot, maintenance, fence, stop and start */
 
 import type { Command } from 'commander';
 import type { Flags } from '../flags.ts';
@@ -68,6 +68,16 @@ export const maintenance: Subcommand = {
         ),
     },
   ],
+};
+
+export const fence: Subcommand = {
+  name: 'fence',
+  summary: 'free the pods and volumes of a node that is off, until its next boot',
+  examples: ['trivet fence w1', 'trivet fence w1 --dry-run'],
+  define: (command, flags) =>
+    changes(command.argument('<host>', 'name or address'), flags).action(async (host, options) =>
+      (await actions()).fenceHost(host, options),
+    ),
 };
 
 export const stop: Subcommand = {

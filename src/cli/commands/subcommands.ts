@@ -22,7 +22,7 @@ import { kubeconfig, kubectlForwarder } from './kubeconfig.ts';
 import { lab } from './lab.ts';
 import { past } from './past.ts';
 import { plan } from './plan.ts';
-import { maintenance, reboot, start, stop } from './reboot.ts';
+import { fence, maintenance, reboot, start, stop } from './reboot.ts';
 import { remove } from './remove.ts';
 import { render } from './render.ts';
 import { renumber } from './renumber.ts';
@@ -43,7 +43,7 @@ import { versions } from './versions.ts';
 export const subcommandGroups: Readonly<Record<string, readonly Subcommand[]>> = {
   Start: [init, adopt, up, status, kubeconfig],
   Change: [validate, plan, addon, join, remove, replace, renumber, upgrade, endpoint, reset],
-  'Routine work': [reboot, maintenance, stop, start, ssh, exec, logs, clusters],
+  'Routine work': [reboot, maintenance, fence, stop, start, ssh, exec, logs, clusters],
   'Keep safe': [doctor, access, secrets, certs, etcd, backup, restore, past],
   'Prove it': [drill, dashboard, lab],
   More: [schemes, explain, versions, support, render, bundle, care, completion],

@@ -2,9 +2,10 @@
 
 import { type DrillPlan, servedWithinSeconds, undoWords } from '../../drill/run/plan-drill.ts';
 import type { PodAtRisk } from '../../drill/run/pods-at-risk.ts';
+import type { Fencing } from '../../model/cluster-spec.ts';
 
 /** Ends with a newline. */
-export function drillPlanText(plan: DrillPlan, atRisk: readonly PodAtRisk[] = []): string {
+export function drillPlanText(plan: DrillPlan, atRisk: readonly PodAtRisk[] = [], fencing?: Fencing): string {
   const { drill, victims, because, quorum } = plan;
   const pods = atRisk.filter(({ host }) => victims.some(({ name }) => name === host)).map(({ namespace, name }) => `${namespace}/${name}`);
   const risk = `${pods.join(', ')}: nothing takes over their work if their node fails or restarts; the verdict checks them`;
@@ -22,6 +23,7 @@ export function drillPlanText(plan: DrillPlan, atRisk: readonly PodAtRisk[] = []
     ['undone', undoWords(plan)],
     ...(quorum === undefined ? [] : [['quorum', quorum]]),
     ...(pods.length > 0 && plan.fault ? [['at risk', risk]] : []),
+    ...(fencing && plan.fault?.effects.includes('vrrp-cut') ? [['fencing', fencingWords(fencing)]] : []),
     ...(plan.status.alerts && plan.fault ? [['alerts', 'monitoring reports the fault to your receivers, as it would a real one']] : []),
   ];
   return `${drill.name}: ${drill.summary}\n${lines.map(([name = '', text = '']) => `  ${name.padEnd(7)} ${text}\n`).join('')}`;
@@ -30,6 +32,11 @@ export function drillPlanText(plan: DrillPlan, atRisk: readonly PodAtRisk[] = []
 /** `m1, because it holds the VIP`. Expects at least one name. */
 export function victimsText(names: readonly string[], because: string): string {
   return `${names.join(' and ')}, because ${names.length === 1 ? 'it' : 'they'} ${because}`;
+}
+
+function fencingWords(fencing: Fencing): string {
+  const how = 'watchdog' in fencing ? 'resets itself' : 'is switched off, and only you can switch it on again';
+  return `a victim that is cut off ${how}. Its pods are deleted, also those without a controller`;
 }
 
 function holdWords({ drill, holdSeconds, limitSeconds }: DrillPlan): string {

@@ -34,6 +34,8 @@ export interface DrillRunOptions extends ClusterOptions, OutcomeForms {
   readonly clientGoDefaults?: boolean;
   readonly halfRate?: boolean;
   readonly url?: string;
+  readonly client?: string;
+  readonly clientStored?: string;
   readonly application?: boolean;
   readonly clientsOn?: readonly string[];
   readonly budget?: readonly string[];
@@ -45,6 +47,10 @@ export async function drillRun(wanted: Wanted, options: DrillRunOptions): Promis
   const drills = wantedDrills(wanted);
   if (options.url !== undefined && (options.application || drills.some(({ act }) => act.kind === 'exercise'))) {
     throw new Failure('USAGE', '--url cannot be combined with application drills, which install their own application');
+  }
+  if (!options.client !== !options.clientStored) {
+    const remedy = 'the first prints the number of each acknowledged write, and the second the numbers that are stored in the end';
+    throw new Failure('USAGE', '--client and --client-stored need each other', { remedy });
   }
   if (options.victim !== undefined && drills.length > 1) throw new Failure('USAGE', '--victim requires a single drill');
   const screen = showEvents({ stream: process.stderr, tty: process.stderr.isTTY === true, verbose: false });
@@ -167,7 +173,7 @@ async function confirmPlans(plans: readonly DrillPlan[], session: Session, { yes
   const client = drillTools.client(await adminAccess(session));
   const victims = new Set(plans.flatMap((one) => (one.fault ? one.victims : [])));
   const atRisk = await podsAtRisk(client, [...victims], session.signal).finally(client.close);
-  process.stderr.write(plans.map((one) => drillPlanText(one, atRisk)).join(''));
+  process.stderr.write(plans.map((one) => drillPlanText(one, atRisk, session.cluster.fencing)).join(''));
   if (yes === true) return;
   const what = plans.length === 1 ? `Run ${plans[0]?.drill.name} now?` : `Run these ${plans.length} drills, one after another?`;
   if (!(await confirm(what))) throw new Failure('CONFIRMATION', 'not confirmed; nothing was changed');
@@ -201,6 +207,7 @@ async function run(
       clientsOn: options.clientsOn,
       halfRate: options.halfRate,
       url: options.url,
+      ownClient: options.client ? { writes: options.client, stored: options.clientStored ?? '' } : undefined,
       connectionTimeouts: options.clientGoDefaults === true ? clientGoDefaults : configuredTimeouts,
       lock: () => lockForDrill({ cluster, connect, operator, signal }),
       abort: session.abort,

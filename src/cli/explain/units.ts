@@ -14,6 +14,11 @@ const renewal = 'No certificate is renewed. `trivet status` warns at once, and c
 const unaware =
   'Nothing changes at first. If the cluster removes this host while it is out of reach, it does not notice, and may claim the virtual IP.';
 
+const unfence = {
+  does: 'lifts the fence of nodes that have booted since',
+  hosts: 'control-plane nodes, with `fencing` or after `trivet fence`',
+};
+
 /** All units that trivet installs, by name. */
 export const units: Readonly<Record<string, UnitExplanation>> = {
   'trivet-api-gate.service': {
@@ -102,6 +107,13 @@ export const units: Readonly<Record<string, UnitExplanation>> = {
     hosts: 'hosts with the role `lb`',
     stopped: unaware,
   },
+  'trivet-fencing.service': {
+    does: 'fences nodes that are cut off',
+    hosts: 'control-plane nodes and workers, with `fencing`',
+    stopped: 'This node is not fenced. If it is stopped while pods run and the API is down, an armed watchdog resets the node.',
+  },
+  'trivet-unfence.service': { ...unfence, stopped: 'The timer starts it again within 10 s.' },
+  'trivet-unfence.timer': { ...unfence, stopped: 'If it is stopped on all of them, a fenced node accepts no pods after its boot.' },
   'trivet-kernel-state.service': {
     does: 'restores routes, firewall tables and sysctls that other programs remove',
     hosts: 'all hosts, except those with etcd only',

@@ -1,9 +1,10 @@
-/** Implements trivet maintenance, stop and start. */
+/** Implements trivet maintenance, fence, stop and start. */
 
 import type { Cluster } from '../../model/cluster.ts';
 import { Failure } from '../../model/failure.ts';
 import type { Host } from '../../model/host.ts';
 import { timeOf } from '../../model/text.ts';
+import { decideFence } from '../../operations/fence/decide.ts';
 import { decideMaintenance, decideReturn } from '../../operations/maintenance/decide.ts';
 import { decideStart, decideStop, type Expiry, type StopRequest } from '../../operations/maintenance/decide-power.ts';
 import type { RunOptions } from '../change-cluster.ts';
@@ -49,6 +50,23 @@ export async function maintenanceEnd(hosts: readonly string[], options: ReturnOp
       shows: 'explanation',
     }),
     report: reporting(({ outcome }) => outcome.map(({ name }) => `${name} is in service`)),
+  });
+}
+
+export async function fenceHost(host: string, options: RunOptions): Promise<void> {
+  await changeCluster<Host>(options, {
+    command: 'fence',
+    bundle: false,
+    decide: (session) => decideFence(session, host),
+    present: ({ outcome: { name } }) => ({
+      explanation: `No host reaches ${name}, but only you can know that it is off. If it still writes to a shared volume, that gets two writers.\n`,
+      question: `Is ${name} off, and shall its pods start elsewhere?`,
+      whyEmpty: `${name} is fenced`,
+    }),
+    report: reporting(({ outcome: { name } }) => [
+      `${name} is fenced: its pods and volumes are free, and it returns by itself after its next boot`,
+      'next: trivet status',
+    ]),
   });
 }
 

@@ -39,6 +39,7 @@ interface KeptSpec {
     readonly archive?: boolean;
     readonly copies?: { readonly url?: string; readonly directory?: string };
   };
+  readonly fencing?: unknown;
   readonly dns?: DnsOptions;
   readonly network?: { readonly cni?: unknown };
 }

@@ -16,11 +16,18 @@ export interface Evictions {
   readonly stranded: () => Promise<ReadonlyMap<Pod, string>>;
   /** Whether a pod of the budget is starting, so that the budget will probably recover. */
   readonly recovers: (budget: Budget) => Promise<boolean>;
+  /** Whether the pod's controller has another one on a node that stays. */
+  readonly hasSibling: (pod: Pod) => Promise<boolean>;
 }
 
 /** A budget without a selector covers nothing. */
 export function covers({ metadata, spec }: Budget, pod: Pod): boolean {
   return metadata.namespace === pod.namespace && spec.selector !== undefined && selects(spec.selector, pod.labels);
+}
+
+/** An operator opens its budget once it has seen the cordon, and has moved what matters. Longhorn's have no owner. */
+export function isOfOperator({ metadata }: Budget, { controller }: Pod): boolean {
+  return metadata.ownerReferences !== undefined || controller?.apiVersion.startsWith('longhorn.io/') === true;
 }
 
 export async function budgetProblems(evictions: Evictions): Promise<readonly Problem[]> {
@@ -42,7 +49,11 @@ export async function budgetProblems(evictions: Evictions): Promise<readonly Pro
   return problems;
 }
 
-async function problemsOf(budget: Budget, pods: readonly Pod[], { leaves, stranded, recovers }: Evictions): Promise<readonly Problem[]> {
+async function problemsOf(
+  budget: Budget,
+  pods: readonly Pod[],
+  { leaves, stranded, recovers, hasSibling }: Evictions,
+): Promise<readonly Problem[]> {
   const { metadata, spec, status } = budget;
   const { expectedPods, currentHealthy, desiredHealthy } = status;
   const freesUnready = spec.unhealthyPodEvictionPolicy === 'AlwaysAllow' || (currentHealthy >= desiredHealthy && desiredHealthy > 0);
@@ -55,6 +66,12 @@ async function problemsOf(budget: Budget, pods: readonly Pod[], { leaves, strand
   const relax = `relax the budget: kubectl -n ${metadata.namespace} edit pdb ${metadata.name}`;
   if (failure !== undefined)
     return [problem(pod, `${name} never allows the eviction of ${pod.id}: ${failure.message}`, `correct or ${relax}`)];
+  if (isOfOperator(budget, pod)) {
+    const owner = metadata.ownerReferences?.find(({ uid }) => uid === pod.controller?.uid);
+    if (owner === undefined || currentHealthy > desiredHealthy || (await hasSibling(pod))) return [];
+    const message = `${name} never allows the eviction of ${pod.id}: ${owner.kind} ${owner.name} has no other pod to take over`;
+    return [problem(pod, message, `give ${owner.kind} ${owner.name} another instance, on a node that stays`)];
+  }
   if (Math.max(expectedPods, currentHealthy) <= desiredHealthy) {
     const message = `${name} never allows the eviction of ${pod.id}: it requires ${plural(desiredHealthy, 'healthy pod')} of ${expectedPods}`;
     // Percentages and maxUnavailable grow with the replicas.

@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { fakePod, listAnswer, resourceOf } from '../../../test/fake-host/fake-apiserver.ts';
 import { bind, clusterFile, specOf } from '../../../test/fake-host/rehearsal.ts';
+import { downNodeProblems } from '../../health/down-nodes.ts';
 import type { Problem } from '../../model/check.ts';
 import { type LeavingHost, workers } from '../../model/cluster.ts';
 import type { ReadFact } from '../../model/fact.ts';
@@ -296,4 +297,59 @@ test('an only replica that stays down is not said to start again', async () => {
   expect((await removal({ pods })).problems.map(({ message }) => message)).toEqual([
     'the pod shop/db-0 stays down: it selects no other node',
   ]);
+});
+
+describe('with an operator', () => {
+  const ownerReferences = [{ apiVersion: 'postgresql.cnpg.io/v1', kind: 'Cluster', name: 'pg', uid: 'pg', controller: true }];
+  const instance = (name: string, on: string, role: string) =>
+    fakePod(name, on, {
+      metadata: { ownerReferences, labels: { app: role, 'cnpg.io/cluster': 'pg', 'cnpg.io/instanceRole': role } },
+      spec: claiming(name),
+    });
+  const closed = budget('primary', [1, 1, 1]);
+  const objects = (...pods: object[]) => ({
+    pods,
+    poddisruptionbudgets: [{ ...closed, metadata: { ...closed.metadata, ownerReferences } }],
+    persistentvolumes: [volume('pg-1', 'w1'), volume('pg-2', 'w2')],
+    persistentvolumeclaims: ['pg-1', 'pg-2'].map((name) => ({
+      metadata: { name, namespace: 'shop', labels: { 'cnpg.io/cluster': 'pg' } },
+    })),
+  });
+  const [primary, replica] = [instance('pg-1', 'w1', 'primary'), instance('pg-2', 'w2', 'replica')];
+
+  test('its closed budget is refused only if no other pod can take over', async () => {
+    expect(await found(objects(primary, replica))).toEqual([]);
+    expect(await found(objects(primary), upgrade)).toEqual(one(/^error: .*Cluster pg has no other pod to take over/));
+  });
+
+  test('a volume is no only copy while another instance serves, unless that of a dead primary', async () => {
+    expect(await removal(objects(primary, replica))).toMatchObject({ volumes: [], destroys: one(/shop\/pg-1, which holds a replica/) });
+    const dead = (...pods: object[]) =>
+      removal({ ...objects(...pods), nodes: [m1, node('w1', {}, 'Unknown'), node('w2')] }, { state: 'unreachable' });
+    expect((await dead(primary, replica)).volumes).toEqual(one(/pg-1/));
+    expect((await dead(instance('pg-2', 'w2', 'primary'))).volumes).toEqual([]);
+  });
+
+  test('downNodeProblems: tells whether to wait or to fence', async () => {
+    const stateful = (name: string, on: string) =>
+      fakePod(name, on, {
+        metadata: { ownerReferences: [{ apiVersion: 'apps/v1', kind: 'StatefulSet', name, uid: name, controller: true }] },
+        spec: claiming(name),
+      });
+    const all = objects(instance('pg-1', 'w1', 'replica'), instance('pg-2', 'w2', 'primary'), stateful('san', 'w1'), stateful('disk', ''));
+    const read = reading({
+      ...all,
+      pods: [...all.pods, fakePod('web-1', 'w1'), fakePod('debug', 'w1', bare), fakePod('fine', 'w2')],
+      persistentvolumes: [...all.persistentvolumes, volume('disk', 'w1')],
+      nodes: [m1, node('w1', {}, 'Unknown'), node('w2')],
+    });
+    const problems = await downNodeProblems({ master: cluster.hosts[0] ?? expect.fail(), read }, ['w1']);
+    expect(problems.map(({ message, remedy }) => `${message}; ${remedy}`)).toEqual([
+      ...one(/only on this node: StatefulSet shop\/disk; wait/),
+      ...one(/known to be off: StatefulSet shop\/san; if it is off: trivet fence w1/),
+      ...one(/lost a replica.*shop\/pg; wait/),
+      ...one(/interrupted: Pod shop\/debug;/),
+      ...one(/by themselves: ReplicaSet shop\/web; wait/),
+    ]);
+  });
 });

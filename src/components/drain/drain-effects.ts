@@ -13,6 +13,7 @@ import { hasRefuge } from './node-turns.ts';
 import { claimOf, hasCondition, selectsNode } from './objects.ts';
 import { ignoresCordon } from './placement.ts';
 import { allPods, isEvicted, type Pod } from './pods.ts';
+import { spareClaims } from './replicas/spare-claims.ts';
 import { successorProblems } from './successors.ts';
 import { nodesOf, type Survey, survey } from './survey.ts';
 
@@ -45,18 +46,21 @@ export async function removalEffects(
   const seconds = Math.max(0, ...live.map(({ drainSeconds }) => drainSeconds));
   const rejoins = cluster.leaving?.filter((one) => one.state === 'serving' && cluster.hosts.some(({ name }) => name === one.host.name));
   const returning = nodesOf(rejoins?.map((one) => one.host) ?? [], seen.nodes);
-  const volumes = localVolumes({ ...seen, volumes: seen.volumes.filter((volume) => !staysWith(returning, volume)) }, hosts);
+  const lost = seen.volumes.filter((volume) => !staysWith(returning, volume));
+  const spare = await spareClaims(seen.api, names, seen.nodes, lost);
+  const volumes = localVolumes({ ...seen, volumes: lost.filter((volume) => !spare.has(claimOf(volume))) }, hosts);
   const destroys = [
     doomed.flatMap((pod) => (pod.controller === undefined ? [`the pod ${pod.id} on ${pod.node}: no controller starts it again`] : [])),
     emptyDirs(seen.pods.filter(({ ended, isStatic }) => !ended && !isStatic)),
     volumes,
+    [...spare].map((claim) => `the claim ${claim}, which holds a replica: its operator makes a new one from the primary`),
     [...new Set(unasked.flatMap((pod) => seen.budgets.get(pod.namespace)?.filter((budget) => covers(budget, pod)) ?? []))].map(
       ({ metadata }) => `the protection of the disruption budget ${metadata.namespace}/${metadata.name}: its pods stop without an eviction`,
     ),
   ];
   const moving = returning.length > 0 ? [] : evicted.filter((pod) => pod.controller !== undefined && pod.ready);
   const stranded = new Map(moving.length === 0 ? [] : (await seen.stranded())(moving, names));
-  const homeless = [...stranded].slice(0, most);
+  const homeless = [...stranded].filter(([{ claims }]) => !claims.some((claim) => spare.has(claim))).slice(0, most);
   const restarting = evicted.filter((pod) => !(pod.lasts && stranded.has(pod)));
   const problems = [
     ...(await successorProblems(seen.api, evicted)),

@@ -4,14 +4,15 @@ import type { KubeNode } from '../../model/api-objects.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import type { Host } from '../../model/host.ts';
 import type { Phase, PlanInput, Watch } from '../../model/phase.ts';
-import type { Step } from '../../model/step.ts';
+import type { RequestAction, Step } from '../../model/step.ts';
 import { plural } from '../../model/text.ts';
 import { type Api, apiFor, nodeNamed, requestAction } from './cluster-objects.ts';
-import { evicted } from './evictions.ts';
+import { evicted, unlessReleased } from './evictions.ts';
 import { lastAttempts } from './interruptions.ts';
 import { cordoned, type Goal, noted } from './node-goals.ts';
 import { hasCondition } from './objects.ts';
 import { isEvicted, type Pod, podsOn } from './pods.ts';
+import { installedStores, replicasReturn } from './replicas/short-data.ts';
 import { interrupted, requiredWebhooks } from './webhooks.ts';
 import { noteOn, openNotes, takeNote, workloadsReturn } from './workloads.ts';
 
@@ -50,12 +51,14 @@ interface Request {
   readonly acts?: true;
   readonly seconds: number;
   readonly hint: string;
+  /** As in RequestAction. */
+  readonly givesUp?: Goal;
 }
 
 /** Plans nothing for a host without a node. */
 export function nodePhase(
   about: Pick<Phase, 'name' | 'summary' | 'usualSeconds'>,
-  { hosts, leaves, mark = cordonMark(leaves) }: DrainRules,
+  { hosts, leaves, mark = cordonMark(leaves) }: Pick<DrainRules, 'hosts' | 'leaves' | 'mark'>,
   plan: (turn: Turn) => Promise<readonly Step[]>,
 ): Phase {
   return {
@@ -67,9 +70,14 @@ export function nodePhase(
       const { host, read, delegate: master = host } = input;
       const api = { master, read };
       const node = await nodeNamed(api, host.name);
-      const request = ({ id, title, goal, acts, seconds, hint }: Request): Step => {
-        const action = requestAction(master, (fresh, now) => goal({ api: fresh, name: host.name, mark, acts: now }), seconds, hint);
-        return { id: `${about.name}/${host.name}${id}`, host: master.name, title, action: { ...action, changes: acts === true } };
+      const request = ({ id, title, goal, acts, seconds, hint, givesUp }: Request): Step => {
+        const { name } = host;
+        const action: RequestAction = {
+          ...requestAction(master, (fresh, now) => goal({ api: fresh, name, mark, acts: now }), seconds, hint),
+          changes: acts === true,
+          ...(givesUp && { givesUp: (fresh) => givesUp({ api: { master, read: fresh }, name, mark, acts: true }) }),
+        };
+        return { id: `${about.name}/${name}${id}`, host: master.name, title, action };
       };
       return node === undefined ? [] : plan({ ...input, api, node, request });
     },
@@ -79,13 +87,20 @@ export function nodePhase(
 /** Must precede the drain, which lists the pods once. */
 export function cordonPhase(name: string, rules: DrainRules): Phase {
   const about = { name, summary: 'keep new pods off the nodes', usualSeconds: 1 };
-  return nodePhase(about, rules, async (turn) => {
+  const phase = nodePhase(about, rules, async (turn) => {
     if (!rules.concerns(turn.node)) return [];
     return [
       ...(await noteWorkloads(turn, rules.leaves)),
       ...(rules.mark !== undefined || !turn.node.spec?.unschedulable ? cordon(turn) : []),
     ];
   });
+  const awaits: Phase['awaits'] = async (input) => {
+    const node = await nodeNamed(await apiFor(input), input.host.name);
+    // A node that is out of service may be the reason why data are short.
+    const watch = hasCondition(node, 'Ready') && !node?.spec?.unschedulable ? replicasReturn(input) : undefined;
+    return watch && { ...watch, precedes: true };
+  };
+  return { ...phase, awaits };
 }
 
 /** The note of a node that is out of service stays: its pods have left. */
@@ -153,13 +168,19 @@ export function drainPhase(name: string, rules: DrainRules): Phase {
     const evictions = kinds.flatMap(([id, kind]) => {
       const wave = waves.get(id) ?? [];
       const title = `evict ${plural(wave.length, 'pod')}${kind} on ${host.name}`;
-      return wave.length === 0 ? [] : [request({ id, title, goal: gone(wave), acts: true, seconds, hint })];
+      return wave.length === 0
+        ? []
+        : [request({ id, title, goal: gone(wave), acts: true, seconds, hint, givesUp: unlessReleased(cluster, wave) })];
     });
     // First: they may need the other pods.
     const title = `wait for the end of ${plural(jobs.length, 'pod')} of Jobs on ${host.name}`;
     return [...(jobs.length === 0 ? [] : [request({ id: '/jobs', title, goal: gone(jobs), seconds, hint })]), ...evictions];
   });
-  return { ...phase, watch: (input) => webhooksReturn(input, rules.leaves) };
+  return {
+    ...phase,
+    watch: (input) => webhooksReturn(input, rules.leaves),
+    exclusive: async (input) => (await installedStores(await apiFor(input), input.cluster)).length > 0,
+  };
 }
 
 function cordon({ host: { name }, request }: Turn): readonly Step[] {

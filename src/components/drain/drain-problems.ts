@@ -22,7 +22,9 @@ export async function drainProblems(seen: Survey, evicted: readonly Pod[], { nam
     return new Map([...(await seen.stranded())(moving, names), ...bare]);
   });
   const recovers = async (budget: Budget) => (await seen.starting()).some((pod) => covers(budget, pod));
-  const problems = [...(await budgetProblems({ evicted, leaves, budgets: seen.budgets, stranded, recovers }))];
+  const hasSibling = async ({ controller }: Pod) =>
+    (await seen.everywhere()).some((other) => other.controller?.uid === controller?.uid && !other.ended && !names.has(other.node));
+  const problems = [...(await budgetProblems({ evicted, leaves, budgets: seen.budgets, stranded, recovers, hasSibling }))];
   for (const hook of interrupted(seen.webhooks, evicted)) {
     const own = evicted.filter(({ uid }) => hook.serving.includes(uid));
     const reasons = await stranded();

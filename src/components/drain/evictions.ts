@@ -1,8 +1,11 @@
 /** Evicts pods within their disruption budgets, and never the last replica that serves while another one may start. */
 
 import pLimit from 'p-limit';
-import { type Api, write } from './cluster-objects.ts';
-import { cordoned, type Goal } from './node-goals.ts';
+import type { Budget } from '../../model/api-objects.ts';
+import type { Cluster } from '../../model/cluster.ts';
+import { covers, isOfOperator } from './budget-problems.ts';
+import { type Api, list, write } from './cluster-objects.ts';
+import { cordoned, type Goal, uncordoned } from './node-goals.ts';
 import { type Pod, podsIn, podsOn } from './pods.ts';
 
 export interface Eviction {
@@ -37,6 +40,20 @@ export function evicted(evictions: readonly Eviction[]): Goal {
     });
     const lines = left.slice(0, 5).map((pod) => `${pod.id}: ${reasons.get(pod) ?? 'terminating'}`);
     return left.length === 0 ? undefined : [`${left.length} left`, ...lines].join('; ');
+  };
+}
+
+/** For a drain that has timed out. An operator that keeps its budget closed needs the node, so the cordon ends. Returns the remedy then. */
+export function unlessReleased({ hooks }: Cluster, wave: readonly Pod[]): Goal {
+  return async (asked) => {
+    const { api, name } = asked;
+    const [pods, budgets] = await Promise.all([podsOn(api, [name]), list<Budget>(api, '/apis/policy/v1/poddisruptionbudgets')]);
+    const left = pods.filter(({ uid, deletedAt }) => deletedAt === undefined && wave.some((pod) => pod.uid === uid));
+    const held = budgets.find((budget) => left.some((pod) => covers(budget, pod) && isOfOperator(budget, pod)))?.metadata;
+    if (held === undefined || (await uncordoned()(asked)) !== undefined) return undefined;
+    const [owner] = held.ownerReferences ?? [];
+    const hook = hooks?.afterUncordon ? `; or run only afterUncordon: trivet maintenance end ${name}` : '';
+    return `the operator${owner ? ` of ${owner.kind} ${owner.name}` : ''} has kept the disruption budget ${held.namespace}/${held.name} closed, so trivet has ended its cordon of ${name}. The operator's log shows why; then run the same command again${hook}`;
   };
 }
 

@@ -13,6 +13,12 @@ export function claimOf({ spec: { claimRef } }: Volume): string {
   return claimRef === undefined ? '' : `${claimRef.namespace}/${claimRef.name}`;
 }
 
+/** Whether one of these nodes can use the volume, and no other one. */
+export function isConfined({ spec: { nodeAffinity } }: Volume, names: ReadonlySet<string>, known: readonly KubeNode[]): boolean {
+  const users = nodeAffinity === undefined ? [] : known.filter((node) => selectsNode(nodeAffinity.required, node));
+  return users.length > 0 && users.every(({ metadata }) => names.has(metadata.name));
+}
+
 /** An empty selector matches everything. */
 export function selects({ matchLabels = {}, matchExpressions = [] }: Selector, labels: Strings = {}): boolean {
   return Object.entries(matchLabels).every(([key, value]) => labels[key] === value) && matchExpressions.every((one) => holds(one, labels));

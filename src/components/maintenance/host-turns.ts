@@ -1,9 +1,12 @@
 /** The phases that take a host out of service, reboot it, and bring it back. */
 
-import { nodes } from '../../model/cluster.ts';
+import { masters, nodes, reachableHosts } from '../../model/cluster.ts';
+import { unlessUnreadable } from '../../model/failure.ts';
 import type { Host } from '../../model/host.ts';
 import { dueLater, type Phase } from '../../model/phase.ts';
 import type { Secret } from '../../model/secret.ts';
+import type { Step } from '../../model/step.ts';
+import type { Api } from '../drain/cluster-objects.ts';
 import {
   cordonPhase,
   type DrainRules,
@@ -15,6 +18,7 @@ import {
 } from '../drain/drain-phases.ts';
 import { returned, uncordoned } from '../drain/node-goals.ts';
 import { type Pod, podsOn } from '../drain/pods.ts';
+import { shortData } from '../drain/replicas/short-data.ts';
 import { afterUncordon, beforeDrain } from '../hooks/hooks.ts';
 import { maintenanceMark } from '../host/maintenance-record.ts';
 import { packageManagerStep } from '../packages/packages.ts';
@@ -78,11 +82,22 @@ export function leavePhases({ hosts, undrained, drainSeconds }: Turns, run = '')
 /** Before the whole cluster stops. A power cut does not wait, so it may fail. */
 export function notePhase(hosts: readonly Host[]): Phase {
   const about = { name: 'note-workloads', summary: 'note which workloads are ready', usualSeconds: 2 };
-  return nodePhase(about, drainRules(hosts, 0), async (turn) =>
-    (await noteWorkloads(turn, false)).map((step) =>
-      step.action.kind === 'request' ? { ...step, action: { ...step.action, deadlineSeconds: 0, optional: true } } : step,
-    ),
-  );
+  return nodePhase(about, drainRules(hosts, 0), async (turn) => (await noteWorkloads(turn, false)).map((step) => within(0, step)));
+}
+
+/** Before the notes, which then count all replicas. */
+export const replicasBeforeStop: Phase = nodePhase(
+  { name: 'await-replicas', summary: 'wait until no data are short of replicas', usualSeconds: 1 },
+  { hosts: (cluster) => reachableHosts(cluster, masters(cluster)).slice(0, 1), leaves: false },
+  async ({ cluster, api, request }) => {
+    const lacks = async (fresh: Api) => (await shortData(fresh, cluster)).find(({ severity }) => severity === 'error')?.message;
+    const step = request({ id: '', title: 'wait for all replicas', goal: (asked) => lacks(asked.api), seconds: 0, hint: '' });
+    return (await unlessUnreadable(lacks(api))) === undefined ? [] : [within(120, step)];
+  },
+);
+
+function within(deadlineSeconds: number, step: Step): Step {
+  return step.action.kind === 'request' ? { ...step, action: { ...step.action, deadlineSeconds, optional: true } } : step;
 }
 
 /** After the hosts are back in service, so that the operator can use any command to repair a workload. */

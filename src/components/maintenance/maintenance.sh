@@ -83,9 +83,9 @@ cri() {
   crictl --timeout 20s ${socket:+--runtime-endpoint "$socket"} "$@"
 }
 
-# Prints the containers outside kube-system and DaemonSets. They stop first, as they may need the network and storage until their end.
+# Prints the containers outside kube-system, Longhorn, Rook and DaemonSets. They stop first, as they may need the network and storage until their end.
 applications() {
-  system=$(cri pods -q --namespace '^kube-system$') || return
+  system=$(cri pods -q --namespace '^(kube-system|longhorn-system|rook-ceph)$') || return
   for pod in $(cri pods -q --state ready | grep -vxF -e "$system"); do
     { cri inspectp "$pod" | grep -q '"pod-template-generation"' || cri ps -q --pod "$pod"; } &
   done

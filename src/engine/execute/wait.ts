@@ -1,7 +1,7 @@
 /** Waits until a command on the host succeeds, or a request has reached its goal. */
 
 import type { Connection } from '../../model/connection.ts';
-import { Failure, isHostFailure } from '../../model/failure.ts';
+import { Failure, isHostFailure, unlessUnreadable } from '../../model/failure.ts';
 import type { Step, WaitAction } from '../../model/step.ts';
 import { onlyWaits, type RequestAction } from '../../model/step.ts';
 import { secondsSince } from '../clock.ts';
@@ -32,9 +32,11 @@ export async function waitUntil(session: HostSession, step: Step, action: WaitAc
       return false;
     }
     if (waited >= action.deadlineSeconds) {
+      const read = factReader({ connect: async () => session.connection, signal, mode: 'apply' });
+      const remedy = action.kind === 'request' && action.givesUp && (await unlessUnreadable(action.givesUp(read)));
       throw new Failure(onlyWaits(action) ? 'WAIT_EXPIRED' : 'STEP_FAILED', `${step.title}: timed out after ${action.deadlineSeconds} s`, {
         host,
-        remedy: action.hint,
+        remedy: remedy || action.hint,
         findings: output === '' ? [] : [redact(output)],
       });
     }

@@ -19,6 +19,16 @@ const ofStatus: Readonly<Record<string, Explanation>> = {
     means: 'The pod stays Pending until that node returns, or its claim is deleted.',
     see: 'kubectl get pods -A --field-selector status.phase=Pending',
   },
+  workloads: { means: 'These workloads have pods or data on a node that is down.', see: 'kubectl get pods -A -o wide' },
+  replicas: {
+    means: 'Another failure may cost data. No node is rebooted, upgraded or removed until the replicas are back.',
+    see: 'kubectl get pods -A -o wide',
+  },
+  'storage-hosts': { means: 'Pods on this host may not get their volumes.', see: 'systemctl status iscsid multipathd; ls /sys/module/rbd' },
+  fencing: {
+    means: 'The StatefulSets and volumes of a dead node wait for trivet fence.',
+    see: 'journalctl -u trivet-fencing',
+  },
   'released-volumes': {
     means: 'Its files stay on the node until you erase them. trivet past restore gives them back to the claim.',
     see: 'kubectl get persistentvolumes',

@@ -57,6 +57,9 @@ export async function refuseMissingLines(cluster: Cluster, operation: Operation 
       ...copies('directory', backup.copies !== undefined || backup.everyHours === undefined),
       ...(endsArchive ? missing('archive', 'spec.backup.archive, and every change is archived', 'spec.backup.archive: false') : []),
       ...registries,
+      ...(!cluster.fencing && kept.some((spec) => spec?.fencing)
+        ? missing('fencing', 'spec.fencing, and dead nodes are fenced', 'spec.fencing: none')
+        : []),
       ...(endsProxy ? missing('proxy', 'spec.proxy, through which the nodes pull images', 'spec.proxy: none') : []),
     ],
     'the cluster file lacks settings of the running cluster',

@@ -4,6 +4,7 @@ import { batchingFactReader } from '../../engine/fact-reader.ts';
 import { addonStatus } from '../../health/addon-status.ts';
 import { clusterFacts } from '../../health/cluster-facts.ts';
 import { type ClusterStatus, clusterStatus } from '../../health/cluster-status.ts';
+import { fencingWorks } from '../../health/fencing-works.ts';
 import { notCreated } from '../../health/not-created.ts';
 import { outOfSupport } from '../../health/out-of-support.ts';
 import { backedUp } from '../../health/recent-backup.ts';
@@ -11,6 +12,7 @@ import { dormantPolicies } from '../../health/security/network-policies.ts';
 import { plainSecrets } from '../../health/security/stored-secrets.ts';
 import { starved } from '../../health/starved.ts';
 import { unfinished } from '../../health/unfinished.ts';
+import { userData } from '../../health/user-data.ts';
 import { webhooks } from '../../health/webhooks.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import type { Connect } from '../../model/connection.ts';
@@ -18,8 +20,10 @@ import type { Connect } from '../../model/connection.ts';
 export async function readStatus(cluster: Cluster, connect: Connect, signal = new AbortController().signal): Promise<ClusterStatus> {
   const read = batchingFactReader({ connect, signal });
   const input = { cluster, hosts: cluster.hosts, read };
-  const [facts, begun, refusing, busy, dormant, backups, secrets, { problems, ...addons }] = await Promise.all([
+  const [facts, data, fencing, begun, refusing, busy, dormant, backups, secrets, { problems, ...addons }] = await Promise.all([
     clusterFacts(input),
+    userData.run(input),
+    fencingWorks.run(input),
     unfinished.run(input),
     webhooks.run(input),
     starved.run(input),
@@ -28,7 +32,7 @@ export async function readStatus(cluster: Cluster, connect: Connect, signal = ne
     plainSecrets.run(input),
     addonStatus(input),
   ]);
-  const more = [...begun, ...refusing, ...busy, ...dormant, ...backups, ...secrets, ...problems];
+  const more = [...begun, ...data, ...fencing, ...refusing, ...busy, ...dormant, ...backups, ...secrets, ...problems];
   const status = { ...clusterStatus(cluster, facts, more), ...addons };
   const missing = begun.length > 0 ? undefined : await notCreated(cluster, facts, read);
   if (missing !== undefined) return { ...status, problems: [missing.message], findings: [missing] };

@@ -34,7 +34,7 @@ export async function bindCluster(spec: ClusterSpec, emit: Emit, { plans = false
     scheme,
     etcd: files ? etcdOf(spec, await readEtcdCertificates(spec.etcdOptions)) : foundEtcd(spec),
     openBundle,
-    careExecutable: plans && (scheme.balancer === 'trivet-care' || storage) ? await findCareExecutable(emit) : undefined,
+    careExecutable: plans && (scheme.balancer === 'trivet-care' || storage || spec.fencing) ? await findCareExecutable(emit) : undefined,
     podNetworkManifest: files ? await readManifest(spec) : undefined,
     ...(plans
       ? {

@@ -30,7 +30,7 @@ test('a hook that bash cannot parse is refused, and no hook runs on this compute
   const path = saved('kept');
   const good = [{ run: `rm ${path}` }, { run: 'shopt -s extglob\nls !(a) |& cat' }];
   await expect(readExtras({ hooks: { beforeJoin: good, afterUncordon: [{ run: 'echo "a' }] } })).rejects.toMatchObject({
-    message: 'bash cannot parse spec.hooks.afterUncordon[0]',
+    message: 'bash cannot parse spec.hooks.afterUncordon[0].run',
     findings: expect.arrayContaining([expect.stringContaining('line 1')]),
   });
   expect(existsSync(path)).toBe(true);

@@ -4,15 +4,22 @@ import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
 import { stat } from 'node:fs/promises';
 import { runLocal } from '../../local/run-local.ts';
+import type { ClusterSpec } from '../../model/cluster-spec.ts';
 import { Failure } from '../../model/failure.ts';
 import { fileProblem } from '../../model/file-problem.ts';
 import type { ExtrasContent, HostExtras, HostFile } from '../../model/host-extras.ts';
 import { readLogin, readText } from './read-registries.ts';
 
 /** Throws CLUSTER_FILE if a file cannot be read or a hook cannot be parsed, and PASSWORD_MISSING without a password. */
-export async function readExtras({ proxy, files = [], hooks = {} }: HostExtras): Promise<ExtrasContent> {
+export async function readExtras({
+  proxy,
+  files = [],
+  hooks = {},
+  fencing,
+}: HostExtras & Pick<ClusterSpec, 'fencing'>): Promise<ExtrasContent> {
+  if (fencing && 'powerOff' in fencing) await checkSyntax('spec.fencing.powerOff', fencing.powerOff);
   for (const [event, list = []] of Object.entries(hooks))
-    for (const [index, { run }] of list.entries()) await checkSyntax(`spec.hooks.${event}[${index}]`, run);
+    for (const [index, { run }] of list.entries()) await checkSyntax(`spec.hooks.${event}[${index}].run`, run);
   const use = { what: 'the proxy', key: 'proxy' };
   // Such a file often has the private key too, which stays here.
   const certificates = (text: string) =>
@@ -35,7 +42,7 @@ async function checkSyntax(key: string, run: string): Promise<void> {
   if (result?.code !== 2) return;
   throw new Failure('CLUSTER_FILE', `bash cannot parse ${key}`, {
     findings: result.stderr.trim().replaceAll('hook: -c: ', '').split('\n'),
-    remedy: `correct ${key}.run in the cluster file`,
+    remedy: `correct ${key} in the cluster file`,
   });
 }
 

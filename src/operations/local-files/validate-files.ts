@@ -41,7 +41,7 @@ export async function validateFiles(spec: ClusterSpec): Promise<Validation> {
   const files = spec.kubernetes.files.filter(({ source }) => isHere(source));
   await Promise.all([
     readControlPlaneFiles({ ...spec, kubernetes: { ...spec.kubernetes, files } }).catch(noting('')),
-    readExtras({ hooks: spec.hooks, files: spec.files?.filter(({ source }) => isHere(source)) }).catch(noting('')),
+    readExtras({ hooks: spec.hooks, fencing: spec.fencing, files: spec.files?.filter(({ source }) => isHere(source)) }).catch(noting('')),
     readManifest(spec).catch(noting('')),
   ]);
   await Promise.all(

@@ -11,6 +11,7 @@ import {
   type Reboot,
   rebootPhases,
   releasePhase,
+  replicasBeforeStop,
   returnPhases,
   type Turns,
 } from '../../components/maintenance/host-turns.ts';
@@ -92,7 +93,7 @@ export function stop(cluster: Cluster, backup: BackupRequest | undefined, powerO
     summary: 'stop the cluster for a planned power cut',
     needs: 'quorum',
     stages: [
-      ...(backup === undefined ? [] : [backupFirst(backup), parallel(notePhase(cluster.hosts))]),
+      ...(backup === undefined ? [] : [backupFirst(backup), parallel(replicasBeforeStop), parallel(notePhase(cluster.hosts))]),
       stage('stop-controllers', 'stop the controllers', masters(cluster), ['freeze'], ['frozen']),
       stage('stop-kubelets', 'keep Kubernetes from starting pods', others, ['freeze'], ['frozen']),
       stage('stop-applications', 'stop the applications', nodes(cluster), ['stop_containers', 'applications'], ['none', 'applications']),

@@ -11,6 +11,7 @@ import { clusterFile } from '../../components/cluster-file/cluster-file.ts';
 import { runtime } from '../../components/containerd/containerd.ts';
 import { images } from '../../components/containerd/images.ts';
 import { mountDirectories } from '../../components/data-directories/data-directories.ts';
+import { giveUpReplicas, renewReplicas } from '../../components/drain/replicas/spare-claims.ts';
 import { etcdAccess, etcdCertificates, etcdMembers } from '../../components/etcd/etcd-phases.ts';
 import { etcdRedundancy } from '../../components/etcd/etcd-redundancy.ts';
 import { memberSources } from '../../components/etcd/member-sources.ts';
@@ -25,6 +26,7 @@ import { keepLabels } from '../../components/kept-labels/kept-labels.ts';
 import { kernelState, restoredKernelState } from '../../components/kernel-state/kernel-state.ts';
 import { kubeadmReset } from '../../components/kubeadm/kubeadm-reset.ts';
 import { addons } from '../../components/kubeadm-addons/addons.ts';
+import { nodeFencing } from '../../components/node-fencing/node-fencing.ts';
 import { acceptsWrites } from '../../components/nodes/accepts-writes.ts';
 import { finishRemoval } from '../../components/nodes/finish.ts';
 import { leaveEtcd } from '../../components/nodes/leave-etcd.ts';
@@ -61,7 +63,7 @@ const leave: readonly Stage[] = [
   parallel(copyLastFiles),
   parallel(undo),
   parallel(deleteKeptFiles),
-  parallel(proveGone, barWorkers),
+  parallel(proveGone, barWorkers, giveUpReplicas),
 ];
 
 /** Last, as a kubelet that still runs would register its node again. */
@@ -85,7 +87,8 @@ export const remove: Operation = {
     parallel(podNetwork, fencing, certificateRenewal, backups),
     parallel(restoredKernelState, fencedBalancers),
     parallel(finishRemoval, clusterFile, monitoringNodes, offSite, recentBackup),
-    parallel(metrics),
+    parallel(metrics, nodeFencing),
+    parallel(renewReplicas),
   ],
 };
 

@@ -15,6 +15,7 @@ import { clusterFile } from '../../components/cluster-file/cluster-file.ts';
 import { replacedRuntime, runtime } from '../../components/containerd/containerd.ts';
 import { foundersImages, images } from '../../components/containerd/images.ts';
 import { mountDirectories } from '../../components/data-directories/data-directories.ts';
+import { renewReplicas } from '../../components/drain/replicas/spare-claims.ts';
 import { etcdAccess, etcdAuthority, etcdCertificates, etcdMembers } from '../../components/etcd/etcd-phases.ts';
 import { etcdRedundancy } from '../../components/etcd/etcd-redundancy.ts';
 import { fencedBalancers } from '../../components/fencing/balancer-fencing.ts';
@@ -29,6 +30,7 @@ import { joinWorkers } from '../../components/kubeadm/join-workers.ts';
 import { addons } from '../../components/kubeadm-addons/addons.ts';
 import { fastFailover, standardFailover, workersFirst } from '../../components/node-failover/node-failover.ts';
 import { replaceablePods } from '../../components/node-failover/replaceable-pods.ts';
+import { nodeFencing } from '../../components/node-fencing/node-fencing.ts';
 import { finish } from '../../components/nodes/finish.ts';
 import { staleLearners } from '../../components/nodes/leave-etcd.ts';
 import { registeredNodes } from '../../components/nodes/registered-nodes.ts';
@@ -90,9 +92,9 @@ export const up: Operation = {
     parallel(restoredKernelState, fencedBalancers, movableVip, networkAddons),
     parallel(finish, clusterFile, monitoringNodes, listLimit, kubeletCertificates, keepRevoked([]), personalAccess, backupOfUp(false)),
     rolling([foundedOnce], [etcdRedundancy, ...joinedServe]),
-    parallel(metrics, offSite, ephemeralVolumes, lostMembers),
+    parallel(metrics, offSite, nodeFencing, ephemeralVolumes, lostMembers),
     parallel(installAddons),
-    parallel(retainedVolumes),
+    parallel(retainedVolumes, renewReplicas),
     parallel(backupOfUp(true)),
   ],
 };

@@ -9,7 +9,7 @@ import { until } from './until.ts';
 
 const changing = new RegExp(
   `^(${[
-    'up|join|remove|replace|renumber|upgrade|reset|reboot|maintenance|stop|start|restore|drill run|endpoint (move|rollback|retire)',
+    'up|join|remove|replace|renumber|upgrade|reset|reboot|maintenance|fence|stop|start|restore|drill run|endpoint (move|rollback|retire)',
     'addon (add|remove)|access (add|revoke)|secrets rotate|certs renew|etcd defrag|backup now|past restore|doctor .*--fix',
   ].join('|')}) `,
 );

@@ -21,6 +21,7 @@ import { decideRenewal } from '../../../src/operations/certificates/decide.ts';
 import type { Site } from '../../../src/operations/decision.ts';
 import { decideDefrag } from '../../../src/operations/defrag/decide.ts';
 import { decideMove } from '../../../src/operations/endpoint-move/decide.ts';
+import { decideFence } from '../../../src/operations/fence/decide.ts';
 import { decideFix } from '../../../src/operations/fix/decide.ts';
 import { decideMaintenance, decideReboot, decideReturn } from '../../../src/operations/maintenance/decide.ts';
 import { decideStart, decideStop } from '../../../src/operations/maintenance/decide-power.ts';
@@ -99,6 +100,7 @@ const commands: Record<string, (site: Site) => Promise<unknown>> = {
   reboot: (site) => decideReboot(site, { ...leave, hosts: [], command: new Secret(''), ifRequired: false }),
   'maintenance start': (site) => decideMaintenance(site, { ...leave, host: 'm1' }),
   'maintenance end': (site) => decideReturn(site, { ...leave, hosts: ['m1'] }),
+  fence: (site) => decideFence(site, 'worker-4'),
   stop: (site) => decideStop(site, { days: 30 }),
   start: (site) => decideStart(site, { ...leave, without: [] }),
   'etcd defrag': (site) => decideDefrag(site, undefined),

@@ -27,7 +27,8 @@ const written: { readonly cluster: Cluster; readonly host: Host; readonly names:
 for (const name of readdirSync(examples).filter((name) => name.endsWith('.yaml'))) {
   const example = bind(specOf(readFileSync(join(examples, name), 'utf8'), name), undefined);
   const storage = { url: '/mnt/backups', sealFile: join(examples, '../test/releases/97c97ed/stored/storage/sample-seal.txt') };
-  const cluster = name === 'local-care.yaml' ? { ...example, backup: { ...example.backup, storage } } : example;
+  const cluster =
+    name === 'local-care.yaml' ? { ...example, backup: { ...example.backup, storage }, fencing: { powerOff: 'true' } } : example;
   const fake = fakeCluster();
   if (cluster.etcdOptions.kind === 'foreign') fake.userEtcd = { keys: 0 };
   if (cluster.schemeOptions.kind === 'external') fake.ownBalancer = cluster.endpoint.address;
@@ -78,6 +79,8 @@ describe('trivet explain and docs/reference/units.md', () => {
     'control-plane nodes, with `nodeFailover: fast`': (host, { nodeFailover }) => isMaster(host) && nodeFailover === 'fast',
     'control-plane nodes, with a security level or the add-on metrics-server': isMaster,
     'control-plane nodes, with the add-on local-path': (host, cluster) => isMaster(host) && hasAddon(cluster, 'local-path'),
+    'control-plane nodes and workers, with `fencing`': (host, { fencing }) => isNode(host) && fencing !== undefined,
+    'control-plane nodes, with `fencing` or after `trivet fence`': (host, { fencing }) => isMaster(host) && fencing !== undefined,
     'all hosts, with the add-on monitoring': (_, cluster) => hasAddon(cluster, 'monitoring'),
     'control-plane nodes, if there are several': (host, cluster) => isMaster(host) && masters(cluster).length > 1,
     'control-plane nodes and workers, with the built-in pod network': (host, { network }) =>
