@@ -90,6 +90,12 @@ export const stories: readonly Story[] = [
     source: ['operations', 'engine'],
   },
   {
+    name: 'data',
+    proves: 'PostgreSQL loses no row in any operation; a fence gives no second writer, and stops no node that reaches its peers',
+    files: ['database', 'fencing'],
+    source: ['fencer', 'components/{drain,node-fencing}', 'operations/fence', 'health/{down-nodes,user-data}.ts'],
+  },
+  {
     name: 'pipeline',
     proves: 'from git: changes are planned, approved and applied; stale plans are refused; edits by hand are found',
     files: ['pipeline'],
