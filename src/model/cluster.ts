@@ -193,6 +193,11 @@ export function rejoins({ leaving = [] }: Cluster, { address }: Host): boolean {
   return leaving.some(({ host }) => host.address === address);
 }
 
+/** Whether the host joins again under its name, with the files of its volumes. */
+export function keepsDisk({ hosts }: ClusterSpec, { host, state }: LeavingHost): boolean {
+  return state === 'serving' && hosts.some(({ name, address }) => name === host.name && address === host.address);
+}
+
 /** The leaving hosts that still have files of the cluster and can be reached, so that a run cleans them. */
 export function cleanedHosts(leaving: readonly LeavingHost[] = []): readonly Host[] {
   return leaving.flatMap(({ host, state }) => (state === 'serving' ? [host] : []));

@@ -92,7 +92,7 @@ export const stories: readonly Story[] = [
   {
     name: 'data',
     proves: 'PostgreSQL loses no row in any operation; a fence gives no second writer, and stops no node that reaches its peers',
-    files: ['database', 'fencing'],
+    files: ['database', 'fencing', 'watchdog', 'database-speed'],
     source: ['fencer', 'components/{drain,node-fencing}', 'operations/fence', 'health/{down-nodes,user-data}.ts'],
   },
   {

@@ -2,7 +2,7 @@
 
 import type { KubeNode, Volume } from '../../model/api-objects.ts';
 import type { Problem } from '../../model/check.ts';
-import { type Cluster, type LeavingHost, nodes } from '../../model/cluster.ts';
+import { type Cluster, keepsDisk, type LeavingHost, nodes } from '../../model/cluster.ts';
 import type { ReadFact } from '../../model/fact.ts';
 import type { Host } from '../../model/host.ts';
 import { covers } from './budget-problems.ts';
@@ -44,7 +44,7 @@ export async function removalEffects(
   const evicted = doomed.filter(({ node }) => drained.has(node));
   const unasked = doomed.filter(({ node, ready: serves }) => serves && ready.has(node) && !drained.has(node));
   const seconds = Math.max(0, ...live.map(({ drainSeconds }) => drainSeconds));
-  const rejoins = cluster.leaving?.filter((one) => one.state === 'serving' && cluster.hosts.some(({ name }) => name === one.host.name));
+  const rejoins = cluster.leaving?.filter((one) => keepsDisk(cluster, one));
   const returning = nodesOf(rejoins?.map((one) => one.host) ?? [], seen.nodes);
   const lost = seen.volumes.filter((volume) => !staysWith(returning, volume));
   const spare = await spareClaims(seen.api, names, seen.nodes, lost);

@@ -18,6 +18,7 @@ import { apiList, itemsOf } from '../kubeadm/api-list.ts';
 import { completedMaster } from '../kubeadm/joining.ts';
 import { byJoin } from '../kubeadm/kubernetes-state.ts';
 import { workerLabel } from '../kubeadm-addons/dns.ts';
+import { fencedLabel } from '../node-fencing/fence-node.ts';
 import { controlPlaneLabel } from '../nodes/cluster-members.ts';
 import { type ClusterNode, nodesAt } from '../nodes/cluster-nodes.ts';
 import { answeringCluster } from '../nodes/living-cluster.ts';
@@ -112,7 +113,7 @@ function returningHosts({ hosts, leaving = [] }: Cluster): readonly Host[] {
 
 /** The kubelet and kubeadm set these again; a join is complete once the role is there. */
 const automaticLabel = new RegExp(
-  `^((beta\\.)?kubernetes\\.io/(arch|os|hostname)|node\\.kubernetes\\.io/exclude-from-external-load-balancers|${controlPlaneLabel})$`,
+  `^((beta\\.)?kubernetes\\.io/(arch|os|hostname)|node\\.kubernetes\\.io/exclude-from-external-load-balancers|${controlPlaneLabel}|${fencedLabel})$`,
 );
 /** They describe the state of the former installation. */
 const automaticTaint = /^node\.(cloudprovider\.)?kubernetes\.io\//;

@@ -29,7 +29,7 @@ StartLimitIntervalSec=0
 [Service]
 ExecStart=${program} fencing-agent
 Restart=always
-RestartSec=200ms
+RestartSec=1
 RuntimeDirectory=${runDirectory.replace('/run/', '')}
 RuntimeDirectoryMode=0700
 RuntimeDirectoryPreserve=yes

@@ -46,7 +46,7 @@ export async function virtualMachine(
   lab: string,
   directory: string,
   files: Readonly<Record<string, string>>,
-  { cores = 1, slower = 1 } = {},
+  { cores = 1, slower = 1, hasWatchdog = false } = {},
 ) {
   await runTool(['sh', '-c', 'command -v qemu-system-x86_64 || apt-get install -y --no-install-recommends qemu-system-x86']);
   const image = await cachedImage({ release: 'trixie', packages }, { emit });
@@ -57,6 +57,7 @@ export async function virtualMachine(
   const qemu = [
     ...`setpriv --pdeathsig KILL qemu-system-x86_64 -accel ${hasKvm ? 'kvm' : 'tcg'} -cpu Westmere -smp ${cores} -m 6G`.split(' '),
     ...'-display none -serial file:console -drive file=disk,format=raw,if=virtio -device virtio-rng-pci'.split(' '),
+    ...(hasWatchdog ? ['-device', 'i6300esb'] : []),
     ...['-nic', `tap,ifname=${vmHost.name},script=no,downscript=no,model=virtio-net-pci`],
     ...[
       '-kernel',

@@ -1,7 +1,7 @@
 /** Local volumes of CloudNativePG that hold only a replica. Its operator makes no new one while their claims exist. */
 
 import type { KubeNode, Named, Volume } from '../../../model/api-objects.ts';
-import { type LeavingHost, masters, nodes, reachableHosts } from '../../../model/cluster.ts';
+import { keepsDisk, masters, nodes, reachableHosts } from '../../../model/cluster.ts';
 import type { Phase } from '../../../model/phase.ts';
 import { listed } from '../../../model/text.ts';
 import { apiList, itemsOf } from '../../kubeadm/api-list.ts';
@@ -41,12 +41,7 @@ export const giveUpReplicas: Phase = nodePhase(
   { name: 'give-up-replicas', summary: 'mark the claims of the replicas that leave with their nodes', usualSeconds: 1 },
   {
     leaves: true,
-    hosts: (cluster) => {
-      const keepsDisk = ({ host, state }: LeavingHost) =>
-        state === 'serving' && cluster.hosts.some(({ address }) => address === host.address);
-      const gone = (cluster.leaving ?? []).filter((one) => !keepsDisk(one));
-      return nodes({ ...cluster, hosts: gone.map(({ host }) => host) });
-    },
+    hosts: (cluster) => nodes({ ...cluster, hosts: (cluster.leaving ?? []).flatMap((one) => (keepsDisk(cluster, one) ? [] : one.host)) }),
   },
   async ({ api, host, request }) => {
     const [known, volumes] = await Promise.all([list<KubeNode>(api, '/api/v1/nodes'), list<Volume>(api, '/api/v1/persistentvolumes')]);

@@ -83,6 +83,12 @@ const choices: Readonly<Record<string, Choice>> = {
   'reset and restore': { kind: 'fault', leaves: () => ({ hasBackup: true }) },
   'power off': { kind: 'fault', hosts: anyHost, leaves: (_, off) => ({ off }) },
   'power on': { kind: 'fault', hosts: ({ off = '' }) => [off], when: ({ off }) => off !== undefined, leaves: () => ({ off: undefined }) },
+  'fence and power on': {
+    kind: 'fault',
+    hosts: ({ off = '' }) => [off],
+    when: ({ off }) => off !== undefined,
+    leaves: () => ({ off: undefined }),
+  },
   drill: { kind: 'fault', hosts: anyHost },
   'power cut': { kind: 'fault' },
   'pause an apiserver': { kind: 'fault', hosts: () => masters, when: also(({ hasVip }) => !hasVip) },

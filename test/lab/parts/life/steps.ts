@@ -123,6 +123,14 @@ export function lifeSteps(name: string): Readonly<Record<string, Doing>> {
       },
       losses: dead,
     },
+    'fence and power on': {
+      run: async (host) => {
+        await run('fence', host);
+        await power(powerOn, [host]);
+        await healthyStatus(file);
+      },
+      losses: dead,
+    },
     drill: {
       run: async (host) => {
         const args = ['drill', 'run', 'machine-power-off', '--victim', host, '-f', file, ...drillFlags];
