@@ -127,6 +127,8 @@ function itemOf(key: string): JsonObject {
 function withoutEmpty(value: Json | undefined): Json | undefined {
   if (Array.isArray(value)) return value.length === 0 ? undefined : value.map((item) => withoutEmpty(item) ?? null);
   if (!isObject(value)) return value || undefined;
-  const entries = Object.entries(value).flatMap(([key, inner]) => (withoutEmpty(inner) === undefined ? [] : [[key, withoutEmpty(inner)]]));
+  const entries = Object.entries(value)
+    .map(([key, inner]) => [key, withoutEmpty(inner)])
+    .filter(([, kept]) => kept !== undefined);
   return entries.length === 0 ? undefined : Object.fromEntries(entries);
 }
