@@ -64,7 +64,8 @@ export function applyStep(host: Host, id: string, title: string, objects: readon
   const list = JSON.stringify({ apiVersion: 'v1', kind: 'List', items: objects });
   const piped = `printf %s "$1" | ${kubectl}`;
   return command(host, id, title, {
-    argv: [...script(`apply() { ${piped} apply -f -; }; try apply "$1"`), list],
+    // For its validation, kubectl makes the apiserver build its whole schema: on a busy host, that took over 20 s.
+    argv: [...script(`apply() { ${piped} apply -f - --validate=false; }; try apply "$1"`), list],
     check: [...script(`${piped} diff -f - > /dev/null`), list],
   });
 }
