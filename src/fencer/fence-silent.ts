@@ -11,13 +11,15 @@ import { leaseMs, type Pledge, pledgeKey, pledgeOf } from './pledge.ts';
 
 /** The next control-plane node acts this much later, in case the one before it cannot. */
 const deputyMs = 20_000;
+/** A host and its BMC get their power back together. */
+const staleMs = 300_000;
 const quick = { timeoutSeconds: 2 };
 
-/** Returns the milliseconds until the next attempt. Never rejects. */
-export async function fenceSilent(agent: Agent, name: string): Promise<number> {
+/** Returns the milliseconds until the next attempt. Never rejects. `calmMs`: as in Evidence. */
+export async function fenceSilent(agent: Agent, name: string, calmMs: () => number): Promise<number> {
   const remedy = `if it is off: trivet fence ${name}`;
   try {
-    const why = await attempt(agent, name);
+    const why = await attempt(agent, name, calmMs);
     agent.object(name, why === undefined ? undefined : { message: `not fenced: ${why}`, remedy });
     return why === undefined || why.includes('power command') ? 15_000 : 1000;
   } catch (error) {
@@ -27,7 +29,7 @@ export async function fenceSilent(agent: Agent, name: string): Promise<number> {
 }
 
 /** Returns the objection, if there is one. */
-async function attempt(agent: Agent, name: string): Promise<string | undefined> {
+async function attempt(agent: Agent, name: string, calmMs: () => number): Promise<string | undefined> {
   const { settings, silentMs, now, adminApi } = agent;
   const byWatchdog = settings.watchdog !== undefined;
   const read = async <T>(path: string): Promise<T> => Object(await adminApi((api) => api.get(path, quick)));
@@ -48,14 +50,13 @@ async function attempt(agent: Agent, name: string): Promise<string | undefined> 
   }
   const judge = async () => {
     const [reports, latest] = await Promise.all([reportsOn(agent, name, pledge), readLease()]);
-    const all = Object.keys(settings.addresses);
-    const silentNodes = all.filter((one) => one !== settings.node && silentMs(one) >= leaseMs).length;
     const isRenewed = latest.spec?.renewTime !== lease.spec?.renewTime;
-    return objection({ pledge, byWatchdog, reports, isRenewed, silentNodes, allNodes: all.length });
+    return objection({ pledge, byWatchdog, reports, isRenewed, calmMs: calmMs() });
   };
   const why = await judge();
   if (why !== undefined) return why;
   if (!byWatchdog) {
+    if (silentMs(name) > staleMs) return 'no power command has worked within 5 minutes, and it may be booting by now';
     if (!isSame(await read<KubeNode>(`/api/v1/nodes/${name}`), node)) return undefined;
     const failure = await agent.powerOff(name);
     if (failure !== undefined) return `the power command ${failure}`;

@@ -8,6 +8,9 @@ const marginMs = 2000;
 /** Far above the 5 s for which a living host may be slow. */
 const powerOffMs = 9000;
 
+/** The ports of a switch that has failed return one by one. */
+const recoveryMs = 60_000;
+
 export function silenceNeededMs({ seconds }: Pledge, byWatchdog: boolean): number {
   return byWatchdog ? leaseMs + (seconds ?? Number.POSITIVE_INFINITY) * 1000 + marginMs : powerOffMs;
 }
@@ -19,18 +22,18 @@ export interface Evidence {
   readonly reports: ReadonlyMap<string, Report | undefined>;
   /** Its kubelet has renewed its lease during the silence. */
   readonly isRenewed: boolean;
-  readonly silentNodes: number;
-  readonly allNodes: number;
+  /** Since half of the nodes were silent at once. */
+  readonly calmMs: number;
 }
 
 /** undefined: it may. */
-export function objection({ pledge, byWatchdog, reports, isRenewed, silentNodes, allNodes }: Evidence): string | undefined {
+export function objection({ pledge, byWatchdog, reports, isRenewed, calmMs }: Evidence): string | undefined {
   const those = (has: (report: Report | undefined) => boolean) => pledge.witnesses.filter((name) => has(reports.get(name)));
   const [missing, reaching] = [those((report) => report === undefined), those((report) => report?.answers === true)];
   const hearing = those((report) => report !== undefined && report.silentMs < silenceNeededMs(pledge, byWatchdog));
   if (reaching.length > 0) return `it still answers ${reaching.join(', ')}`;
   if (isRenewed) return 'its kubelet still reports';
-  if (silentNodes * 2 > allNodes) return `${silentNodes} of ${allNodes} nodes are silent at once`;
+  if (calmMs < recoveryMs) return 'half of the nodes are silent, or were a minute ago';
   // One witness is enough to keep a watchdog fed.
   if (byWatchdog ? missing.length > 0 : missing.length * 2 >= pledge.witnesses.length)
     return `${missing.join(', ')} cannot be asked, and may still reach it`;

@@ -41,9 +41,8 @@ export function ownNode({ settings, boot, now, call, ownApi, object }: Agent, do
   /** Throws why the node cannot be fenced. */
   async function wanted(): Promise<Pledge> {
     const witnesses = settings.witnesses.filter((name) => since(name) < goneMs);
-    const least = settings.watchdog === undefined ? 1 : 2;
-    if (settings.witnesses.length < least) throw new Error(`that needs ${least + 1} nodes`);
-    if (witnesses.length < least || now() - leaseFrom > aloneMs) throw new Error('too few other nodes answer its agent');
+    if (settings.witnesses.length < 2) throw new Error('that needs three nodes');
+    if (witnesses.length < 2 || now() - leaseFrom > aloneMs) throw new Error('too few other nodes answer its agent');
     const device = dog.armed()?.device ?? settings.watchdog;
     if (device !== settings.watchdog) throw new Error('its former watchdog is still armed');
     return { formatVersion: 1, boot, witnesses, ...(device && { seconds: await dog.seconds(device) }) };
@@ -59,7 +58,9 @@ export function ownNode({ settings, boot, now, call, ownApi, object }: Agent, do
     if (pledge !== undefined) arm(pledge.witnesses.filter((name) => before?.includes(name) !== false));
     if (current?.metadata !== undefined && !isDeepStrictEqual(pledgeOf(current), pledge)) {
       const annotations = { [pledgeKey]: pledge === undefined ? null : JSON.stringify(pledge) };
-      await ownApi((api) => api.patch(path, { metadata: { annotations } }, { timeoutSeconds: 2 }));
+      // A patch that has timed out must not land after a later one.
+      const metadata = { annotations, resourceVersion: current.metadata.resourceVersion ?? '' };
+      await ownApi((api) => api.patch(path, { metadata }, { timeoutSeconds: 2 }));
     }
     if (pledge === undefined) dog.disarm();
     else arm(pledge.witnesses);

@@ -219,6 +219,16 @@ describe.for(['watchdog', 'power'] as const)('runAgent, by %s', (mode) => {
     expect([state.fenced, why('w2')]).toEqual([[], 'not fenced: no agent has heard it since its own start']);
   });
 
+  test('keeps a node running whose agent is told to stop while the API is down', async () => {
+    const { state, of, pass } = await running(mode);
+    state.hasApi = false;
+    of('w1').stop.abort();
+    await pass(40);
+    state.hasApi = true;
+    await pass(40);
+    expect([state.stopped, state.fenced, of('w1').armed, of('w1').witness]).toEqual([[], [], undefined, undefined]);
+  });
+
   test('fences a second node after the first one has left its witnesses', async () => {
     const { state, of, pass } = await running(mode);
     for (const name of ['m3', 'w1']) {
@@ -285,4 +295,16 @@ test('runAgent: a power command that fails fences nothing; nor is a node with a 
   await pass(60);
   expect(state).toMatchObject({ fenced: [], stopped: [] });
   expect([why('w1'), why('w2')]).toEqual([expect.stringContaining('exit status 1'), expect.stringContaining('it still answers')]);
+});
+
+test('runAgent: no node is switched off whose port returns late after the switch has failed', async () => {
+  const { state, pass, isolate } = await running('power');
+  for (const name of names) isolate(name, 'both');
+  await pass(60);
+  state.cut.clear();
+  isolate('w1', 'both');
+  await pass(40);
+  state.cut.clear();
+  await pass(60);
+  expect(state).toMatchObject({ fenced: [], stopped: [] });
 });

@@ -1,6 +1,17 @@
 /** The watchdog device of this node. Whether it is armed outlives the agent, until the next boot. */
 
-import { closeSync, existsSync, openSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync, writeSync } from 'node:fs';
+import {
+  closeSync,
+  existsSync,
+  openSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+  writeSync,
+} from 'node:fs';
 import { basename } from 'node:path';
 import { runLocal } from '../local/run-local.ts';
 import { parseJson } from '../model/json.ts';
@@ -64,16 +75,19 @@ export function openWatchdog(directory: string): Watchdog {
 }
 
 async function setSeconds(device: string): Promise<number> {
-  if (!existsSync(device)) throw new Error(`${device} does not exist`);
+  const found = statSync(device, { throwIfNoEntry: false });
+  // wdctl writes to whatever it is given.
+  if (found === undefined || found.isFile() || found.isBlockDevice())
+    throw new Error(`${device} ${found ? 'is no watchdog' : 'does not exist'}`);
   if (text(`/sys/class/watchdog/${basename(device).replace(/g$/, 'g0')}/nowayout`) === '1')
     throw new Error(`${device} could never be stopped again (nowayout)`);
   const { stdout, stderr } = await runLocal(['wdctl', '--settimeout', String(wantedSeconds), device], {
     env: { LC_ALL: 'C' },
     timeoutSeconds: 10,
   });
-  const found = /set to (\d+) second/.exec(stdout)?.[1];
-  if (found === undefined) throw new Error(`the timeout of ${device} cannot be set: ${lastLine(stderr)}`);
-  return Number(found);
+  const seconds = /set to (\d+) second/.exec(stdout)?.[1];
+  if (seconds === undefined) throw new Error(`the timeout of ${device} cannot be set: ${lastLine(stderr)}`);
+  return Number(seconds);
 }
 
 /** Empty if the file is gone. */

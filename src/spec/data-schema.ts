@@ -4,17 +4,17 @@ import * as z from 'zod';
 import { expects, list, map, text } from './schema-values.ts';
 
 const powerOff = text(
-  'a command of at most 1000 characters; a longer script belongs in spec.files',
-  /^(?=\s*\S)[\P{Cc}\t\n]{1,1000}$/u,
+  'a command of at most 1000 characters that names $TRIVET_HOST: it runs on another host than the one that it switches off',
+  /^(?=[\s\S]*\$\{?TRIVET_HOST\b)[\P{Cc}\t\n]{1,1000}$/u,
 ).describe(
   'Switches the host $TRIVET_HOST off, and exits with 0 once it is. For bash -eo pipefail on a control-plane node; it has 60 s. The plan shows it, so keep passwords in spec.files.',
 );
-const watchdog = text('the path of a device, such as /dev/watchdog', /^(\/[\w.-]+)+$/).describe('The watchdog device of the nodes.');
+const watchdog = text('the path of a watchdog, such as /dev/watchdog1', /^(\/[\w.-]+)*\/watchdog\d*$/).describe('The device on the nodes.');
 
 export const fencing = z
   .union(
     [z.enum(['none', 'watchdog'], expects('none or watchdog')), z.strictObject({ powerOff }), z.strictObject({ watchdog })],
-    expects('none, watchdog, {watchdog: DEVICE} or {powerOff: COMMAND}'),
+    expects('one of none, watchdog, {watchdog: /dev/watchdog1} and {powerOff: COMMAND}'),
   )
   .optional()
   .describe(

@@ -53,3 +53,9 @@ test('editsOf: the defaults of an object that was created by hand and handed ove
   const managers = { trivet: { 'f:image': {} }, 'kubectl-create': { 'f:image': {}, 'f:history': {} } };
   expect(found({ image: 'a' }, { image: 'a', history: 10 }, managers)).toEqual([]);
 });
+
+test('editsOf: a list with a schema of 60 levels, as in a definition, is compared to its end', () => {
+  const deep = (type: string) => ({ versions: [Array.from({ length: 60 }).reduce<object>((properties) => ({ properties }), { type })] });
+  const managers = { 'kubectl-edit': { 'f:versions': {} } };
+  expect([found(deep('string'), deep('string'), managers), found(deep('string'), deep('integer'), managers).length]).toEqual([[], 1]);
+});

@@ -110,7 +110,8 @@ export const units: Readonly<Record<string, UnitExplanation>> = {
   'trivet-fencing.service': {
     does: 'fences nodes that are cut off',
     hosts: 'control-plane nodes and workers, with `fencing`',
-    stopped: 'This node is not fenced. If it is stopped while pods run and the API is down, an armed watchdog resets the node.',
+    stopped:
+      'This node is not fenced. While pods run and the API is down, it does not stop; if it is killed then, an armed watchdog resets the node.',
   },
   'trivet-unfence.service': { ...unfence, stopped: 'The timer starts it again within 10 s.' },
   'trivet-unfence.timer': { ...unfence, stopped: 'If it is stopped on all of them, a fenced node accepts no pods after its boot.' },

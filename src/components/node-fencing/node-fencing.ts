@@ -95,6 +95,7 @@ async function agentSteps({ cluster, host, read }: PlanInput, fencing: Fencing):
     {
       ...runs,
       undo: { removes: [agentDirectory, runDirectory] },
+      ...(nodes(cluster).length < 3 && { warning: 'nothing will be fenced: that needs three nodes' }),
       ...(lacksDevice && {
         warning: `${fencing.watchdog} does not exist, so this node will not be fenced: load the driver of its watchdog`,
       }),
