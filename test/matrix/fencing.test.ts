@@ -14,7 +14,6 @@ import { storedFigures } from '../lab/parts/measured-lab.ts';
 import { seededRandom } from '../parts/seeded-random.ts';
 
 dataLab();
-const figures = storedFigures(lab, fencingSchema, 'fencing');
 const seed = Number(process.env.TRIVET_SEED ?? Math.floor(Math.random() * 1e6));
 const faultsEach = Number(process.env.TRIVET_FAULTS_ONLY ?? 50);
 let rig: Awaited<ReturnType<typeof fenceRig>>;
@@ -59,6 +58,9 @@ afterAll(async () => {
   set('fencing', 'none');
   await run('up').finally(rig.close);
 });
+
+// After that hook, so that the figures are stored before it runs.
+const figures = storedFigures(lab, fencingSchema, 'fencing');
 
 const status = async () => (await trivet(['status', '-f', file], { env: { TRIVET_TEST_QUIET: '1' } })).stdout;
 const last = () => rig.records().at(-1) ?? { writer: '', node: '', at: 0 };

@@ -77,9 +77,12 @@ export async function fenceRig(lab: string, hosts: readonly string[]) {
         .map((line) => line.split(' '))
         .map(([writer = '', node = '', at]) => ({ writer, node, at: Number(at) })),
     /** A power cut stops the watchdog too. */
-    powerOff: (machine: string) => {
-      Object.assign(dogs.get(machine) ?? {}, { fedAt: undefined });
-      return powerOff({ lab, machine, emit });
+    powerOff: async (machine: string) => {
+      await powerOff({ lab, machine, emit });
+      const dog = dogs.get(machine);
+      if (dog === undefined) return;
+      lastByte(dog.descriptor);
+      dog.fedAt = undefined;
     },
     /** At the switch, so that it lasts through a boot. The test still reaches the host. */
     cut: async (host: string, how: 'both' | 'deaf' | 'mute') => {
