@@ -3,6 +3,7 @@
  * stand-ins. TRIVET_FAULTS_ONLY=N runs N faults for each kind of fence, and TRIVET_SEED repeats a run.
  */
 
+import { readFileSync, writeFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { fencingSchema } from '../../bench/parts/data-results.ts';
@@ -240,7 +241,7 @@ describe.for(['power', 'watchdog'] as const)('with the %s', (mode) => {
 
   test.runIf(mode === 'watchdog')('without a watchdog nothing is fenced, and status says why; a missing line ends nothing', async () => {
     await settled(true);
-    set('fencing', undefined);
+    writeFileSync(file, readFileSync(file, 'utf8').replace(/^ {2}fencing:\n.*\n/m, ''));
     expect(await refusal('up')).toContain('the cluster file lacks spec.fencing');
     set('fencing', 'watchdog');
     await run('up');
