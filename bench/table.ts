@@ -12,7 +12,7 @@ import { careStartSchema, careStartTable } from './parts/care-start-result.ts';
 import { careTable } from './parts/care-table.ts';
 import { certificatesSchema, certificatesTable } from './parts/certificates-result.ts';
 import { dashboardSchema, dashboardTable } from './parts/dashboard-result.ts';
-import { fencingSchema, fencingTable } from './parts/data-results.ts';
+import { databaseSchema, databaseTable, fencingSchema, fencingTable } from './parts/data-results.ts';
 import { defaultsSchema, defaultsTable } from './parts/defaults-result.ts';
 import { demoSchema, demoTable } from './parts/demo-result.ts';
 import { drillProbingSchema, drillProbingTable } from './parts/drill-probing-result.ts';
@@ -74,6 +74,7 @@ const tables = {
   reboot: (result: unknown) => rebootTable(rebootSchema.parse(result)),
   defrag: (result: unknown) => defragTable(defragSchema.parse(result)),
   'plan-objects': (result: unknown) => planObjectsTable(planObjectsSchema.parse(result)),
+  database: (result: unknown) => databaseTable(databaseSchema.parse(result)),
   fencing: (result: unknown) => fencingTable(fencingSchema.parse(result)),
   'dead-nodes': (result: unknown) => deadNodesTable(deadNodesSchema.parse(result)),
   'time-machine': (result: unknown) => timeMachineTable(timeMachineSchema.parse(result)),
