@@ -117,6 +117,6 @@ step('an operator that is down is named; if its budget stays closed, the cordon 
   await scale(1);
 });
 
-step("a worker is removed while it works, and its instance is made again elsewhere", async () => {
+step('a worker is removed while it works, and its instance is made again elsewhere', async () => {
   await run('remove', 'w1');
 });

@@ -133,6 +133,6 @@ export function stepText({ name, host, absent, interruption }: LifeStep): string
 export function stepOfText(text: string): LifeStep {
   const [, name = '', host = '', without, events, other = ''] =
     /^(.+?)(?: ([mw]\d))?(?: without (\w+))?(?:, killed after (\d+) events, then (.+))?$/.exec(text.trim()) ?? [];
-  const absent = without ?? (/^(power on|maintenance end)$/.test(name) ? host : undefined);
+  const absent = without ?? (/^((fence and )?power on|maintenance end)$/.test(name) ? host : undefined);
   return { kind: choices[name]?.kind ?? 'command', name, host, absent, ...(events && { interruption: { events: Number(events), other } }) };
 }
