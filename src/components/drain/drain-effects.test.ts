@@ -7,7 +7,9 @@ import { type LeavingHost, workers } from '../../model/cluster.ts';
 import type { ReadFact } from '../../model/fact.ts';
 import { onlyCopies, refuseOnlyCopies } from '../../operations/members/only-copies.ts';
 import { interruptedTasks, removalEffects, turnEffects } from './drain-effects.ts';
+import { cordonPhase } from './drain-phases.ts';
 import { milli } from './objects.ts';
+import { noteKey } from './workloads.ts';
 
 const cluster = bind(specOf(clusterFile({ masters: 1, workers: 2 })), undefined);
 const hostname = 'kubernetes.io/hostname';
@@ -328,6 +330,21 @@ describe('with an operator', () => {
       removal({ ...objects(...pods), nodes: [m1, node('w1', {}, 'Unknown'), node('w2')] }, { state: 'unreachable' });
     expect((await dead(primary, replica)).volumes).toEqual(one(/pg-1/));
     expect((await dead(instance('pg-2', 'w2', 'primary'))).volumes).toEqual([]);
+  });
+
+  test('cordonPhase: waits for replicas unless the node is drained, or its turn has begun', async () => {
+    const rules = { hosts: workers, leaves: false, concerns: () => true, seconds: () => 1, remedy: () => '' };
+    const waits = async (w1: object, ...pods: object[]) => {
+      const input = { cluster, host: workers(cluster)[0] ?? expect.fail(), read: reading({ pods, nodes: [m1, w1] }) };
+      return (await cordonPhase('cordon', rules).awaits?.(input)) !== undefined;
+    };
+    const cordoned = node('w1', { unschedulable: true });
+    const begun = {
+      ...cordoned,
+      metadata: { name: 'w1', annotations: { [noteKey]: '{"formatVersion":1,"started":"","ready":{},"uids":{}}' } },
+    };
+    expect([await waits(node('w1')), await waits(cordoned, primary)]).toEqual([true, true]);
+    expect([await waits(cordoned), await waits(begun, primary)]).toEqual([false, false]);
   });
 
   test('downNodeProblems: tells whether to wait or to fence', async () => {

@@ -12,7 +12,7 @@ import { lastAttempts } from './interruptions.ts';
 import { cordoned, type Goal, noted } from './node-goals.ts';
 import { hasCondition } from './objects.ts';
 import { isEvicted, type Pod, podsOn } from './pods.ts';
-import { installedStores, replicasReturn } from './replicas/short-data.ts';
+import { installedStores, replicasFirst } from './replicas/short-data.ts';
 import { interrupted, requiredWebhooks } from './webhooks.ts';
 import { noteOn, openNotes, takeNote, workloadsReturn } from './workloads.ts';
 
@@ -95,12 +95,18 @@ export function cordonPhase(name: string, rules: DrainRules): Phase {
     ];
   });
   const awaits: Phase['awaits'] = async (input) => {
-    const node = await nodeNamed(await apiFor(input), input.host.name);
-    // A node that is out of service may be the reason why data are short.
-    const watch = hasCondition(node, 'Ready') && !node?.spec?.unschedulable ? replicasReturn(input) : undefined;
-    return watch && { ...watch, precedes: true };
+    const api = await apiFor(input);
+    const node = await nodeNamed(api, input.host.name);
+    return node && (await isInService(api, node)) ? replicasFirst(input) : undefined;
   };
   return { ...phase, awaits };
+}
+
+/** If not, it may be the reason why data are short. A cordon alone takes no replica away; with a note, its turn has begun. */
+async function isInService(api: Api, node: KubeNode): Promise<boolean> {
+  if (!hasCondition(node, 'Ready')) return false;
+  if (!node.spec?.unschedulable) return true;
+  return noteOn(node) === undefined && (await podsOn(api, [node.metadata.name])).some((pod) => isEvicted(pod, true));
 }
 
 /** The note of a node that is out of service stays: its pods have left. */

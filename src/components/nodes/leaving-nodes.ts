@@ -12,6 +12,7 @@ import { detached } from '../drain/node-goals.ts';
 import { uncordonPhase } from '../drain/node-turns.ts';
 import { claimOf, hasCondition } from '../drain/objects.ts';
 import { podsOn } from '../drain/pods.ts';
+import { replicasFirst } from '../drain/replicas/short-data.ts';
 import { beforeDrain } from '../hooks/hooks.ts';
 import { removalRecord } from '../host/removal-record.ts';
 import { kubernetesState } from '../kubeadm/kubernetes-state.ts';
@@ -32,7 +33,11 @@ export const leavingHooks: Phase = beforeDrain(rules.hosts, async ({ host, read 
 /** All of them before the first drain, so that no pod moves twice. */
 export const cordon: Phase = cordonPhase('cordon', rules);
 
-export const drain: Phase = drainPhase('drain', rules);
+/** The first node has waited before its cordon. CloudNativePG has only its budget here: it gets new replicas after the removal. */
+export const drain: Phase = {
+  ...drainPhase('drain', rules),
+  awaits: async (input) => (rules.hosts(input.cluster)[0] === input.host ? undefined : replicasFirst(input, 'clusters.postgresql.cnpg.io')),
+};
 
 export const awaitWorkloads: Phase = workloadsPhase(rules, false);
 

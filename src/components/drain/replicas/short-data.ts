@@ -16,15 +16,15 @@ export async function installedStores(api: Api, { replicatedData }: ClusterSpec)
   return storesOf(replicatedData).filter(({ apiVersion }) => served.includes(apiVersion.split('/').reverse().join('.')));
 }
 
-/** Errors for what is short, and for an operator that is down. Warnings for entries of the cluster file that match nothing. */
-export async function shortData(api: Api, cluster: ClusterSpec): Promise<readonly Problem[]> {
+/** Errors for what is short, and for an operator that is down. Warnings for entries of the cluster file that match nothing. `except`: a nameOf(). */
+export async function shortData(api: Api, cluster: ClusterSpec, except?: string): Promise<readonly Problem[]> {
   const stores = await installedStores(api, cluster);
   const unknown = (cluster.replicatedData ?? []).filter((one) => !stores.some((store) => nameOf(store) === nameOf(one)));
   const warnings = unknown.map(({ apiVersion }): Problem => {
     const message = `spec.replicatedData names ${apiVersion}, which the cluster does not have`;
     return { severity: 'warning', check, message, remedy: 'kubectl api-resources shows the names' };
   });
-  return [...(await Promise.all(stores.map((store) => problemsOf(api, store)))).flat(), ...warnings];
+  return [...(await Promise.all(stores.map((store) => (nameOf(store) === except ? [] : problemsOf(api, store))))).flat(), ...warnings];
 }
 
 async function problemsOf(api: Api, store: Store): Promise<readonly Problem[]> {
@@ -50,11 +50,17 @@ async function problemsOf(api: Api, store: Store): Promise<readonly Problem[]> {
 }
 
 /** undefined: the run waits for no workload. */
-export function replicasReturn({ cluster, host, workloadSeconds: seconds }: PlanInput): Watch | undefined {
+export function replicasReturn({ cluster, host, workloadSeconds: seconds }: PlanInput, except?: string): Watch | undefined {
   const run: Watch['check']['run'] = async ({ read }) =>
-    (await shortData(await apiFor({ cluster, host, read }), cluster)).map((problem) => ({
+    (await shortData(await apiFor({ cluster, host, read }), cluster, except)).map((problem) => ({
       ...problem,
       remedy: `${problem.remedy}. Then run the same command again; to go on with fewer replicas, add --workload-timeout 0`,
     }));
   return seconds === 0 ? undefined : { check: { name: check, run }, steadySeconds: 0, seconds };
+}
+
+/** Before the host is changed. */
+export function replicasFirst(input: PlanInput, except?: string): Watch | undefined {
+  const watch = replicasReturn(input, except);
+  return watch && { ...watch, precedes: true };
 }

@@ -43,9 +43,12 @@ export const giveUpReplicas: Phase = nodePhase(
     leaves: true,
     hosts: (cluster) => nodes({ ...cluster, hosts: (cluster.leaving ?? []).flatMap((one) => (keepsDisk(cluster, one) ? [] : one.host)) }),
   },
-  async ({ api, host, request }) => {
+  async ({ api, cluster, host, request }) => {
     const [known, volumes] = await Promise.all([list<KubeNode>(api, '/api/v1/nodes'), list<Volume>(api, '/api/v1/persistentvolumes')]);
-    return [...(await spareClaims(api, new Set([host.name]), known, volumes))].map((id) =>
+    const own = volumes.filter((volume) => isConfined(volume, new Set([host.name]), known));
+    // As in the plan: an instance on another node that leaves is no reason to give this one up.
+    const leaving = new Set(cluster.leaving?.map((one) => one.host.name));
+    return [...(await spareClaims(api, leaving, known, own))].map((id) =>
       request({
         id: `/${id}`,
         title: `give up the replica in the claim ${id}`,

@@ -70,7 +70,7 @@ const known: readonly Store[] = [
       {
         test: `! systemctl -q is-active multipathd || grep -qsE '^[^#]*(devnode.*sd|vendor.*IET)' /etc/multipath.conf /etc/multipath/conf.d/*`,
         message: 'multipathd takes the devices of Longhorn, which then cannot be mounted',
-        remedy: 'add blacklist { devnode "^sd[a-z0-9]+" } to /etc/multipath.conf, one word or brace a line; or stop multipathd',
+        remedy: 'add the line devnode "^sd[a-z0-9]+" to the section blacklist of /etc/multipath.conf; or stop multipathd',
       },
     ],
   },
