@@ -21,7 +21,8 @@ export const decideFence = guarded(
     const { name } = host;
     const refusal = (why: string, remedy: string) =>
       new Failure('PREFLIGHT', `${name} ${why}; nothing was changed`, { host: name, remedy });
-    if (!nodes(site.cluster).includes(host)) throw refusal('is no node, so it has no pods', 'trivet status shows the nodes');
+    if (!nodes(site.cluster).includes(host))
+      throw refusal('runs no pods: it is neither a control-plane node nor a worker', 'trivet status shows the nodes');
     const states = await surveyHosts(site.cluster, [], read);
     const switchOff = `switch it off first: two writers destroy a volume. To move the pods of a node that works: trivet maintenance start ${name}`;
     if (states.has(host)) throw refusal('is running: it accepts logins', switchOff);
@@ -30,6 +31,7 @@ export const decideFence = guarded(
     const answers = await Promise.all(peers.map((peer) => unlessUnreadable(read(peer, answersFrom(host)))));
     const reaching = peers.filter((_, index) => answers[index]).map((peer) => peer.name);
     if (reaching.length > 0) throw refusal(`is not off: it answers ${listed(reaching, 5)}`, switchOff);
+    if (!answers.includes(false)) throw refusal('may be running: no other host could check that', 'trivet doctor shows what keeps them');
     const api = await apiFor({ cluster, host, read });
     if ((await nodeNamed(api, name)) === undefined) throw refusal('is not a node of the cluster', 'trivet status shows the nodes');
     await refuseLivingNodes(site, cluster, [{ host, state: 'unreachable', drainSeconds: 0 }], read);
@@ -43,7 +45,7 @@ async function lostWith(api: Api, name: string): Promise<readonly string[]> {
   const [objects, pods] = await Promise.all([list<PodObject>(api, podsPath(name)), podsOn(api, [name])]);
   const ending = new Set(objects.filter(endsWithFence).map(({ metadata }) => metadata.uid));
   return pods
-    .filter(({ uid, ended }) => ending.has(uid) && !ended)
+    .filter(({ uid, ended, controller }) => ending.has(uid) && (!ended || controller === undefined))
     .flatMap(({ id, controller, lasts, emptyDirs }) => [
       ...(controller === undefined
         ? [`the pod ${id}: no controller starts it again`]
@@ -54,13 +56,13 @@ async function lostWith(api: Api, name: string): Promise<readonly string[]> {
     ]);
 }
 
-/** A refusal is an answer too. */
-function answersFrom({ internalAddress, ssh }: Host): Fact<boolean> {
+/** A refusal is an answer too. undefined: the host could not try. */
+function answersFrom({ internalAddress, ssh }: Host): Fact<boolean | undefined> {
   const script =
-    'for port in 10250 "$2"; do LC_ALL=C timeout 2 bash -c \': < "/dev/tcp/$0/$1" && echo answers\' "$1" "$port" 2>&1 & done; wait';
+    'for port in 10250 "$2"; do LC_ALL=C timeout 2 bash -c \': < "/dev/tcp/$0/$1" && echo answers\' "$1" "$port" 2>&1 || echo "status $?" & done; wait';
   return {
     name: `answers ${internalAddress}`,
     argv: ['sh', '-c', script, 'host-answers', internalAddress, String(ssh.port)],
-    parse: ({ stdout }) => /^answers$|Connection refused/m.test(stdout),
+    parse: ({ stdout }) => (/^answers$|Connection refused/m.test(stdout) ? true : /^status (1|124)$/m.test(stdout) ? false : undefined),
   };
 }

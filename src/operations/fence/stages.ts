@@ -4,7 +4,7 @@ import { type Api, apiFor, list, nodeNamed, requestAction, write } from '../../c
 import { hasCondition } from '../../components/drain/objects.ts';
 import { endsWithFence, fencedLabel, fencePatch, forcedDeletion, podsPath } from '../../components/node-fencing/fence-node.ts';
 import { unfenceSteps } from '../../components/node-fencing/node-fencing.ts';
-import type { PodObject } from '../../model/api-objects.ts';
+import type { KubeNode, PodObject } from '../../model/api-objects.ts';
 import { masters } from '../../model/cluster.ts';
 import type { Host } from '../../model/host.ts';
 import { type Operation, parallel } from '../../model/operation.ts';
@@ -41,16 +41,23 @@ export function fence(target: Host): Operation {
   return { name: 'fence', summary: 'free the pods of a node that is off', needs: 'quorum', stages: [parallel(unfence), parallel(free)] };
 }
 
+function isFenced(node: KubeNode | undefined): boolean {
+  const boot = node?.metadata.labels?.[fencedLabel];
+  return boot !== undefined && boot === (node?.status?.nodeInfo?.bootID ?? '') && !hasCondition(node, 'Ready');
+}
+
 async function tainted(api: Api, name: string, acts: boolean): Promise<string | undefined> {
   const node = await nodeNamed(api, name);
   // The operator may have thought for long.
   if (node === undefined || hasCondition(node, 'Ready')) return `${name} has returned, or is gone`;
-  if (node.metadata.labels?.[fencedLabel] === node.status?.nodeInfo?.bootID) return undefined;
+  if (isFenced(node)) return undefined;
   return acts ? write(api, 'PATCH', `/api/v1/nodes/${name}`, fencePatch(node)) : 'it is not marked yet';
 }
 
 async function freed(api: Api, name: string, acts: boolean): Promise<string | undefined> {
   const pods = (await list<PodObject>(api, podsPath(name))).filter(endsWithFence);
+  // After the list: a node that has returned meanwhile runs these pods.
+  if (acts && !isFenced(await nodeNamed(api, name))) return `${name} has returned, or is gone`;
   const refusals = [];
   for (const { path, body } of acts ? pods.map(forcedDeletion) : []) refusals.push(await write(api, 'DELETE', path, body));
   return acts ? refusals.find(Boolean) : pods[0]?.metadata.name;
