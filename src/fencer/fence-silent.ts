@@ -19,9 +19,14 @@ const quick = { timeoutSeconds: 2 };
 export async function fenceSilent(agent: Agent, name: string, calmMs: () => number): Promise<number> {
   const remedy = `if it is off: trivet fence ${name}`;
   try {
-    const why = await attempt(agent, name, calmMs);
+    let pauseMs = 1000;
+    const powerOff: Agent['powerOff'] = (host) => {
+      pauseMs = 15_000;
+      return agent.powerOff(host);
+    };
+    const why = await attempt({ ...agent, powerOff }, name, calmMs);
     agent.object(name, why === undefined ? undefined : { message: `not fenced: ${why}`, remedy });
-    return why === undefined || why.includes('power command') ? 15_000 : 1000;
+    return why === undefined ? 15_000 : pauseMs;
   } catch (error) {
     agent.object(name, { message: `not fenced: ${messageOf(error)}`, remedy: 'nothing is fenced without the API: repair that first' });
     return 500;

@@ -78,7 +78,7 @@ async function setSeconds(device: string): Promise<number> {
   const found = statSync(device, { throwIfNoEntry: false });
   // wdctl writes to whatever it is given.
   if (found === undefined || found.isFile() || found.isBlockDevice())
-    throw new Error(`${device} ${found ? 'is no watchdog' : 'does not exist'}`);
+    throw new Error(`${device} ${found ? 'is not a watchdog device' : 'does not exist'}`);
   if (text(`/sys/class/watchdog/${basename(device).replace(/g$/, 'g0')}/nowayout`) === '1')
     throw new Error(`${device} could never be stopped again (nowayout)`);
   const { stdout, stderr } = await runLocal(['wdctl', '--settimeout', String(wantedSeconds), device], {

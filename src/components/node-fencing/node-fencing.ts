@@ -91,7 +91,7 @@ async function agentSteps({ cluster, host, read }: PlanInput, fencing: Fencing):
           0o700,
         )
       : removeStep(host, 'node-fencing/no-power-off', powerOff),
-    unitStep(host, 'node-fencing/unit', agentUnit, unit),
+    { ...unitStep(host, 'node-fencing/unit', agentUnit, unit), effects: { changes: [{ verb: 'create', object: whatItDoes(fencing) }] } },
     {
       ...runs,
       undo: { removes: [agentDirectory, runDirectory] },
@@ -108,6 +108,11 @@ async function agentSteps({ cluster, host, read }: PlanInput, fencing: Fencing):
       hint: `journalctl -u ${agentUnit} shows why`,
     }),
   ];
+}
+
+function whatItDoes(fencing: Fencing): string {
+  const how = 'watchdog' in fencing ? 'resets itself' : 'is switched off';
+  return `fencing: from now on, a node that is cut off ${how}, and its pods without a controller end for good`;
 }
 
 /** Agents sign their messages with it. Derived, so that a plan is the same each time; then kept, so that it outlives its source. */

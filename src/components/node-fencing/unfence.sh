@@ -3,7 +3,7 @@
 set -u
 label=trivet.dev/fenced
 
-# kubectl takes ten times the CPU time, and usually no node is fenced.
+# Without kubectl, whose start is costly: usually no node is fenced.
 api_curl "$(sed -n 's/^ *server: //p' /etc/kubernetes/admin.conf)/api/v1/nodes?labelSelector=$label&resourceVersion=0" | grep -qF "\"$label\"" || exit 0
 
 row='{.metadata.name},{.metadata.labels.trivet\.dev/fenced},{.status.nodeInfo.bootID},{.status.conditions[?(@.type=="Ready")].status}'
