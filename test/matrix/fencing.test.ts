@@ -11,6 +11,7 @@ import { powerOn } from '../../src/lab/power.ts';
 import { emit, expectNothingToChange, onHost, outputOf, trivet, until } from '../lab/on-lab.ts';
 import { apply, dataLab, file, hosts, kubectl, lab, postgresImage, refusal, run, set } from '../lab/parts/data-lab.ts';
 import { fenceRig, powerCommand, sharedDisk, watchdog } from '../lab/parts/fence-rig.ts';
+import { runKilledAfter } from '../lab/parts/kill-often.ts';
 import { storedFigures } from '../lab/parts/measured-lab.ts';
 import { seededRandom } from '../parts/seeded-random.ts';
 
@@ -138,8 +139,10 @@ describe('without spec.fencing', () => {
         ),
       );
     console.log(await status());
-    const { code, stderr } = await trivet(['fence', node, '-f', file, '-y']);
-    expect([code, stderr]).toEqual([0, expect.stringContaining('the pod default/bare: no controller starts it again')]);
+    expect(await run('fence', node, '--dry-run')).toContain('the pod default/bare: no controller starts it again');
+    const killed = await runKilledAfter(lab, ['fence', node, '-f', file], { phase: 'fence', events: 1, delayMs: 0 });
+    expect(killed.killed).toBe(true);
+    await run('fence', node);
     await takeOver(writer, since);
     expect(await status()).toContain(`${node}: fenced`);
     expect(JSON.parse(await run('fence', node, '-o', 'json')).changed).toBe(0);
@@ -183,6 +186,8 @@ async function fault(kind: (typeof kinds)[number], mode: 'power' | 'watchdog'): 
 describe.for(['power', 'watchdog'] as const)('with the %s', (mode) => {
   test(`up arms the ${mode} fence`, async () => {
     set('fencing', mode === 'power' ? { powerOff: powerCommand } : { watchdog });
+    const { stdout: plan } = await trivet(['plan', '-f', file]);
+    expect(plan).toMatch(mode === 'power' ? /rig\/requests.*pods\s+without\s+a\s+controller\s+end/s : /watchdog/);
     await run('up');
     await settled(true);
     await expectNothingToChange(file);
@@ -225,6 +230,18 @@ describe.for(['power', 'watchdog'] as const)('with the %s', (mode) => {
     expect(await fencedNodes()).toBe('');
     await rig.heal();
     await delay(5000);
+    rig.state.power = 'works';
+  });
+
+  test.runIf(mode === 'power')('a power command that reports a node as off that answers again fences nothing', async () => {
+    await settled(true);
+    rig.state.power = 'lies';
+    await signalAgent('w1', 'STOP');
+    await rig.cut('w1', 'both');
+    const log = () => outputOf(lab, 'm1', 'journalctl -u trivet-fencing --since -2min');
+    await expect.poll(log, { timeout: 90_000, interval: 2000 }).toContain('the power command has reported it off, but');
+    expect([await fencedNodes(), await status()]).toEqual(['', expect.stringContaining('w1: not fenced: ')]);
+    await signalAgent('w1', 'CONT');
     rig.state.power = 'works';
   });
 

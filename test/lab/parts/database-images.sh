@@ -1,6 +1,8 @@
 #!/bin/bash
 # database-images.sh DIRECTORY: builds CloudNativePG from its source, and an image of Debian's PostgreSQL: operator.tar, postgresql.tar and cnpg.yaml.
 set -euo pipefail
+# shellcheck source=test/lab/parts/build-images.sh
+. "$(dirname "$0")/build-images.sh"
 version=1.30.2
 mkdir -p "$1" && cd "$1"
 [ ! -e complete ] || exit 0
@@ -8,21 +10,12 @@ compgen -G '/usr/lib/postgresql/*/bin/postgres' > /dev/null || apt-get install -
 pg=$(printf '%s\n' /usr/lib/postgresql/* | tail -n 1)
 
 module=github.com/cloudnative-pg/cloudnative-pg
-rm -rf src operator postgresql
-cp -r "$(go mod download -json "$module@v$version" | sed -n 's/.*"Dir": "\(.*\)",/\1/p')" src && chmod -R u+w src
+rm -rf operator postgresql
+source_of "$module@v$version"
 mkdir -p operator/operator && ln -s operator/manager_amd64 operator/manager
 (cd src && CGO_ENABLED=0 go build -trimpath -o ../operator/operator/manager_amd64 -ldflags "-s -w -X $module/pkg/versions.buildVersion=$version" ./cmd/manager)
 sed 's/imagePullPolicy: Always/imagePullPolicy: IfNotPresent/' "src/releases/cnpg-$version.yaml" > cnpg.yaml
 
-# image FOLDER REFERENCE CONFIG
-image() {
-  tar -C "$1" --numeric-owner -cf layer.tar .
-  printf '{"architecture":"amd64","os":"linux","config":%s,"rootfs":{"type":"layers","diff_ids":["sha256:%s"]}}' \
-    "$3" "$(sha256sum layer.tar | cut -c 1-64)" > config.json
-  printf '[{"Config":"config.json","RepoTags":["%s"],"Layers":["layer.tar"]}]' "$2" > manifest.json
-  tar -cf "$1.tar" config.json manifest.json layer.tar
-  rm -rf "$1" config.json manifest.json layer.tar
-}
 image operator "ghcr.io/cloudnative-pg/cloudnative-pg:$version" '{"User":"65532:65532","Entrypoint":["/manager"]}'
 
 mkdir -p postgresql/{etc,tmp,usr/{bin,lib,lib64},var/lib/postgresql} && chmod 1777 postgresql/tmp

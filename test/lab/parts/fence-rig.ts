@@ -63,7 +63,9 @@ export async function fenceRig(lab: string, hosts: readonly string[]) {
     for (const [id, host = ''] of requests.map((line) => line.split(' '))) {
       const answer = () => writeFileSync(path('answers'), `${id} ${state.power === 'fails' ? 1 : 0}\n`, { flag: 'a' });
       if (state.power === 'works') void stop(host).then(answer);
-      else if (state.power !== 'hangs') answer();
+      // The cut ends, so that the lie can be noticed.
+      else if (state.power === 'lies') void nft('').then(answer);
+      else if (state.power === 'fails') answer();
     }
   }, 100);
   const nft = (rules: string) => runInLab(lab, ['nft', `table bridge cut; delete table bridge cut; ${rules}`]);
