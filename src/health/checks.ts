@@ -25,6 +25,7 @@ import { addonCheck } from './addon-status.ts';
 import { amongJoined } from './among-joined.ts';
 import { clusterFacts } from './cluster-facts.ts';
 import { clusterJudges } from './cluster-judges.ts';
+import { crashes } from './crashes.ts';
 import { examine } from './doctor/examine.ts';
 import type { Examined } from './doctor/subject.ts';
 import { subjects } from './doctor/subjects.ts';
@@ -95,6 +96,7 @@ export const doctorChecks: readonly Check[] = [
   unfinished,
   userData,
   fencingWorks,
+  crashes,
   ...clusterChecks,
   backedUp,
   webhooks,

@@ -16,6 +16,8 @@ import type { LeaderLease } from './leader-leases.ts';
 export interface ClusterFacts {
   /** By host name: its health, or why it cannot be reached. Hosts that were not to be checked are absent. */
   readonly hosts: ReadonlyMap<string, HostHealth | string>;
+  /** By host name: the remedy for a host that runs, but whose SSH key has changed. */
+  readonly keyRemedies?: ReadonlyMap<string, string>;
   /** Empty when no apiserver lists them. */
   readonly nodes: readonly NodeDetail[];
   /** Why an apiserver that works has not listed the nodes. */
@@ -37,10 +39,15 @@ export async function clusterFacts({ cluster, hosts, read }: CheckInput): Promis
   const health = new Map<string, HostHealth | string>();
   const balancers = new Map<string, BalancerHealth>();
   const certificates = new Map<string, HostCertificates>();
+  const keyRemedies = new Map<string, string>();
   const each = among(cluster.hosts).map(async (host) => {
     const balancer = cluster.scheme.balancer === 'trivet-care' ? careHealth(cluster) : balancerHealth;
+    const noteRemedy = (error: unknown): never => {
+      if (error instanceof Failure && error.code === 'HOST_KEY_CHANGED' && error.remedy) keyRemedies.set(host.name, error.remedy);
+      throw error;
+    };
     const [seen, balancing, certified] = await Promise.all([
-      valueOrReason(read(host, hostHealth(host.internalAddress, cluster.endpoint))),
+      valueOrReason(read(host, hostHealth(host.internalAddress, cluster.endpoint)).catch(noteRemedy)),
       hasBalancer(cluster, host) ? valueOrReason(read(host, balancer)) : undefined,
       valueOrReason(read(host, hostCertificates(cluster, host))),
     ]);
@@ -66,6 +73,7 @@ export async function clusterFacts({ cluster, hosts, read }: CheckInput): Promis
   ]);
   return {
     hosts: health,
+    keyRemedies,
     nodes: views.find(({ nodes }) => nodes.length > 0)?.nodes ?? [],
     busy: views.find(({ busy }) => busy !== undefined)?.busy,
     members: fullest(etcd),

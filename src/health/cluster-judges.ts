@@ -31,7 +31,7 @@ export const clusterJudges: Readonly<Record<string, Judge<Observed>>> = {
       .toSorted((one, other) => String(one.host).localeCompare(String(other.host)));
   },
 
-  reachable: ({ cluster, hosts, nodes: known }) =>
+  reachable: ({ cluster, hosts, nodes: known, keyRemedies }) =>
     cluster.hosts.flatMap((host) => {
       const reason = hosts.get(host.name);
       if (typeof reason !== 'string') return [];
@@ -40,7 +40,7 @@ export const clusterJudges: Readonly<Record<string, Judge<Observed>>> = {
       const guessed = host.adopted === true && known.some(({ name, ready }) => name === host.name && ready);
       if (guessed) return [{ ...error('reachable', host, `not checked: ${reason}`, remedy), severity: 'warning' }];
       const gone = isBlind(hosts) ? '' : `; if it is gone for good: trivet replace ${host.name} ADDRESS, or trivet remove ${host.name}`;
-      return [error('reachable', host, `unreachable: ${reason}`, `${remedy}${gone}`)];
+      return [error('reachable', host, `unreachable: ${reason}`, keyRemedies?.get(host.name) ?? `${remedy}${gone}`)];
     }),
 
   nodes: ({ cluster, hosts, nodes: known, busy }) => {

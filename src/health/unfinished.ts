@@ -22,17 +22,15 @@ export const unfinished: Check = {
   },
 };
 
-/** Puts unfinished operations first, then workloads, and leaves out what follows from them, or from a host that is out of service. */
+/** Puts unfinished operations first, then workloads and crashes, and leaves out what follows from them, or from a host that is out of service. */
 export function causesFirst(problems: readonly Problem[]): readonly Problem[] {
-  const causes = problems.filter((problem) => problem.check === check);
-  const rank = (problem: Problem) => -['fencing', workloadsCheck].indexOf(problem.check);
-  const follows = (problem: Problem) => causes.some(({ explains }) => explains?.(problem));
+  const rank = (problem: Problem) => -['crashes', 'fencing', workloadsCheck].indexOf(problem.check);
+  const causes = problems.filter(({ explains }) => explains !== undefined);
+  const others = problems.filter((problem) => problem.check !== check && !causes.some(({ explains }) => explains?.(problem)));
   return [
-    ...causes.map(({ explains: _, ...cause }) => cause),
-    ...unexplainedByAbsence(problems.filter((problem) => problem.check !== check && !follows(problem))).toSorted(
-      (one, other) => rank(one) - rank(other),
-    ),
-  ];
+    ...problems.filter((problem) => problem.check === check),
+    ...unexplainedByAbsence(others).toSorted((one, other) => rank(one) - rank(other)),
+  ].map(({ explains: _, ...problem }) => problem);
 }
 
 /** Whether the problem is that of an operation that has stopped the control plane, or a part of it. */

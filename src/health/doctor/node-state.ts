@@ -1,5 +1,6 @@
 /** Subject: no node is short of something, cordoned, or known by the virtual IP. */
 
+import type { NodeDetail } from '../apiserver-view.ts';
 import { byHand, parseKeepalived } from './keepalived-file.ts';
 import { type Examined, error, type Finding, type Subject, warning } from './subject.ts';
 
@@ -15,13 +16,7 @@ export const nodeState: Subject = {
   see: 'kubectl describe node NAME',
   judge: ({ facts, cluster, hosts }) =>
     facts.nodes.flatMap(({ name, cordoned, pressures, internalAddress }): readonly Finding[] => [
-      ...pressures.map((pressure) =>
-        error(
-          name,
-          `the node ${meanings[pressure] ?? `reports ${pressure}`}`,
-          `kubectl describe node ${name}; df -h and free -m on that host`,
-        ),
-      ),
+      ...pressureProblems([{ name, pressures }]),
       ...(cordoned
         ? [warning(name, 'the node is cordoned: it gets no new pods', `if its maintenance is over: kubectl uncordon ${name}`)]
         : []),
@@ -39,6 +34,19 @@ export const nodeState: Subject = {
         : []),
     ]),
 };
+
+/** Also for status. */
+export function pressureProblems(nodes: readonly Pick<NodeDetail, 'name' | 'pressures'>[]): readonly Finding[] {
+  return nodes.flatMap(({ name, pressures }) =>
+    pressures.map((pressure) =>
+      error(
+        name,
+        `the node ${meanings[pressure] ?? `reports ${pressure}`}`,
+        `kubectl describe node ${name}; df -h and free -m on that host`,
+      ),
+    ),
+  );
+}
 
 /** Whether a keepalived that was set up by hand moves the address between hosts. */
 function moves(hosts: Examined['hosts'], address: string | undefined): boolean {

@@ -4,6 +4,8 @@ import { batchingFactReader } from '../../engine/fact-reader.ts';
 import { addonStatus } from '../../health/addon-status.ts';
 import { clusterFacts } from '../../health/cluster-facts.ts';
 import { type ClusterStatus, clusterStatus } from '../../health/cluster-status.ts';
+import { crashProblems } from '../../health/crashes.ts';
+import { pressureProblems } from '../../health/doctor/node-state.ts';
 import { fencingWorks } from '../../health/fencing-works.ts';
 import { notCreated } from '../../health/not-created.ts';
 import { outOfSupport } from '../../health/out-of-support.ts';
@@ -33,7 +35,13 @@ export async function readStatus(cluster: Cluster, connect: Connect, signal = ne
     addonStatus(input),
   ]);
   const more = [...begun, ...data, ...fencing, ...refusing, ...busy, ...dormant, ...backups, ...secrets, ...problems];
-  const status = { ...clusterStatus(cluster, facts, more), ...addons };
+  const pressed = pressureProblems(facts.nodes).map((problem) => ({ ...problem, check: 'node-state' }));
+  const symptoms = clusterStatus(cluster, facts, [...more, ...pressed]);
+  // A further round trip, which a sound cluster is spared.
+  const isCrashing = symptoms.findings?.some(({ check }) => ['apiservers', 'controllers', 'etcd', 'kernel-state'].includes(check));
+  const answering = cluster.hosts.filter(({ name }) => typeof facts.hosts.get(name) === 'object');
+  const causes = isCrashing ? await crashProblems({ ...input, hosts: answering }, facts.members) : [];
+  const status = { ...clusterStatus(cluster, facts, [...more, ...pressed, ...causes]), ...addons };
   const missing = begun.length > 0 ? undefined : await notCreated(cluster, facts, read);
   if (missing !== undefined) return { ...status, problems: [missing.message], findings: [missing] };
   return { ...status, findings: [...(status.findings ?? []), ...outOfSupport(cluster.kubernetes.version, Date.now())] };

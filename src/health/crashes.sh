@@ -1,0 +1,21 @@
+#!/bin/sh
+# Prints the end of the log of each container in kube-system that has restarted, has run within six minutes, and does not run now.
+set -u
+: "${logs:?directory of the logs of pods}"
+cd -P "$logs" 2> /dev/null || exit 0
+
+# The runtime keeps the log of a running container open for writing. Collectors of logs only read.
+open=$(find /proc/[0-9]*/fd -lname "$PWD/kube-system_*.log" -perm -200 -printf '%l\n' 2> /dev/null)
+seen=
+# The newest first. A static pod has a directory for each of its manifests.
+find . -path './kube-system_*/*/*.log' -mmin -6 -printf '%T@ %P\n' | sort -rn | while read -r _ log; do
+  container=${log%/*}
+  name=${container%_*}/${container#*/}
+  case "$seen " in *" $name "*) continue ;; esac
+  seen="$seen $name"
+  case "$open" in *"/${container%_*}_"*) continue ;; esac
+  [ "${log##*/}" != 0.log ] || continue
+  echo "== ${container#*/}"
+  # A panic of Go is followed by the stacks of all its goroutines.
+  tail -n 2000 "$log" | cut -d ' ' -f 4- | grep -E '^(panic: |fatal error: |Error: |F[0-9]{4} )|"command failed"|"level":"(fatal|panic)"' | tail -n 3 | cut -c 1-2000
+done
