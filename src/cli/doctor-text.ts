@@ -48,14 +48,14 @@ function isCpuTime({ check }: Problem): boolean {
   return check === 'cpu-time';
 }
 
-export function doctorText({ cluster, problems, checks, hosts, seconds }: Diagnosis): string {
+export function doctorText({ cluster, problems, checks, hosts, seconds }: Diagnosis, ifNone = 'is healthy'): string {
   // Counted as they are listed.
   const errors = grouped(problems.filter(({ severity }) => severity === 'error'));
   const warnings = grouped(problems.filter(({ severity }) => severity === 'warning'));
   const findings = [...errors, ...warnings];
   const fixable = findings.filter(([first]) => first?.fix !== undefined).length;
   const extent = `${checks} checks on ${plural(hosts, 'host')} in ${seconds.toFixed(1)} s`;
-  if (problems.length === 0) return `${cluster} is healthy: ${extent}\n`;
+  if (problems.length === 0) return `${cluster} ${ifNone}: ${extent}\n`;
   const total = [plural(errors.length, 'error'), plural(warnings.length, 'warning')].join(', ');
   const hint =
     fixable === 0

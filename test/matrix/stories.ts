@@ -92,8 +92,14 @@ export const stories: readonly Story[] = [
   {
     name: 'data',
     proves: 'PostgreSQL loses no row in any operation; a fence gives no second writer, and stops no node that reaches its peers',
-    files: ['database', 'fencing', 'watchdog', 'database-speed'],
+    files: ['database', 'volumes', 'fencing', 'watchdog', 'database-speed'],
     source: ['fencer', 'components/{drain,node-fencing}', 'operations/fence', 'health/{down-nodes,user-data}.ts'],
+  },
+  {
+    name: 'second-year',
+    proves: 'a damaged member of etcd is one finding, whose remedy works; doctor --production names what the defaults lack',
+    files: ['causes'],
+    source: ['health/{crashes*,production}'],
   },
   {
     name: 'pipeline',

@@ -4,6 +4,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { clusterChecks, doctorChecks, securityChecks } from '../../health/checks.ts';
 import { clusterFacts } from '../../health/cluster-facts.ts';
 import { notCreated } from '../../health/not-created.ts';
+import { productionChecks } from '../../health/production/production.ts';
 import { causesFirst, isHalting, unfinished } from '../../health/unfinished.ts';
 import { runChecks } from '../../model/check.ts';
 import { Failure } from '../../model/failure.ts';
@@ -16,18 +17,25 @@ import { type Session, withCluster } from '../with-cluster.ts';
 
 export interface DoctorOptions extends RunOptions {
   readonly security?: boolean;
+  readonly production?: boolean;
   readonly fix?: boolean;
 }
 
-export async function doctor({ fix: fixes = false, security, ...options }: DoctorOptions): Promise<void> {
+export async function doctor({ fix: fixes = false, security, production, ...options }: DoctorOptions): Promise<void> {
   if (fixes && security)
     throw new Failure('USAGE', '--fix changes no security setting', { remedy: 'set spec.security, and run trivet up' });
+  if (production && (fixes || security))
+    throw new Failure('USAGE', `--production does not go with ${fixes ? '--fix' : '--security'}`, { remedy: 'run one after the other' });
   if (fixes) return fixCluster(options);
   await withCluster(options, { bundle: false, finds: true, everyHost: true }, async (session) => {
-    const found = await diagnose(session, security ? securityChecks : doctorChecks);
+    const found = await diagnose(session, production ? productionChecks : security ? securityChecks : doctorChecks);
     await printResult(options.output, {
       data: doctorJson(found),
-      text: () => fitTerminal(doctorText(found) + (security ? examined : ''), process.stdout),
+      text: () =>
+        fitTerminal(
+          doctorText(found, production ? 'has all that --production checks' : undefined) + (security ? examined : ''),
+          process.stdout,
+        ),
     });
     process.exitCode = doctorExitCode(found.problems);
   });

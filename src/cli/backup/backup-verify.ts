@@ -18,7 +18,7 @@ type Options = StorageFlags & { readonly output?: OutputFormat };
 /** With --storage or --backup-key, what is in the storage: the copy of that name, or the newest state. */
 export async function backupVerify(name: string | undefined, options: Options): Promise<void> {
   if (existsSync(name ?? '') || (options.storage ?? options.backupKey) === undefined)
-    return withDecrypted(name, options, (file) => verify(file, options));
+    return withDecrypted(name, options, (file) => verify(file, options, file !== name));
   await withPast(options, await pastSpec(options), [], async (archive) => {
     process.stderr.write(`reading ${name ?? 'the newest state'} from ${archive.store.url} with ${(await archive.key()).path}\n`);
     if (name === undefined)
@@ -30,9 +30,9 @@ export async function backupVerify(name: string | undefined, options: Options): 
   });
 }
 
-async function verify(name: string | undefined, options: Options): Promise<void> {
+async function verify(name: string | undefined, options: Options, isCopy = true): Promise<void> {
   await withCluster(options, { bundle: false }, async (session) => {
-    const { manifest, host, keys, seconds } = await verifyBackup(session, name);
+    const { manifest, host, keys, seconds } = await verifyBackup(session, name, isCopy);
     await printResult(options.output, {
       data: { name: manifest.name, host: host.name, keys, revision: manifest.revision, seconds },
       text: () => `${manifest.name}: a scratch etcd on ${host.name} started with it and has all ${keys} objects (${seconds} s)\n`,

@@ -10,6 +10,7 @@ export const doctor: Subcommand = {
     flags
       .run(flags.cluster(command, 'finds'))
       .option('--security', 'instead, check the automated CIS rules, encryption and NetworkPolicies')
+      .option('--production', 'instead, check copies off the site, alerts, replicas, credentials and certificates')
       .option('--fix', 'apply the safe fixes: start services, restore names, sysctls and rules, protect keys')
       .option('--dry-run', 'with --fix: show what it would do')
       .addHelpText('after', '\nExit codes: 0 nothing found, 1 errors, 4 only warnings')

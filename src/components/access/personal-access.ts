@@ -67,7 +67,7 @@ async function clusterEditors(host: Host, read: ReadFact): Promise<readonly Prob
 }
 
 /** None if the apiserver does not answer. */
-async function validGrants(host: Host, read: ReadFact, resource: string): Promise<readonly Grant[]> {
+export async function validGrants(host: Host, read: ReadFact, resource: string): Promise<readonly Grant[]> {
   const list = await read(host, apiList(`${rbacApi}/${resource}?labelSelector=${grantLabel}`, host.internalAddress));
   return (list.kind === 'listed' ? list.items : []).map(grantOf).filter(isValid);
 }

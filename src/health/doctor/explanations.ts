@@ -46,6 +46,7 @@ const ofStatus: Readonly<Record<string, Explanation>> = {
     means: 'The host is off or cut off, or SSH refuses the login. Nothing else there was examined.',
     see: 'ping -c 3 HOST; ssh HOST',
   },
+  crashes: { means: 'Kubernetes starts it again, at most five minutes later, and it ends the same way.', see: 'ls /var/log/pods' },
   'same-data': {
     means:
       'The etcd on this host has lost its data and founded an empty cluster. Clients that reach this apiserver see none of your objects.',
@@ -110,4 +111,19 @@ const ofStatus: Readonly<Record<string, Explanation>> = {
   leaders: { means: 'No new pods are scheduled, or no controllers work.', see: 'kubectl -n kube-system get leases' },
 };
 
-export const explanations: Readonly<Record<string, Explanation>> = { ...ofStatus, ...subjects };
+/** Of doctor --production. */
+const ofProduction: Readonly<Record<string, Explanation>> = {
+  'one-failure': { means: 'Pods keep running then, but nothing replaces one that ends.', see: 'trivet status' },
+  'off-site': { means: 'A fire, or an intruder, takes the backups with the cluster.', see: 'trivet backup list' },
+  rehearsal: { means: 'Nobody knows whether the copies can be fetched, and whether your key opens them.', see: 'trivet backup list' },
+  'alert-receivers': { means: 'The first failure goes unnoticed, and the second one stops the cluster.', see: 'trivet addon list' },
+  'single-disks': { means: 'These data end with that disk. No backup of trivet has them.', see: 'kubectl get persistentvolumes' },
+  'single-replicas': { means: 'Each reboot, upgrade or failure of that node interrupts them.', see: 'kubectl get pods -A -o wide' },
+  'shared-credentials': {
+    means: 'Whoever uses the kubeconfig of trivet up is kubernetes-admin in the audit log, and cannot be locked out.',
+    see: 'trivet access list',
+  },
+  'ingress-certificates': { means: 'Browsers refuse that site, now or soon.', see: 'kubectl describe ingresses -A' },
+};
+
+export const explanations: Readonly<Record<string, Explanation>> = { ...ofStatus, ...ofProduction, ...subjects };

@@ -5,8 +5,10 @@ import type { BackupManifest } from '../../components/backup/backup-manifest.ts'
 import { backupDirectory, backupSuffix, snapshotDirectory } from '../../components/backup/backup-paths.ts';
 import { backupArgv } from '../../components/backup/backup-program.ts';
 import { readBackup } from '../../components/backup/read-backup.ts';
+import { recordRehearsal } from '../../components/backup/rehearsal-record.ts';
 import { storedBackups } from '../../components/backup/stored-backups.ts';
 import { clusterTraces, hashesOf } from '../../components/host/cluster-traces.ts';
+import { factReader } from '../../engine/fact-reader.ts';
 import { Failure } from '../../model/failure.ts';
 import type { Host } from '../../model/host.ts';
 import { refuseUserEtcd } from '../backup.ts';
@@ -21,8 +23,8 @@ interface Verified {
   readonly seconds: number;
 }
 
-/** `name`: of a backup, or the path of its file; undefined: the newest one. Throws BACKUP. */
-export async function verifyBackup(site: Site, name: string | undefined): Promise<Verified> {
+/** `name`: of a backup, or the path of its file; undefined: the newest one. `isCopy`: it was decrypted from a copy. Throws BACKUP. */
+export async function verifyBackup(site: Site, name: string | undefined, isCopy = false): Promise<Verified> {
   refuseUserEtcd(site.cluster.etcd.name);
   const [onHosts, traces] = await Promise.all([fromControlPlane(site, storedBackups), fromControlPlane(site, clusterTraces)]);
   // The same choice as that of a restore: backups of an earlier cluster with this name may have higher revisions.
@@ -45,6 +47,9 @@ export async function verifyBackup(site: Site, name: string | undefined): Promis
       remedy: 'trivet backup now',
     });
   }
+  const isOwn = isCopy && authorities.has(manifest.caSha256);
+  const refusal = isOwn ? await recordRehearsal({ master: host, read: factReader({ ...site, mode: 'apply' }) }, new Date()) : undefined;
+  if (refusal !== undefined) site.emit({ kind: 'warning', message: `doctor --production will not know of this rehearsal: ${refusal}` });
   return { manifest, host, keys, seconds };
 }
 
