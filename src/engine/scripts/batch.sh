@@ -5,9 +5,13 @@ separator=$1
 input=$(cat)
 case $input in *" $separator") ;; *) echo 'the input ended early' >&2; exit 1 ;; esac
 eval "set -- ${input% *}"
-directory=$(mktemp -d /run/trivet-check.XXXXXX) || exit 1
-# dash runs no EXIT trap when a signal kills it: without the second trap the directory would be left behind.
-trap 'rm -rf -- "$directory"' EXIT
+# A batch that SIGKILL has ended, as after its timeout on a starved host, has left its results.
+for directory in /run/trivet-check.*.*; do
+  [ ! -d "$directory" ] || { owner=${directory%.*} && [ -d "/proc/${owner##*.}" ]; } || rm -rf -- "$directory"
+done
+directory=$(mktemp -d /run/trivet-check.$$.XXXXXX) || exit 1
+# dash runs no EXIT trap when a signal kills it: without the second trap the directory would be left behind. A worker may add a file meanwhile.
+trap 'rm -rf -- "$directory" || rm -rf -- "$directory"' EXIT
 trap 'exit 143' HUP INT TERM PIPE
 # Runs every command that no other worker has taken. With noclobber, only one of them can create its file.
 work() {

@@ -12,7 +12,8 @@ mkdir -p server/{etc,tmp,home/cnb} plugin/{bin,plugins} && chmod 1777 server/tmp
 printf 'root:x:0:0::/:/bin/false\ncnb:x:1002:1000::/home/cnb:/bin/false\n' > server/etc/passwd
 
 source_of "$module@$version"
-go build -C src -trimpath -o ../server/ -ldflags "-s -w -X $module/pkg/buildinfo.Version=$version" ./cmd/velero{,-restore-helper,-helper}
+go get -C src k8s.io/cli-runtime@v0.33.13
+go build -C src -mod=mod -trimpath -o ../server/ -ldflags "-s -w -X $module/pkg/buildinfo.Version=$version" ./cmd/velero{,-restore-helper,-helper}
 cp server/velero .
 image server "docker.io/velero/velero:$version" '{"User":"1002:1000"}'
 

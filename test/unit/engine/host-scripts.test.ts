@@ -123,6 +123,16 @@ describe.each(everyVariant(['dash', 'bash'] as const))('scripts in %s', (shell) 
     await expect(runBatch(session, 'ask', [['sh', '-c', lose]])).rejects.toThrow('df /run');
   });
 
+  test('BATCH: deletes the results of one that was killed, and not those of one that runs', async () => {
+    const place = `exec 3>&1; directory=$(dirname "$(readlink /proc/self/fd/3)"); owner=\${directory%.*}`;
+    const die = `${place}; echo "$directory" > "$0"; kill -KILL "\${owner##*.}"`;
+    await expect(runBatch(session, 'ask', [['sh', '-c', die, at('left')]])).rejects.toThrow();
+    const slow = runBatch(session, 'ask', [['sh', '-c', 'touch "$0.runs"; until [ -e "$0" ]; do sleep 0.05; done; echo whole', at('go')]]);
+    await expect.poll(() => existsSync(at('go.runs'))).toBe(true);
+    await runBatch(session, 'ask', [['touch', at('go')]]);
+    expect([existsSync(readFileSync(at('left'), 'utf8').trim()), (await slow)[0]?.stdout]).toEqual([false, 'whole\n']);
+  });
+
   test('BATCH: returns separate results in the order of the commands', async () => {
     const answers = await runBatch(session, 'ask', [
       ['sh', '-c', 'sleep 0.2; printf "a\\n\\n"'],
