@@ -94,6 +94,13 @@ const fileOf = (name: string) => join(directory(), 'snapshots', `${name}.tar.gz`
 const stamp = (day: number) => `202612${String(day).padStart(2, '0')}T000000Z-m1`;
 
 describe('backup take', () => {
+  test("has the snapshot's revision and keys, although leases have expired in the scratch etcd", () => {
+    put('bin/unshare', `#!/bin/sh\necho '{"msg":"kvstore restored","current-rev":97}'; : > client:0; exec /bin/sleep 60\n`, 0o755);
+    const atRevision = `*' --rev 97 '*) printf '"Revision" : 100\\n"Count" : 15\\n' ;;`;
+    put('bin/etcdctl', runSync('cat', [at('bin/etcdctl')]).stdout.replace(' in\n', ` in\n${atRevision}\n`), 0o755);
+    expect(run(['take', stamp(1), 'timer']).stdout).toBe(`${stamp(1)}: revision 97, 15 keys\n`);
+  });
+
   test('packs the snapshot, the keys and the encryption configuration, readable by root only', async () => {
     expect(run(['take', stamp(1), 'before removing m3'])).toMatchObject({
       status: 0,

@@ -94,18 +94,20 @@ rehearse() {
     fail "the snapshot cannot be restored: $(tail -n 1 "$work/log")"
   scratch_start "$work/scratch/data"
   scratch_until scratch_serves || fail "a scratch etcd does not start with the snapshot: $(scratch_error)"
-  count_keys
+  # Leases expire in the scratch etcd too, and on a slow host before the count.
+  count_keys "$(sed -n '/"kvstore restored"/ { s/.*"current-rev":\([0-9]*\).*/\1/p; q; }' "$scratch/log")"
   [ "$keys" -gt 0 ] || fail "the snapshot has no keys"
   scratch_stop
   rm -rf -- "$work/scratch/data"
 }
 
 # Sets $alarms, $revision and $keys from the scratch etcd. With the alarm CORRUPT it would refuse to read.
+# count_keys [REVISION]
 count_keys() {
   alarms=$(sed -n 's/.*alarm:\([A-Z]*\).*/\1/p' "$work/scratch/alarms" | sort -u | xargs)
   case $alarms in *CORRUPT*) scratch_ctl alarm disarm > /dev/null ;; esac
-  scratch_ctl --command-timeout=120s get / --prefix --count-only -w fields > "$work/answer"
-  revision=$(sed -n 's/^"Revision" : //p' "$work/answer")
+  scratch_ctl --command-timeout=120s get / --prefix --count-only --rev "${1:-0}" -w fields > "$work/answer"
+  revision=${1:-$(sed -n 's/^"Revision" : //p' "$work/answer")}
   keys=$(sed -n 's/^"Count" : //p' "$work/answer")
 }
 

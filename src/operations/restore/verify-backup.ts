@@ -42,7 +42,8 @@ export async function verifyBackup(site: Site, name: string | undefined, isCopy 
       ? { manifest: chosen.manifest, keys: await rehearse(site, host, `${snapshotDirectory}/${chosen.name}${backupSuffix}`) }
       : await rehearseLocal(site, host, path ?? '');
   const seconds = Math.round((performance.now() - start) / 100) / 10;
-  if (keys !== manifest.keys) {
+  // The count in the manifest of a release may lack keys whose lease had expired.
+  if (keys < manifest.keys) {
     throw new Failure('BACKUP', `${manifest.name} has ${keys} objects, and ${manifest.keys} when it was made`, {
       remedy: 'trivet backup now',
     });
