@@ -72,7 +72,12 @@ test('causesFirst: a crashing etcd replaces its symptoms on that host only', asy
     host: on ?? '',
   });
   const other = symptom('apiservers', 'the apiserver is not ready', 'm2');
-  const symptoms = [other, { ...other, host: 'm1' }, symptom('etcd', 'etcd member m1 does not answer')];
+  const symptoms = [
+    other,
+    { ...other, host: 'm1' },
+    symptom('nodes', 'the node is NotReady', 'm1'),
+    symptom('etcd', 'etcd member m1 does not answer'),
+  ];
   expect(causesFirst([...symptoms, ...(await found())])).toEqual([
     expect.objectContaining({ message: `etcd keeps crashing: ${damaged}` }),
     other,

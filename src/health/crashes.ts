@@ -49,6 +49,8 @@ function crashProblem(host: string, name: string, words: string, hasQuorum: bool
   }
   const explains = (other: Problem) =>
     isOf(other, 'apiservers', 'controllers') ||
+    // The kubelet of a control-plane node uses the apiserver beside it.
+    (isOf(other, 'nodes') && other.message.includes('NotReady')) ||
     (isOf(other, check) && /^kube-/.test(other.message) && other.message !== message) ||
     (isOf(other, 'kernel-state') && other.message.includes('kube-proxy')) ||
     (name === 'etcd' && other.message === `etcd member ${host} does not answer`);

@@ -22,9 +22,9 @@ export const unfinished: Check = {
   },
 };
 
-/** Puts unfinished operations first, then workloads and crashes, and leaves out what follows from them, or from a host that is out of service. */
+/** Puts unfinished operations first, then crashes and workloads, and leaves out what follows from them, or from a host that is out of service. */
 export function causesFirst(problems: readonly Problem[]): readonly Problem[] {
-  const rank = (problem: Problem) => -['crashes', 'fencing', workloadsCheck].indexOf(problem.check);
+  const rank = (problem: Problem) => -['fencing', workloadsCheck, 'crashes'].indexOf(problem.check);
   const causes = problems.filter(({ explains }) => explains !== undefined);
   const others = problems.filter((problem) => problem.check !== check && !causes.some(({ explains }) => explains?.(problem)));
   return [

@@ -25,14 +25,20 @@ test('doctor --production names what the defaults lack, but not the replicas of 
   await kubectl('label namespace cnpg-system trivet.dev/production-');
 });
 
-test("zeroed pages in a member's database are one error, whose remedy works", { timeout: 30 * 60_000 }, async () => {
+test("zeroed pages in a member's database are named first, with only the workloads beside them; the remedy works", {
+  timeout: 30 * 60_000,
+}, async () => {
   const zero = 'dd if=/dev/zero of=/var/lib/etcd/member/snap/db bs=4096 seek=2 count=500 conv=notrunc';
   const signal = (name: string) => `pkill -${name} -f '^(/\\S+/)?etcd '`;
-  await outputOf(lab, 'm3', `${signal('STOP')} && ${zero} && ${signal('KILL')}`);
-  const cause = [expect.stringMatching(/^error crashes: etcd keeps crashing: .*trivet replace m3$/)];
-  await expect.poll(() => errors('status'), { timeout: 180_000, interval: 5000 }).toEqual(cause);
+  await outputOf(lab, 'm3', `${signal('STOP')}; ${zero} || exit; ${signal('KILL')}; true`);
+  await expect.poll(() => kubectl('get node m3'), { timeout: 180_000, interval: 3000 }).toContain('NotReady');
+  const causes = [
+    expect.stringMatching(/^error crashes: etcd keeps crashing: .*trivet replace m3$/),
+    expect.stringMatching(/^error workloads: they have lost a replica/),
+  ];
+  await expect.poll(() => errors('status'), { timeout: 180_000, interval: 5000 }).toEqual(causes);
   console.log((await trivet(['status', '-f', file])).stdout);
-  await expect.poll(() => errors('doctor'), { timeout: 180_000, interval: 5000 }).toEqual(cause);
+  await expect.poll(() => errors('doctor'), { timeout: 180_000, interval: 5000 }).toEqual(causes);
   await run('replace', 'm3');
   await healthyStatus(file);
 });

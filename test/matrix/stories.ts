@@ -97,7 +97,7 @@ export const stories: readonly Story[] = [
   },
   {
     name: 'second-year',
-    proves: 'a damaged member of etcd is one finding, whose remedy works; doctor --production names what the defaults lack',
+    proves: 'a damaged member of etcd is named as the cause, and its remedy works; doctor --production names what the defaults lack',
     files: ['causes'],
     source: ['health/{crashes*,production}'],
   },
