@@ -41,6 +41,7 @@ test.for([
   ['etcd', ['{"level":"fatal","msg":"failed to read WAL","error":"walpb: crc mismatch"}'], 2, /WAL: walpb: crc mismatch; .*replace/],
   ['etcd', ['{"level":"fatal","msg":"failed to save WAL","error":"no space left on device"}'], 2, /; free space/],
   ['etcd', ['{"level":"fatal","msg":"discovery failed","error":"bind: address already in use"}'], 2, /in use; on that host: tail/],
+  ['etcd', ['{"level":"fatal","msg":"failed to open WAL","error":"too many open files"}'], 2, /files; on that host: tail/],
   ['kube-apiserver', ['Error: unknown flag: --gone'], 2, /: Error: unknown flag: --gone; /],
   ['kube-scheduler', ['E0101 00:00:00.0 1 run.go:72] "command failed" err="no such file"'], 2, /crashing: no such file; /],
 ] as const)('crashProblems: quotes %s after %j, with %d healthy members', async ([name, lines, healthy, expected]) => {

@@ -38,7 +38,7 @@ function reasonIn(line: string): string {
   return text.replace(/\p{Cc}/gu, ' ').slice(0, 300);
 }
 
-/** The others do the work of a controller. */
+/** Only etcd and the apiserver are errors: the cluster serves without the other containers of a host. */
 function crashProblem(host: string, name: string, words: string, hasQuorum: boolean): Problem {
   const message = `${name} keeps crashing: ${words}`;
   const log = `on that host: tail -n 50 /var/log/pods/kube-system_*/${name}/*.log`;
@@ -61,7 +61,7 @@ function etcdRemedy(host: string, words: string, hasQuorum: boolean): string | u
   if (/no space left/.test(words)) return 'free space on its disk; on that host: df -h /var/lib/etcd';
   if (/permission denied|read-only file|input\/output error/.test(words))
     return 'repair its disk; on that host: dmesg; ls -l /var/lib/etcd';
-  if (!/\b(pages?|crc|corrupt\w*|checksum|invalid database|freelist|freepages|wal(pb)?|snapshot|tocommit)\b/i.test(words)) return undefined;
+  if (!/\b(pages?|crc|corrupt\w*|checksum|invalid database|freelist|freepages|walpb|tocommit)\b/i.test(words)) return undefined;
   return hasQuorum
     ? `its data are damaged, and the other members have them all: trivet replace ${host}`
     : 'its data are damaged, and etcd has no quorum: start the other members; if they are damaged too: trivet restore --dry-run';

@@ -5,7 +5,7 @@ separator=$1
 input=$(cat)
 case $input in *" $separator") ;; *) echo 'the input ended early' >&2; exit 1 ;; esac
 eval "set -- ${input% *}"
-# A batch that SIGKILL has ended, as after its timeout on a starved host, has left its results.
+# Deletes the results of batches that have ended without their trap, as after SIGKILL.
 for directory in /run/trivet-check.*.*; do
   [ ! -d "$directory" ] || { owner=${directory%.*} && [ -d "/proc/${owner##*.}" ]; } || rm -rf -- "$directory"
 done

@@ -31,7 +31,7 @@ export const decideFence = guarded(
     const answers = await Promise.all(peers.map((peer) => unlessUnreadable(read(peer, answersFrom(host)))));
     const reaching = peers.filter((_, index) => answers[index]).map((peer) => peer.name);
     if (reaching.length > 0) throw refusal(`is not off: it answers ${listed(reaching, 5)}`, switchOff);
-    if (!answers.includes(false)) throw refusal('may be running: no other host could check that', 'trivet doctor shows what keeps them');
+    if (!answers.includes(false)) throw refusal('may be running: no other host could probe it', 'check the other hosts: trivet doctor');
     const api = await apiFor({ cluster, host, read });
     if ((await nodeNamed(api, name)) === undefined) throw refusal('is not a node of the cluster', 'trivet status shows the nodes');
     await refuseLivingNodes(site, cluster, [{ host, state: 'unreachable', drainSeconds: 0 }], read);
