@@ -95,7 +95,7 @@ rehearse() {
   scratch_start "$work/scratch/data"
   scratch_until scratch_serves || fail "a scratch etcd does not start with the snapshot: $(scratch_error)"
   # Leases expire in the scratch etcd too, and on a slow host before the count.
-  count_keys "$(sed -n '/"kvstore restored"/ { s/.*"current-rev":\([0-9]*\).*/\1/p; q; }' "$scratch/log")"
+  count_keys "$(sed -n '/"kvstore restored"/ { s/.*"current-rev":\([0-9]*\).*/\1/p; q; }' "$work/scratch/log")"
   [ "$keys" -gt 0 ] || fail "the snapshot has no keys"
   scratch_stop
   rm -rf -- "$work/scratch/data"
