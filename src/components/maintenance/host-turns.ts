@@ -23,7 +23,7 @@ import { afterUncordon, beforeDrain } from '../hooks/hooks.ts';
 import { maintenanceMark } from '../host/maintenance-record.ts';
 import { packageManagerStep } from '../packages/packages.ts';
 import { successorOf } from '../upgrade/successor.ts';
-import { hostPhase, maintenanceProgram, maintenanceState, withHooks } from './maintenance-program.ts';
+import { hostPhase, maintenanceProgram, maintenanceState } from './maintenance-program.ts';
 
 export interface Turns {
   readonly hosts: readonly Host[];
@@ -110,10 +110,7 @@ export function holdPhase(hosts: readonly Host[]): Phase {
     const { step } = maintenanceProgram(cluster, host);
     return [
       step('keep Kubernetes from starting', ['hold', 'maintenance'], ['held', 'maintenance']),
-      step('stop Kubernetes', ['halt', await successorOf(cluster, host, read)], ['halted'], {
-        hint: ways(host),
-        ...(await withHooks(cluster, host, read)),
-      }),
+      step('stop Kubernetes', ['halt', await successorOf(cluster, host, read)], ['halted'], { hint: ways(host) }),
     ];
   });
   return { ...phase, gated: true };
@@ -140,10 +137,7 @@ export function rebootPhases(turns: Turns, { run, command, ifRequired, daemons }
     const { step, wait } = maintenanceProgram(cluster, host, run);
     const hint = `no further host was started. Check the console of ${host.name}; once it runs, ${ways(host)}. If it is gone for good: trivet replace ${host.name} ADDRESS`;
     return [
-      step('stop Kubernetes', ['halt', await successorOf(cluster, host, read)], ['may_reboot'], {
-        hint: ways(host),
-        ...(await withHooks(cluster, host, read)),
-      }),
+      step('stop Kubernetes', ['halt', await successorOf(cluster, host, read)], ['may_reboot'], { hint: ways(host) }),
       packageManagerStep(host, 'package-manager'),
       wait('reboot, and wait for the host', ['restart'], ['rebooted'], returnSeconds, hint),
     ];

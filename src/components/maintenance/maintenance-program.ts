@@ -1,7 +1,7 @@
 /** Steps and facts from the verbs of maintenance.sh. */
 
 import { type Cluster, hasHostedMember, masters, nodes } from '../../model/cluster.ts';
-import type { Fact, ReadFact } from '../../model/fact.ts';
+import type { Fact } from '../../model/fact.ts';
 import type { Host } from '../../model/host.ts';
 import { subnetAddress } from '../../model/ipv4.ts';
 import type { Phase } from '../../model/phase.ts';
@@ -11,15 +11,18 @@ import { memberAccess } from '../etcd/etcd-paths.ts';
 import { memberHosts } from '../etcd/members-seen-by.ts';
 import { type MaintenanceRecord, maintenancePath, storedMaintenance } from '../host/maintenance-record.ts';
 import { shellProgram } from '../shell-program.ts';
-import { stopHooks } from './stop-hooks.ts';
 
 /** They would fail on a host that is out of service. */
 const timed = ['trivet-backup', 'trivet-renew-control-plane-certificates', 'trivet-renew-etcd-certificates'];
+
+/** On hosts that trivet has set up, for what they do by themselves. */
+export const maintenanceFile = '/usr/local/lib/trivet/maintenance';
 
 /** A function of the program, with its arguments. */
 type Verb = readonly string[];
 
 interface Program {
+  readonly text: string;
   readonly argv: (...verb: Verb) => readonly string[];
   readonly step: (title: string, verb: Verb, check: Verb, more?: Partial<CommandAction>) => Step;
   /** Repeats `attempt` until it succeeds, also while the host cannot be reached. */
@@ -52,6 +55,7 @@ export function maintenanceProgram(cluster: Cluster, host: Host, run = ''): Prog
   const argv = (...verb: Verb) => ['sh', '-c', program, 'maintenance', ...verb];
   const head = (title: string, [id = '']: Verb) => ({ id, host: host.name, title });
   return {
+    text: program,
     argv,
     step: (title, verb, check, more) => ({
       ...head(title, verb),
@@ -71,11 +75,6 @@ export function maintenanceProgram(cluster: Cluster, host: Host, run = ''): Prog
       action: { kind: 'wait', argv: argv(...check), attempt: argv(...attempt), reconnects: true, everySeconds: 2, deadlineSeconds, hint },
     }),
   };
-}
-
-/** For a step that stops containers. */
-export async function withHooks(cluster: Cluster, host: Host, read: ReadFact): Promise<Pick<CommandAction, 'stdin'>> {
-  return { stdin: await read(host, stopHooks(maintenanceProgram(cluster, host).argv('cri', 'ps', '-o', 'json'))) };
 }
 
 export interface MaintenanceState {

@@ -1,6 +1,6 @@
 #!/bin/sh
 # maintenance.sh VERB [ARGUMENT...]: takes this host out of service, and back. Each verb is a function below, and may be repeated.
-# uses: apiserver-ready.sh hold-connections.sh static-pod.sh upgrade/restarts.sh users-environment.sh
+# uses: apiserver-ready.sh hold-connections.sh static-pod.sh maintenance/stop-containers.sh upgrade/restarts.sh users-environment.sh
 set -u
 : "${record:?}" "${address:?of this host}" "${services?units that it runs for the cluster}" "${holds:?paths of drop-ins}"
 : "${apiserver?shared, only, or empty}" "${member?address of its etcd member, or empty}" "${run?identifies a reboot}"
@@ -78,45 +78,6 @@ END
   if [ "$1" = always ] || required; then save rebooting "$boot"; else save rebooting; fi
 }
 
-cri() {
-  socket=$(grep -ohs 'unix://[^ "]*' /var/lib/kubelet/kubeadm-flags.env /var/lib/kubelet/instance-config.yaml /var/lib/kubelet/config.yaml | head -n 1)
-  crictl --timeout 20s ${socket:+--runtime-endpoint "$socket"} "$@"
-}
-
-# Prints the containers outside kube-system, Longhorn, Rook and DaemonSets. They stop first, as they may need the network and storage until their end.
-applications() {
-  system=$(cri pods -q --namespace '^(kube-system|longhorn-system|rook-ceph)$') || return
-  for pod in $(cri pods -q --state ready | grep -vxF -e "$system"); do
-    { cri inspectp "$pod" | grep -q '"pod-template-generation"' || cri ps -q --pod "$pod"; } &
-  done
-  wait
-}
-
-# stop_containers LISTING...: all at once, each within its grace period, or ten minutes. Standard input defines their preStop hooks.
-stop_containers() {
-  eval "$(cat)"
-  for container in $("$@"); do stop_container "$container" & done
-  wait
-}
-
-# As the kubelet: the hook uses up the grace period, a failure of it is only logged, and the process gets at least 2 s.
-stop_container() {
-  grace=$(cri inspect "$1" | sed -n 's/.*"io.kubernetes.pod.terminationGracePeriod": "\([0-9]*\).*/\1/p' | head -n 1)
-  grace=$((${grace:=30} > 600 ? 600 : grace)) began=$(date +%s)
-  if [ $grace -gt 0 ] && command -v "hook_$1" > /dev/null; then
-    "hook_$1" $grace > /dev/null 2>&1 || echo "the preStop hook of the container $1 failed with exit status $?"
-    grace=$((grace + began - $(date +%s)))
-  fi
-  cri stop --timeout $((grace < 2 ? 2 : grace)) "$1"
-}
-
-# request_pod SECONDS POD SCHEME HOST PORT/PATH [FLAG...]: without a HOST, to the pod's address.
-request_pod() {
-  seconds=$1 ip=${4:-$(cri inspectp -o go-template --template '{{.status.network.ip}}' "$2")}
-  url=$3://${ip:-$address}:$5
-  shift 5
-  curl -sgk --noproxy '*' --max-time "$seconds" "$@" --url "$url"
-}
 none() { [ -z "$("$@" 2> /dev/null)" ]; }
 
 # halt SUCCESSOR: nothing of the cluster runs here afterwards. Without crictl, the shutdown ends the remaining containers.
@@ -124,13 +85,18 @@ halt() {
   stop_unit kubelet || return
   # It then no longer speaks for this kubelet.
   systemctl try-restart trivet-node-lease 2> /dev/null
+  stop_pods "$1"
+  for unit in $services; do stop_unit "$unit" || return; done
+}
+stop_pods() {
   stop_containers applications
   hand_over "$1"
   end kube-controller-manager kube-scheduler kube-apiserver
   end etcd
   stop_containers cri ps -q
-  for unit in $services; do stop_unit "$unit" || return; done
 }
+# Not if only its unit stops. systemd has stopped the kubelet, and etcd hands over by itself.
+shut_down() { [ "$(systemctl is-system-running)" != stopping ] || stop_pods ''; }
 halted() {
   for unit in $services; do has_stopped "$unit.service" || return; done
   has_stopped etcd kube-apiserver && none cri ps -q

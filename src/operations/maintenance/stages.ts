@@ -15,7 +15,7 @@ import {
   returnPhases,
   type Turns,
 } from '../../components/maintenance/host-turns.ts';
-import { hostPhase, maintenanceProgram, withHooks } from '../../components/maintenance/maintenance-program.ts';
+import { hostPhase, maintenanceProgram } from '../../components/maintenance/maintenance-program.ts';
 import { servingChecks, settledChecks } from '../../health/checks.ts';
 import { type Cluster, masters, nodes } from '../../model/cluster.ts';
 import type { Host } from '../../model/host.ts';
@@ -81,12 +81,7 @@ export function endMaintenance(hosts: readonly Host[], returnSeconds: number): O
 /** `backup`: undefined if an interrupted run has made it. */
 export function stop(cluster: Cluster, backup: BackupRequest | undefined, powerOff = false): Operation {
   const stage = (name: string, title: string, hosts: readonly Host[], verb: readonly string[], check: readonly string[]) =>
-    parallel(
-      hostPhase(name, title, 5, hosts, async ({ host, read }) => {
-        const hooks = verb[0] === 'stop_containers' || verb[0] === 'halt' ? await withHooks(cluster, host, read) : {};
-        return [maintenanceProgram(cluster, host).step(title, verb, check, hooks)];
-      }),
-    );
+    parallel(hostPhase(name, title, 5, hosts, async ({ host }) => [maintenanceProgram(cluster, host).step(title, verb, check)]));
   const others = cluster.hosts.filter(({ roles }) => !roles.includes('master'));
   return {
     name: 'stop',
