@@ -1,4 +1,4 @@
-/** A shell program that a timer runs on a control-plane node. */
+/** A shell program that a timer runs on a host. */
 
 import type { Host } from '../model/host.ts';
 import type { Step } from '../model/step.ts';
@@ -10,9 +10,11 @@ interface Timer {
   readonly description: string;
   readonly script: string;
   readonly everySeconds: number;
+  /** The program's argument, and that of a second call after it, however it has ended. */
+  readonly verbs?: readonly [string, string];
 }
 
-export function timerSteps(host: Host, { name, description, script, everySeconds }: Timer): readonly Step[] {
+export function timerSteps(host: Host, { name, description, script, everySeconds, verbs }: Timer): readonly Step[] {
   const [timer, program] = [`trivet-${name}.timer`, `/etc/trivet/${name}/run.sh`];
   const head = `# Written by trivet.\n[Unit]\nDescription=trivet: ${description}\n`;
   const timerText = `${head}
@@ -27,7 +29,7 @@ WantedBy=timers.target
   const serviceText = `${head}
 [Service]
 Type=oneshot
-ExecStart=-/bin/sh ${program}
+ExecStart=-/bin/sh ${program}${verbs ? ` ${verbs[0]}\nExecStopPost=/bin/sh ${program} ${verbs[1]}` : ''}
 RuntimeDirectory=trivet-${name}
 Environment=HOME=/run/trivet-${name}
 Nice=10

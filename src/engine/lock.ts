@@ -13,6 +13,8 @@ import { HOLD_LOCK } from './host-scripts.ts';
 export interface LockInput {
   /** All control-plane nodes of the cluster file. A majority is enough: any two majorities share a host. */
   readonly hosts: readonly Host[];
+  /** Default: a majority. */
+  readonly needed?: number;
   /** Hosts already known to be unreachable: no connection to them is tried. */
   readonly skipped?: readonly Host[] | undefined;
   /** The lock of the run before. The new one takes it over without a gap, and it need not be released. */
@@ -52,13 +54,16 @@ const releaseSeconds = 10;
 /** How long a host may take to notice that the process holding its lock was killed: at most the minute after which HOLD_LOCK gives up. */
 const takeOverSeconds = 75;
 
+/** How long to wait for a host that repairs itself. */
+const repairSeconds = 600;
+
 /**
  * Throws LOCKED with the holder, its start time and the host. Of two operators, the first one on the first host gets all locks: only then are
  * the other hosts locked, all at once. Skips unreachable hosts as long as a majority remains.
  */
 export async function lockHosts(input: LockInput): Promise<Lock> {
   const hosts = [...input.hosts].sort((one, other) => (one.name < other.name ? -1 : 1));
-  const needed = majority(hosts.length);
+  const { needed = majority(hosts.length) } = input;
   const former = input.after?.handOver() ?? [];
   const holds = former.filter((hold) => hosts.some((host) => isAt(hold, host)));
   const unreachable: Failure[] = [];
@@ -160,11 +165,12 @@ async function lockOne(input: LockInput, host: Host): Promise<Held> {
     await held.release();
     const other = parseOwner(held.firstLine.replace(/^locked ?/, ''));
     // An earlier run of the same operator that was just killed holds the lock until the host notices. Another operator's lock is final.
-    const mayBeOurs = other === undefined || other.operator === operator;
+    const mayBeOurs = other === undefined || other.operator === operator || other.repair;
     const wasKilled = other !== undefined && !(input.runs ?? isRunning)(other.pid);
-    const limit = wasKilled ? takeOverSeconds : releaseSeconds;
+    const limit = other?.repair ? repairSeconds : wasKilled ? takeOverSeconds : releaseSeconds;
     if (!mayBeOurs || clock.now() - start > limit * 1000) throw lockedFailure(host, other);
-    const message = `${host.name}: waiting at most ${limit} s for the lock of your earlier run${other ? ` (process ${other.pid})` : ''}`;
+    const holder = other?.repair ? other.operator : `the lock of your earlier run${other ? ` (process ${other.pid})` : ''}`;
+    const message = `${host.name}: waiting at most ${limit} s for ${holder}`;
     if (isFirst) input.emit?.({ kind: 'progress', task: 'lock', message });
     await clock.sleep(500, signal);
   }
@@ -174,11 +180,14 @@ interface Owner {
   readonly operator: string;
   readonly pid: number;
   readonly since: string;
+  readonly repair: boolean;
 }
 
 function parseOwner(text: string): Owner | undefined {
   const owner = parseJson(text);
-  return isRecord(owner) ? { operator: String(owner.operator), pid: Number(owner.pid), since: String(owner.since) } : undefined;
+  return isRecord(owner)
+    ? { operator: String(owner.operator), pid: Number(owner.pid), since: String(owner.since), repair: owner.repair === true }
+    : undefined;
 }
 
 function lockedFailure(host: Host, owner: Owner | undefined): Failure {

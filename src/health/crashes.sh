@@ -1,5 +1,6 @@
 #!/bin/sh
 # Prints the end of the log of each container in kube-system that has restarted, has run within six minutes, and does not run now.
+# uses: last-words.sh
 set -u
 : "${logs:?directory of the logs of pods}"
 cd -P "$logs" 2> /dev/null || exit 0
@@ -16,6 +17,5 @@ find . -path './kube-system_*/*/*.log' -mmin -6 -printf '%T@ %P\n' | sort -rn | 
   case "$open" in *"/${container%_*}_"*) continue ;; esac
   [ "${log##*/}" != 0.log ] || continue
   echo "== ${container#*/}"
-  # A panic of Go is followed by the stacks of all its goroutines.
-  tail -n 2000 "$log" | cut -d ' ' -f 4- | grep -E '^(panic: |fatal error: |Error: |F[0-9]{4} )|"command failed"|"level":"(fatal|panic)"' | tail -n 3 | cut -c 1-2000
+  last_words_in "$log"
 done

@@ -32,7 +32,7 @@ function lastWords({ kubernetes }: Cluster): Fact<readonly (readonly [string, st
   };
 }
 
-function reasonIn(line: string): string {
+export function reasonIn(line: string): string {
   const { msg, error } = fieldsOf(parseJson(line));
   const text = msg ? [msg, error ?? []].flat().join(': ') : (/ err="(.*)"/.exec(line)?.[1] ?? line.replace(/^F\d{4} [^\]]*\] /, ''));
   return text.replace(/\p{Cc}/gu, ' ').slice(0, 300);
@@ -63,6 +63,6 @@ function etcdRemedy(host: string, words: string, hasQuorum: boolean): string | u
     return 'repair its disk; on that host: dmesg; ls -l /var/lib/etcd';
   if (!/\b(pages?|crc|corrupt\w*|checksum|invalid database|freelist|freepages|walpb|tocommit)\b/i.test(words)) return undefined;
   return hasQuorum
-    ? `its data are damaged, and the other members have them all: trivet replace ${host}`
+    ? `its data are damaged, and the other members have them all; unless it repairs itself within two minutes: trivet replace ${host}`
     : 'its data are damaged, and etcd has no quorum: start the other members; if they are damaged too: trivet restore --dry-run';
 }

@@ -164,6 +164,8 @@ export interface ClusterSpec extends HostExtras {
   readonly replicatedData?: readonly ReplicatedData[] | undefined;
   /** Absent: true, except on adopted hosts, and except for what would restart an apiserver. */
   readonly controlPlaneFirst?: boolean | undefined;
+  /** Absent: true. */
+  readonly repair?: boolean | undefined;
   /** auto, none, or a size such as 2Gi. Absent: auto for a new cluster; a running one stays as it is. */
   readonly reservedMemory?: string | undefined;
   /** Absent: standard for a new cluster; a running one stays as it is. */

@@ -39,6 +39,7 @@ export function clusterFileData(spec: ClusterSpec, shared: Partial<Ssh> = common
       ...(spec.fencing && { fencing: spec.fencing }),
       ...(spec.replicatedData && { replicatedData: spec.replicatedData }),
       ...(spec.controlPlaneFirst !== undefined && { controlPlaneFirst: spec.controlPlaneFirst }),
+      ...(spec.repair !== undefined && { repair: spec.repair }),
       ...(spec.reservedMemory && { reservedMemory: spec.reservedMemory }),
       ...(spec.security && !spec.keepsLevel && { security: spec.security }),
       ...(spec.oidc && { oidc: spec.oidc }),

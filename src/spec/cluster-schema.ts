@@ -238,6 +238,12 @@ export const clusterSchema = z
               .describe(
                 'The control plane and the kubelet get CPU time before pods. On by default, except on adopted hosts. true also restarts apiservers whose probes include etcd, one at a time.',
               ),
+            repair: z
+              .boolean(expects('true or false'))
+              .optional()
+              .describe(
+                'Hosts repair a damaged or fragmented member of etcd, and restart a hung kubelet or containerd. On by default; never on adopted hosts.',
+              ),
             security,
             oidc,
             access,

@@ -75,6 +75,7 @@ export function toClusterSpec(file: ClusterFile, context: PathContext): ClusterS
     ...(fencing && { fencing }),
     ...(spec.replicatedData && { replicatedData: spec.replicatedData }),
     ...(spec.controlPlaneFirst !== undefined && { controlPlaneFirst: spec.controlPlaneFirst }),
+    ...(spec.repair !== undefined && { repair: spec.repair }),
     ...(spec.reservedMemory && { reservedMemory: wholeSize(spec.reservedMemory) }),
     ...(spec.security && { security: spec.security }),
     ...(spec.oidc && { oidc: spec.oidc }),

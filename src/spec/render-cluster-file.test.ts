@@ -136,6 +136,7 @@ const spec: fc.Arbitrary<ClusterSpec> = fc
       fencing: fc.constantFrom({ watchdog: '/dev/watchdog1' }, { powerOff: 'off "$TRIVET_HOST"' }),
       replicatedData: fc.constant([{ apiVersion: 'example.org/v1', resource: 'queues', field: 'status.isSynced', healthy: ['true'] }]),
       controlPlaneFirst: fc.boolean(),
+      repair: fc.boolean(),
       security: fc.constantFrom('none', 'standard', 'strict'),
       oidc: fc.constant({ issuer: 'https://id.example.org', clientId: '123', groupsClaim: 'roles' }),
       reservedMemory: fc.constantFrom('auto', 'none', '2Gi'),

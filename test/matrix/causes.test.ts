@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest';
 import { healthyStatus, outputOf, trivet } from '../lab/on-lab.ts';
-import { dataLab, file, installDatabase, kubectl, lab, run } from '../lab/parts/data-lab.ts';
+import { dataLab, file, installDatabase, kubectl, lab, run, set } from '../lab/parts/data-lab.ts';
 
 dataLab();
 
@@ -28,6 +28,8 @@ test('doctor --production names what the defaults lack, but not the replicas of 
 test("zeroed pages in a member's database are named first, with only the workloads beside them; the remedy works", {
   timeout: 30 * 60_000,
 }, async () => {
+  set('repair', false);
+  await run('up');
   const zero = 'dd if=/dev/zero of=/var/lib/etcd/member/snap/db bs=4096 seek=2 count=500 conv=notrunc';
   const signal = (name: string) => `pkill -${name} -f '^(/\\S+/)?etcd '`;
   await outputOf(lab, 'm3', `${signal('STOP')}; ${zero} || exit; ${signal('KILL')}; true`);
@@ -39,6 +41,7 @@ test("zeroed pages in a member's database are named first, with only the workloa
   await expect.poll(() => errors('status'), { timeout: 180_000, interval: 5000 }).toEqual(causes);
   console.log((await trivet(['status', '-f', file])).stdout);
   await expect.poll(() => errors('doctor'), { timeout: 180_000, interval: 5000 }).toEqual(causes);
+  set('repair', true);
   await run('replace', 'm3');
   await healthyStatus(file);
 });

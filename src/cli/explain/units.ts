@@ -19,6 +19,11 @@ const unfence = {
   hosts: 'control-plane nodes, with `fencing` or after `trivet fence`',
 };
 
+const repair = {
+  does: 'repairs etcd, the kubelet and containerd',
+  hosts: 'nodes and hosts with the role `etcd`, unless `repair: false`',
+};
+
 /** All units that trivet installs, by name. */
 export const units: Readonly<Record<string, UnitExplanation>> = {
   'trivet-api-gate.service': {
@@ -161,6 +166,13 @@ export const units: Readonly<Record<string, UnitExplanation>> = {
     does: 'renews the certificates of etcd before they end',
     hosts: 'hosts with the role `etcd`',
     stopped: renewal,
+  },
+  'trivet-repair.service': { ...repair, stopped: 'The running repair is interrupted, and continues within a minute.' },
+  'trivet-repair.timer': { ...repair, stopped: 'etcd is not defragmented, and a hung kubelet or containerd is not restarted.' },
+  'trivet-shutdown.service': {
+    does: 'gives containers their grace period at a shutdown',
+    hosts: 'control-plane nodes and workers',
+    stopped: 'At the next shutdown, systemd kills the containers without their preStop hooks, after the network has gone.',
   },
   'trivet-vip-watch.service': {
     does: 'decides whether this host may hold the VIP',

@@ -5,7 +5,7 @@
 # The kernel knows after three retransmissions (0.2 + 0.4 + 0.8 s), so nothing is sent to etcd.
 # uses: polling.sh
 set -u
-: "${members:?addresses of the members on other hosts}" "${interval:?seconds}"
+: "${members:?addresses of the members on other hosts}" "${interval:?seconds}" "${pid_file:?of the member on this host, if it is repaired}"
 
 any=''
 for member in $members; do any="$any${any:+ or }dst $member"; done
@@ -41,6 +41,9 @@ while :; do
       echo "$member: three retransmissions in a row were not acknowledged; resetting $(sockets "dst $member" | wc -l) connections"
       ss -K dst "$member" and "$ports" > /dev/null 2>&1
     done
+  fi
+  if [ $((round % 3)) -eq 0 ] && [ -e "$pid_file" ] && slurp "$pid_file" && [ ! -e "/proc/${content:-0}" ]; then
+    systemctl start --no-block trivet-repair.service
   fi
   pause "$interval"
 done

@@ -1,5 +1,6 @@
 /** The watcher that resets connections to etcd members that no longer answer. */
 
+import { repairFiles } from '../repair/repair-record.ts';
 import { shellProgram } from '../shell-program.ts';
 import { watcherUnit } from './watcher-unit.ts';
 
@@ -15,7 +16,11 @@ export interface EtcdWatchInput {
 
 /** A program for sh. */
 export function etcdWatch({ members, everySeconds }: EtcdWatchInput): string {
-  return shellProgram('components/etcd/etcd-watch.sh', { members: members.join(' '), interval: everySeconds });
+  return shellProgram('components/etcd/etcd-watch.sh', {
+    members: members.join(' '),
+    interval: everySeconds,
+    pid_file: repairFiles.pid_file,
+  });
 }
 
 export function etcdWatchUnit(): string {

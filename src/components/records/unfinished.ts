@@ -47,7 +47,7 @@ export async function underWay(hosts: readonly Host[], read: ReadFact): Promise<
 type Files = ReadonlyMap<string, string>;
 
 const lockOwner = '/run/trivet/operator.owner';
-const places = [storedRestore, storedUpgrade, storedMove, storedMaintenance, storedOperation].map(({ place }) => place);
+export const recordPlaces = [storedRestore, storedUpgrade, storedMove, storedMaintenance, storedOperation].map(({ place }) => place);
 
 /** By path. A holder of the lock that was killed may have left its name. */
 export const recordFiles: Fact<Files> = {
@@ -56,7 +56,7 @@ export const recordFiles: Fact<Files> = {
     'sh',
     '-c',
     `if [ -e ${lockOwner} ] && ! flock -ns /run/trivet/operator.lock true; then set -- ${lockOwner}; fi
-tail -v -n +1 ${[...places, stoppedMarker, restoredMarker].join(' ')} "$@" 2> /dev/null`,
+tail -v -n +1 ${[...recordPlaces, stoppedMarker, restoredMarker].join(' ')} "$@" 2> /dev/null`,
     'record-files',
   ],
   parse: ({ stdout }) => readFiles(stdout),

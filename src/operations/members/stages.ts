@@ -35,6 +35,7 @@ import { registeredNodes } from '../../components/nodes/registered-nodes.ts';
 import { stopServing } from '../../components/nodes/stop-serving.ts';
 import { packages } from '../../components/packages/packages.ts';
 import { podNetwork } from '../../components/pod-network/pod-network.ts';
+import { repairs } from '../../components/repair/repair.ts';
 import { settledChecks } from '../../health/checks.ts';
 import { cleanedHosts } from '../../model/cluster.ts';
 import type { Host } from '../../model/host.ts';
@@ -87,7 +88,7 @@ export const remove: Operation = {
     parallel(podNetwork, fencing, certificateRenewal, backups),
     parallel(restoredKernelState, fencedBalancers),
     parallel(finishRemoval, clusterFile, monitoringNodes, offSite, recentBackup),
-    parallel(metrics, nodeFencing),
+    parallel(metrics, nodeFencing, repairs),
     parallel(renewReplicas),
   ],
 };

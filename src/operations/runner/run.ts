@@ -4,7 +4,7 @@ import { hostname, userInfo } from 'node:os';
 import { type Lock, lockHosts } from '../../engine/lock.ts';
 import { patiently } from '../../engine/patience.ts';
 import { type RunOperationInput, type RunOperationResult, runOperation } from '../../engine/run-operation.ts';
-import { masters } from '../../model/cluster.ts';
+import { hasHostedMember, masters } from '../../model/cluster.ts';
 import type { ClusterSpec } from '../../model/cluster-spec.ts';
 import { Failure, type Need } from '../../model/failure.ts';
 import type { Operation, RunWatch } from '../../model/operation.ts';
@@ -61,11 +61,15 @@ export async function run<Outcome>(given: Site, first: Decide<Outcome>, options:
     },
   };
   let lock: Lock | undefined;
+  let members: Lock | undefined;
 
   const lockFor = async ({ cluster, lockOn = masters(cluster), reboots }: Pick<Decision<Outcome>, 'cluster' | 'lockOn' | 'reboots'>) => {
     if (lockOn.length === 0) return;
     lock = await lockHosts({ ...site, hosts: lockOn, skipped: cluster.skipped, reboots, operator, after: lock });
     void lock.lost.then(site.abort);
+    // These too, as far as they answer, so that they begin no repair.
+    const hosts = cluster.hosts.filter((host) => hasHostedMember(cluster, host) && !lockOn.includes(host));
+    members = await lockHosts({ ...site, hosts, needed: 0, skipped: cluster.skipped, reboots, operator, after: members });
     site = { ...site, locked: true };
   };
   const decided = async (decide: Decide<Outcome>, more: Pick<Site, 'agreed'> = {}): Promise<Decision<Outcome> | undefined> => {
@@ -144,7 +148,7 @@ export async function run<Outcome>(given: Site, first: Decide<Outcome>, options:
       decide = (await apply(decide, decision, isStale))?.next;
     }
   } finally {
-    await lock?.release();
+    await Promise.all([lock?.release(), members?.release()]);
   }
 }
 

@@ -9,6 +9,7 @@ import { storedMaintenance } from '../../../src/components/host/maintenance-reco
 import { storedUpgrade } from '../../../src/components/kubeadm/upgrade-record.ts';
 import { storedDns } from '../../../src/components/kubeadm-addons/dns.ts';
 import { storedOperation } from '../../../src/components/records/operation-record.ts';
+import { storedRepairs } from '../../../src/components/repair/repair-record.ts';
 import { givenProxySettings, givenSettings } from '../../../src/components/settings/cluster-settings.ts';
 import { appliedSettings } from '../../../src/components/settings/settings-steps.ts';
 import { explanations } from '../../../src/health/doctor/explanations.ts';
@@ -67,7 +68,7 @@ trivet validates each record when it reads it. A damaged one is the error \`DAMA
 ${table([storedRestore, storedUpgrade, storedMove, storedMaintenance, storedOperation])}
 
 ## What was applied
-${table([givenSettings, givenProxySettings, appliedSettings, storedDns, storedAddon, storedLeftEndpoint])}
+${table([givenSettings, givenProxySettings, appliedSettings, storedDns, storedAddon, storedLeftEndpoint, storedRepairs])}
 `,
   );
 });
