@@ -30,6 +30,7 @@ import { examine } from './doctor/examine.ts';
 import type { Examined } from './doctor/subject.ts';
 import { subjects } from './doctor/subjects.ts';
 import { fencingWorks } from './fencing-works.ts';
+import { ownRights } from './own-rights.ts';
 import { podTrafficInFull } from './pod-traffic.ts';
 import { addressRanges } from './preflight/checks/address-ranges.ts';
 import { adoptedHosts } from './preflight/checks/adopted-hosts.ts';
@@ -65,6 +66,7 @@ import { gatherSurvey } from './preflight/gather-survey.ts';
 import type { Survey } from './preflight/survey.ts';
 import { backedUp, backupRoom } from './recent-backup.ts';
 import { releasedVolumes } from './released-volumes.ts';
+import { recentRepairs } from './repairs.ts';
 import { benchmark } from './security/benchmark.ts';
 import { dormantPolicies, enforcedPolicies } from './security/network-policies.ts';
 import { storedSecrets } from './security/stored-secrets.ts';
@@ -96,7 +98,9 @@ export const doctorChecks: readonly Check[] = [
   unfinished,
   userData,
   fencingWorks,
+  ownRights,
   crashes,
+  recentRepairs,
   ...clusterChecks,
   backedUp,
   webhooks,

@@ -47,7 +47,8 @@ function findings(stdout: string): readonly Finding[] {
   const sum = (all: readonly Taker[] = []): number => all.reduce((total, { amount }) => total + amount, 0);
   const all = cpu.get('.') ?? 0;
   // Below a tenth of a core, the time goes to something outside this host, as in a container.
-  const spinning = sum(busiest) >= Math.max(0.1, all / 2) ? busiest : largest(restless(cpu, first, second), head);
+  const isUsers = ({ name }: Taker): boolean => !name.startsWith('the pod kube-system/');
+  const spinning = sum(busiest) >= Math.max(0.1, all / 2) ? busiest : largest(restless(cpu, first, second), head).filter(isUsers);
   const megabytes = (bytes: number): number => Math.round(bytes / 2 ** 20);
   return [
     // A pod that gets next to nothing is a victim.

@@ -96,6 +96,11 @@ function describe({ kind, host, command, on }: OperationRecord): readonly [strin
       ];
     case 'rotation':
       return ['a change of the key of the Secrets is unfinished', finish];
+    case 'authorities':
+      return [
+        'the replacement of the CAs is unfinished',
+        command.endsWith('--rollback') ? finish : `${finish}; or go back: ${command} --rollback`,
+      ];
     case 'removal':
       return [`the removal of ${host} is unfinished`, command === 'trivet up' ? finish : `${finish}; or keep the host: trivet up`];
     case 'reset':

@@ -97,9 +97,10 @@ export const stories: readonly Story[] = [
   },
   {
     name: 'second-year',
-    proves: 'a damaged member of etcd is named as the cause, and its remedy works; doctor --production names what the defaults lack',
-    files: ['causes'],
-    source: ['health/{crashes*,production}'],
+    proves:
+      'status names causes; hosts repair etcd, the kubelet and containerd; operators have their own certificates; all keys are replaced',
+    files: ['causes', 'repairs', 'rotation'],
+    source: ['health/{crashes*,production}', 'components/{repair,authorities}', 'operations/{rotate,kubeconfig}'],
   },
   {
     name: 'pipeline',

@@ -6,9 +6,9 @@ import { decideRenewal, isOurs } from '../../operations/certificates/decide.ts';
 import { type ClusterCertificates, readCertificates } from '../../operations/certificates/read-certificates.ts';
 import { renewedCertificates } from '../../operations/certificates/renewed-certificates.ts';
 import { kubeconfigPath, readKubeconfigFile } from '../../operations/kubeconfig/kubeconfig-file.ts';
+import { type OwnAccess, ownAccess } from '../../operations/kubeconfig/own-access.ts';
 import { changeCluster, type RunOptions } from '../change-cluster.ts';
 import type { ClusterOptions } from '../cluster-options.ts';
-import { type OwnAccess, ownAccess } from '../kubeconfig/own-access.ts';
 import { type OutputFormat, printResult } from '../print-result.ts';
 import { problemLines } from '../status-text.ts';
 import { withCluster } from '../with-cluster.ts';
@@ -87,7 +87,7 @@ function accessText({ file, contexts }: AccessFromHere, indent = ''): string {
   return contexts
     .map(
       ({ context, until }) =>
-        `${indent}kubectl here (${file}, context ${context}): valid until ${timeOf(until)}; trivet kubeconfig renews it\n`,
+        `${indent}kubectl here (${file}, context ${context}): ${until < Date.now() ? 'expired at' : 'valid until'} ${timeOf(until)}; trivet kubeconfig renews it\n`,
     )
     .join('');
 }

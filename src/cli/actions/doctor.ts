@@ -9,6 +9,7 @@ import { causesFirst, isHalting, unfinished } from '../../health/unfinished.ts';
 import { runChecks } from '../../model/check.ts';
 import { Failure } from '../../model/failure.ts';
 import { decideFix } from '../../operations/fix/decide.ts';
+import { accessFromHere } from '../../operations/kubeconfig/access-check.ts';
 import { changeCluster, type RunOptions } from '../change-cluster.ts';
 import { type Diagnosis, doctorExitCode, doctorJson, doctorText, lastingAfter } from '../doctor-text.ts';
 import { fitTerminal } from '../fit-terminal.ts';
@@ -28,7 +29,7 @@ export async function doctor({ fix: fixes = false, security, production, ...opti
     throw new Failure('USAGE', `--production does not go with ${fixes ? '--fix' : '--security'}`, { remedy: 'run one after the other' });
   if (fixes) return fixCluster(options);
   await withCluster(options, { bundle: false, finds: true, everyHost: true }, async (session) => {
-    const found = await diagnose(session, production ? productionChecks : security ? securityChecks : doctorChecks);
+    const found = await diagnose(session, production ? productionChecks : security ? securityChecks : [...doctorChecks, accessFromHere]);
     await printResult(options.output, {
       data: doctorJson(found),
       text: () =>

@@ -4,10 +4,12 @@ import { stringify } from 'yaml';
 import { Failure } from '../../model/failure.ts';
 import { quote } from '../../model/quote.ts';
 import { yamlStyle } from '../../model/yaml-style.ts';
+import type { Site } from '../../operations/decision.ts';
 import { adminKubeconfig } from '../../operations/kubeconfig/admin-kubeconfig.ts';
 import { findControlPlaneNode } from '../../operations/kubeconfig/find-control-plane-node.ts';
 import { changeKubeconfig, kubeconfigPath, kubeconfigPaths, readKubeconfigFile } from '../../operations/kubeconfig/kubeconfig-file.ts';
 import { freeContextName, kubeconfigContents, mergeKubeconfig } from '../../operations/kubeconfig/merge-kubeconfig.ts';
+import { authoritiesOf, flawOf, idOf, issueCredentials, withCredentials } from '../../operations/kubeconfig/own-credentials.ts';
 import type { ClusterOptions } from '../cluster-options.ts';
 import { fitTerminal } from '../fit-terminal.ts';
 import { type Access, adminConfPath, clusterAccess } from '../kubeconfig/cluster-access.ts';
@@ -21,6 +23,8 @@ export interface KubeconfigOptions extends ClusterOptions {
   readonly output?: string;
   /** Default: the cluster's name. */
   readonly context?: string;
+  /** With the certificate of admin.conf. */
+  readonly shared?: boolean;
 }
 
 const onlyOnRequest = 'the kubeconfig is not printed: trivet kubeconfig -o FILE writes it to a file, and -o - prints it\n';
@@ -30,12 +34,15 @@ export async function kubeconfig(options: KubeconfigOptions): Promise<void> {
   if (isForPrograms(options.output)) {
     throw new Failure('USAGE', '-o names a file here, not a format', { remedy: 'trivet kubeconfig -o - prints the kubeconfig as YAML' });
   }
-  await withCluster(options, { bundle: false, finds: true, direct: true }, async ({ cluster, connect, signal }) => {
+  await withCluster(options, { bundle: false, finds: true, direct: true }, async (session) => {
+    const { cluster, connect, signal } = session;
     const master = await findControlPlaneNode(cluster, connect);
-    const adminConf = await (await connect(master)).read(adminConfPath);
-    if (adminConf === undefined) {
+    const shared = await (await connect(master)).read(adminConfPath);
+    if (shared === undefined) {
       throw new Failure('KUBERNETES', `there is no ${adminConfPath}`, { host: master.name, remedy: 'trivet up' });
     }
+    const isOurs = await authoritiesOf(session, shared);
+    const adminConf = options.shared ? shared : await personal(session, shared, isOurs, options.output);
     const access = await clusterAccess(cluster, adminConf, signal);
     const make = (context: string) => adminKubeconfig({ adminConf, context, ...access });
     const wanted = options.context || cluster.name;
@@ -45,22 +52,46 @@ export async function kubeconfig(options: KubeconfigOptions): Promise<void> {
     }
     const printing = options.output === undefined && !process.stdout.isTTY ? onlyOnRequest : '';
     const next = `${printing}${nextSteps(access, cluster.lab, options.output === undefined, options.output)}`;
-    await merge(options, wanted, make, { cluster, adminConf, next });
+    await merge(options, wanted, make, { cluster, adminConf, next, isOurs });
   });
+}
+
+/** admin.conf with the operator's own certificate: the one in the file, if it serves. */
+async function personal(
+  session: Site,
+  shared: string,
+  isOurs: (ca: string) => boolean,
+  output = kubeconfigPath(process.env),
+): Promise<string> {
+  const { contexts } = kubeconfigContents([output === '-' ? '' : await readKubeconfigFile(output)]);
+  const own = contexts.find(({ ca, user, certificate }) => isOurs(ca) && user.endsWith('-admin') && idOf(certificate) !== undefined);
+  const flaw = own && (await flawOf(session, shared, own));
+  if (own !== undefined && flaw === undefined) return withCredentials(shared, own);
+  try {
+    return withCredentials(shared, await issueCredentials(session, flaw === 'was of a replaced CA'));
+  } catch (cause) {
+    if (!(cause instanceof Failure) || !cause.code.startsWith('KUBERNETES')) throw cause;
+    const remedy = "trivet status shows why. Without a working API, or without the CA's key: trivet kubeconfig --shared";
+    throw new Failure(cause.code, `you got no certificate of your own: ${cause.message}`, { remedy, cause });
+  }
 }
 
 async function merge(
   options: KubeconfigOptions,
   wanted: string,
   make: (context: string) => ReturnType<typeof adminKubeconfig>,
-  { next, ...forwarded }: Pick<Forwarded, 'cluster' | 'adminConf'> & { readonly next: string },
+  {
+    next,
+    isOurs,
+    ...forwarded
+  }: Pick<Forwarded, 'cluster' | 'adminConf'> & { readonly next: string; readonly isOurs: (ca: string) => boolean },
 ): Promise<void> {
   const path = options.output ?? kubeconfigPath(process.env);
   const read = options.output === undefined ? kubeconfigPaths(process.env) : [];
   const others = await Promise.all(read.filter((other) => other !== path).map(readKubeconfigFile));
   let [done, current] = ['', ''];
   await changeKubeconfig(path, async (text) => {
-    const name = freeContextName(text, wanted, make, others);
+    const name = freeContextName(text, wanted, make, others, isOurs);
     if (options.context !== undefined && name !== wanted) {
       throw new Failure('KUBECONFIG', `${path} uses the name ${wanted} for another cluster`, {
         remedy: `choose another one: trivet kubeconfig --context ${name}`,

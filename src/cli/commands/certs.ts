@@ -31,9 +31,26 @@ const renew: Subcommand = {
       }),
 };
 
+const rotate: Subcommand = {
+  name: 'rotate',
+  summary: 'replace the CAs and the key of the service accounts, so that all earlier certificates and tokens end',
+  examples: ['trivet certs rotate --dry-run', 'trivet certs rotate --restart-pods'],
+  define: (command, flags) =>
+    flags
+      .run(flags.cluster(command))
+      .option('--restart-pods', 'restart your pods that use the API, one after another')
+      .option('--keep-pods', 'finish without that: they lose the API until their next start')
+      .option('--rollback', 'return to the old keys, unless they are being deleted')
+      .option('--dry-run', 'show what would be done; change nothing')
+      .action(async (options) => {
+        const { certsRotate } = await import('../security/rotate-keys.ts');
+        await certsRotate(options);
+      }),
+};
+
 export const certs: Subcommand = {
   name: 'certs',
-  summary: 'show and renew certificates',
+  summary: 'show and renew certificates, and replace their CAs',
   examples: ['trivet certs', 'trivet certs renew'],
-  subcommands: [status, renew],
+  subcommands: [status, renew, rotate],
 };

@@ -11,6 +11,7 @@ export const kubeconfig: Subcommand = {
       .cluster(command, 'finds')
       .option('-o, --output <file>', 'merge into this file instead of kubectl’s own; - prints the kubeconfig')
       .option('--context <name>', 'name for this cluster in kubectl config get-contexts (default: the name of the cluster)')
+      .option('--shared', 'take the certificate of admin.conf, which needs no API; only trivet certs rotate ends it')
       .action(async (options) => {
         const actions = await import('../actions/kubeconfig.ts');
         await actions.kubeconfig(options);

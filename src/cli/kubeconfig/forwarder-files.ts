@@ -28,6 +28,8 @@ const schema = z.object({
   serverName: z.string(),
   servers: z.array(z.string()),
   kubeconfig: z.string().optional(),
+  /** Changes with ca.crt, so that a running forwarder reads that again. */
+  authority: z.string().optional(),
 });
 export type ForwarderSettings = z.infer<typeof schema>;
 
@@ -71,6 +73,7 @@ export async function withForwarder(direct: Kubeconfig, { cluster, adminConf, pa
       serverName: first.cluster['tls-server-name'] ?? 'kubernetes',
       servers,
       kubeconfig: resolve(path),
+      authority: hash('sha256', ca),
     }),
   };
   makeDirectory(directory, 0o700);

@@ -7,6 +7,7 @@ import { bind, clusterFile, specOf } from '../../../test/fake-host/rehearsal.ts'
 import { readKubeconfig } from '../../kubernetes/kubeconfig.ts';
 import type { Connect } from '../../model/connection.ts';
 import { Failure } from '../../model/failure.ts';
+import type { Site } from '../../operations/decision.ts';
 import { adminKubeconfig } from '../../operations/kubeconfig/admin-kubeconfig.ts';
 import { mergeKubeconfig } from '../../operations/kubeconfig/merge-kubeconfig.ts';
 import { addAccess } from './kubectl-access.ts';
@@ -34,7 +35,9 @@ const connect: Connect = async (host) => {
   return { host, run: unused, write: unused, read: async () => adminConf, upload: unused, download: unused, hold: unused, close: unused };
 };
 const cluster = bind(specOf(clusterFile({ masters: 3, workers: 1, name: 'demo' })), undefined);
-const session = { cluster, connect, signal: new AbortController().signal };
+const reader = () => async () => ({});
+const session = { cluster, connect, reader, signal: new AbortController().signal } as unknown as Site;
+const issue = async () => ({ certificate: 'b3du', key: 'a2V5' });
 
 let directory = '';
 let path = '';
@@ -48,12 +51,12 @@ beforeEach(() => {
 afterEach(() => rmSync(directory, { recursive: true }));
 
 const text = () => readFileSync(path, 'utf8');
-const up = async (isNew = true) => (await addAccess(session, { isNew }, environment))?.lines;
+const up = async (isNew = true) => (await addAccess(session, { isNew, issue }, environment))?.lines;
 
 describe('addAccess', () => {
   test.each([true, false])('the first cluster becomes the current context (new: %s)', async (isNew) => {
     expect(await up(isNew)).toEqual([`added the context demo to ${path}`, 'next: kubectl get nodes']);
-    expect(readKubeconfig(text())).toMatchObject({ servers: ['https://192.0.2.100:6443'], ca: 'ca' });
+    expect(readKubeconfig(text())).toMatchObject({ servers: ['https://192.0.2.100:6443'], ca: 'ca', cert: 'own' });
   });
 
   test('replaces nothing of another cluster, and names the way back to it', async () => {

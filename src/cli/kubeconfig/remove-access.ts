@@ -1,14 +1,14 @@
 /** Removes a deleted cluster from the kubeconfig on this computer. Failures here never fail `reset`. */
 
 import { rm } from 'node:fs/promises';
-import { isAdopted, masters } from '../../model/cluster.ts';
+import { isAdopted } from '../../model/cluster.ts';
 import { messageOf } from '../../model/failure.ts';
 import { authorityOf } from '../../operations/kubeconfig/admin-kubeconfig.ts';
 import { changeKubeconfig, kubeconfigPaths, readKubeconfigFile } from '../../operations/kubeconfig/kubeconfig-file.ts';
 import { kubeconfigContents, withoutContexts } from '../../operations/kubeconfig/merge-kubeconfig.ts';
 import type { Session } from '../with-cluster.ts';
 import { forwarderDirectory } from './forwarder-files.ts';
-import { type Environment, readAdminConf } from './kubectl-access.ts';
+import { type Environment, isHere, readAdminConf } from './kubectl-access.ts';
 
 export interface OwnContext {
   readonly path: string;
@@ -21,14 +21,12 @@ export interface OwnContext {
 export async function ownContexts(session: Pick<Session, 'cluster' | 'connect'>, environment: Environment): Promise<readonly OwnContext[]> {
   const { cluster } = session;
   if (isAdopted(cluster)) return [];
-  // The CA alone is not enough: a cluster that was restored onto other hosts has the same one.
-  const addresses = [cluster.endpoint.address, ...masters(cluster).flatMap(({ address, internalAddress }) => [address, internalAddress])];
   const found = await Promise.all(
     kubeconfigPaths(environment).map(async (path) => {
       try {
         const { contexts } = kubeconfigContents([await readKubeconfigFile(path)]);
         const named = contexts.filter(({ name, cluster: same, user }) => name === same && user === `${name.replace(/@[^@]+$/, '')}-admin`);
-        const here = named.filter(({ server }) => addresses.some((address) => server.startsWith(`https://${address}:`)));
+        const here = named.filter(({ server }) => isHere(cluster, server));
         if (here.length === 0) return [];
         const ca = authorityOf(await readAdminConf(session));
         // By user, which includes the contexts of control-plane nodes that have left.

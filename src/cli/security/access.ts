@@ -16,6 +16,7 @@ import { decideRevoke } from '../../operations/security/revoke.ts';
 import { changeCluster, type Report, type RunOptions } from '../change-cluster.ts';
 import { fitTerminal } from '../fit-terminal.ts';
 import { clusterAccess } from '../kubeconfig/cluster-access.ts';
+import { renewAccess } from '../kubeconfig/kubectl-access.ts';
 import { printResult, printWarning } from '../print-result.ts';
 import { confirm } from '../prompt.ts';
 import { type Session, withCluster } from '../with-cluster.ts';
@@ -141,12 +142,13 @@ export async function revokeAccess(name: string, options: RunOptions): Promise<v
 }
 
 /** After a restore: the hosts that knew of a revocation may be gone. */
-export async function withRestoredAccess({ text, json }: Report, session: Session): Promise<Report> {
+export async function withRestoredAccess({ text: own, json }: Report, session: Session): Promise<Report> {
+  const text = `${own}${(await renewAccess(session, process.env)).map((line) => `  ${line}\n`).join('')}`;
   const access = await validGrants(session.cluster, session.reader());
   const names = access.map(({ name }) => name);
   if (names.length === 0) return { text, json };
   return {
-    text: `${text}  these have access, as in the backup: ${listed(names, 20)}; see trivet access list\n`,
+    text: `${text}  these have access: ${listed(names, 20)}; see trivet access list\n`,
     json: { ...json, access },
   };
 }

@@ -74,7 +74,7 @@ collect() {
   at=$(date -u +%FT%TZ)
   encryption=$(flag_of kube-apiserver encryption-provider-config)
   {
-    for name in ca.crt ca.key sa.pub sa.key front-proxy-ca.crt front-proxy-ca.key etcd/ca.crt etcd/ca.key cluster-id; do echo "$pki/$name"; done
+    for name in ca.crt ca.key sa.pub sa.key front-proxy-ca.crt front-proxy-ca.key etcd/ca.crt etcd/ca.key cluster-id keys.trivet-rotation/state; do echo "$pki/$name"; done
     case $encryption in "$pki"/*) echo "$encryption" ;; esac
     entries kube-apiserver | sed -n '/^hostPath:/,/^path:/ s/^path: *//p' |
       grep -vE "^(/etc/ssl|/etc/ca-certificates|/etc/pki|/usr|/var/log|$pki)(/|$)" |

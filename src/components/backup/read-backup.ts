@@ -19,9 +19,11 @@ export interface LocalBackup {
   readonly files: readonly string[];
   /** The text of the apiserver's encryption configuration. Absent: it had none. */
   readonly encryption?: Secret;
+  /** The text of ca.crt. */
+  readonly authority?: string | undefined;
 }
 
-interface Content extends Pick<LocalBackup, 'files' | 'encryption'> {
+interface Content extends Pick<LocalBackup, 'files' | 'encryption' | 'authority'> {
   readonly manifest: BackupManifest | undefined;
 }
 
@@ -80,7 +82,12 @@ async function contentOf(source: ReadStream, entries: 'first' | 'all'): Promise<
     throw new Error(`its etcd.db has ${dataBytes} bytes instead of ${manifest.bytes}`);
   }
   const encryption = files.get(encryptionPath.slice(1));
-  return { manifest, files: [...files.keys()], ...(encryption && { encryption: new Secret(encryption.toString()) }) };
+  return {
+    manifest,
+    authority: files.get('etc/kubernetes/pki/ca.crt')?.toString(),
+    files: [...files.keys()],
+    ...(encryption && { encryption: new Secret(encryption.toString()) }),
+  };
 }
 
 async function filesIn(archive: Buffer): Promise<ReadonlyMap<string, Buffer>> {

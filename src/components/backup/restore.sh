@@ -224,6 +224,11 @@ case ${1:-} in
     [ -z "$data" ] || replace_data
     # Replaces files that an interrupted run has left, maybe by half. The client certificate for an external etcd is a new one.
     (umask 022 && tar -xf "$state/content/files.tar" --exclude='etc/trivet/etcd-client/*' -C /)
+    if [ -e /etc/kubernetes/pki/keys.trivet-rotation ]; then
+      # A backup from the middle of a rotation: the keys that signed then are the only ones from now on.
+      for file in ca.crt front-proxy-ca.crt etcd/ca.crt sa.pub; do sed -i '/^-----END/q' "/etc/kubernetes/pki/$file" 2> /dev/null || true; done
+      rm -r /etc/kubernetes/pki/keys.trivet-rotation
+    fi
     test -s /etc/kubernetes/pki/ca.key || fail "the backup has no key of the cluster's CA: kubeadm cannot create certificates without it"
     sync
     mark_restored

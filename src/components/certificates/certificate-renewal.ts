@@ -12,7 +12,7 @@ import { withoutProxies } from '../without-proxies.ts';
 import { freshSeconds, renewalSchedule, renewingHosts } from './renewal-schedule.ts';
 import { type CertificateSet, metricsDirectory, renewalConfigPath, renewalScript } from './renewal-script.ts';
 
-const programOf = (set: CertificateSet) => `/usr/local/lib/trivet/renew-${set}-certificates`;
+export const renewalProgram = (set: CertificateSet) => `/usr/local/lib/trivet/renew-${set}-certificates`;
 
 /** Without its ending: there are a service and a timer. */
 export const renewalUnit = (set: CertificateSet) => `trivet-renew-${set}-certificates`;
@@ -52,7 +52,7 @@ export function renewNow(name: string, set: CertificateSet, among: (host: Host) 
     adopted: true,
     plan: async ({ cluster, host }) => {
       const { least, most } = freshSeconds(cluster);
-      const run = (verb: string) => [programOf(set), verb, String(least), String(most)];
+      const run = (verb: string) => [renewalProgram(set), verb, String(least), String(most)];
       return [
         {
           id: `${name}/renew`,
@@ -86,8 +86,8 @@ export const restartApiservers: Phase = {
       effects: restarting('kube-apiserver'),
       action: {
         kind: 'command',
-        argv: [programOf('control-plane'), 'restart'],
-        check: [programOf('control-plane'), 'restarted'],
+        argv: [renewalProgram('control-plane'), 'restart'],
+        check: [renewalProgram('control-plane'), 'restarted'],
         timeoutSeconds: 360,
         hint: 'on that host: journalctl -u kubelet; tail /var/log/pods/kube-system_kube-apiserver-*/*/*.log',
       },
@@ -101,7 +101,7 @@ function renewalSteps(cluster: Cluster, host: Host, set: CertificateSet, { timer
   const program = [
     // An external etcd has its configuration since its certificates were first issued.
     ...(set === 'etcd' ? [] : [fileStep(host, `${id}-config`, renewalConfigPath, renewalDocuments(cluster, host))]),
-    fileStep(host, `${id}-program`, programOf(set), renewalScript(cluster, host, set), { mode: 0o755 }),
+    fileStep(host, `${id}-program`, renewalProgram(set), renewalScript(cluster, host, set), { mode: 0o755 }),
   ];
   if (!timer) return program;
   return [
@@ -127,7 +127,7 @@ Description=trivet: renews the certificates of ${set === 'etcd' ? 'etcd' : 'the 
 [Service]
 Type=oneshot
 ${withoutProxies}
-ExecStart=${programOf(set)} timer
+ExecStart=${renewalProgram(set)} timer
 `;
 }
 

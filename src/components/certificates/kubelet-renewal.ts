@@ -32,7 +32,7 @@ export const startKubelets: Phase = {
     if (!clientHasExpired(await read(host, hostCertificates(cluster, host)))) return [];
     return [
       step(input, 'start-kubelets/start', 'start the kubelet without a certificate', {
-        argv: program(input, 'start'),
+        argv: kubeletProgram(input, 'start'),
         check: ['test', '-s', bootstrapKubeconfig],
       }),
     ];
@@ -55,16 +55,16 @@ export const renewKubelets: Phase = {
       ...(clientHasExpired(seen)
         ? [
             step(input, 'renew-kubelets/client', 'let the kubelet request a new client certificate', {
-              argv: program(input, 'renew'),
+              argv: kubeletProgram(input, 'renew'),
               stdin: await bootstrapUser(input),
-              check: program(input, 'renewed'),
+              check: kubeletProgram(input, 'renewed'),
             }),
           ]
         : []),
       // These two are planned on every node: they also complete an interrupted run.
       step(input, 'renew-kubelets/serving', 'let the kubelet create a new serving certificate', {
-        argv: program(input, 'serve'),
-        check: program(input, 'served', digestOf(serving)),
+        argv: kubeletProgram(input, 'serve'),
+        check: kubeletProgram(input, 'served', digestOf(serving)),
       }),
       removeStep(host, 'renew-kubelets/clean', bootstrapKubeconfig, 'remove the bootstrap kubeconfig'),
     ];
@@ -81,7 +81,7 @@ function kubeletClient({ certificates }: HostCertificates): Certificate | undefi
   return certificates.find(({ name }) => name === 'kubelet client');
 }
 
-async function bootstrapUser({ cluster, read }: PlanInput): Promise<Secret> {
+export async function bootstrapUser({ cluster, read }: PlanInput): Promise<Secret> {
   const master = await completedMaster(cluster, read);
   return master === undefined ? notYet : read(master, bootstrapCertificate);
 }
@@ -110,7 +110,7 @@ function step({ host }: PlanInput, id: string, title: string, action: Pick<Comma
   return { id, host: host.name, title, action: { kind: 'command', ...action, timeoutSeconds: 300, hint } };
 }
 
-function program({ cluster, host }: PlanInput, ...args: readonly string[]): readonly string[] {
+export function kubeletProgram({ cluster, host }: PlanInput, ...args: readonly string[]): readonly string[] {
   const text = shellProgram('components/certificates/renew-kubelet.sh', { server: apiOf(host, cluster.endpoint), patience: 240 });
   return ['sh', '-c', text, 'renew-kubelet', ...args];
 }

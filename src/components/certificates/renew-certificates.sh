@@ -3,6 +3,7 @@
 #   renew-… check LEAST [MOST]   exits 0 if each is valid for at least LEAST seconds (and at most MOST), and in use
 #   renew-… renew LEAST [MOST]   renews them, unless that is so
 #   renew-… restart[ed]          restarts an apiserver whose loopback certificate is due; exits 0 if none is
+#   renew-… issue NAME…          renews these files, and waits for nothing
 #   renew-… timer                renews them in time; postpones it while another host is not healthy
 # etcd and the apiserver read renewed files by themselves: only the controller manager and the scheduler restart, and an apiserver
 # whose loopback certificate is due. The sources and measurements are in docs/decisions/0033-certificates-renew-themselves.md.
@@ -242,6 +243,7 @@ write_metrics() {
 least=${2:-0}
 most=${3:-99999999999}
 case ${1:-} in
+  issue) shift && names=$* && renew_files ;;
   check)
     late=$(due)
     [ -z "$late" ] || { echo "to be renewed: $late" && exit 1; }
@@ -262,6 +264,7 @@ case ${1:-} in
     mkdir -p "${lock%/*}"
     exec 9>> "$lock"
     flock -w 120 9 || { echo 'postponed: another command of trivet is at work on this host' && exit 0; }
+    [ ! -e /var/lib/trivet/unfinished-authorities.json ] || { echo 'postponed: the CAs are being replaced' && exit 0; }
     echo 'the timer: renew certificates' > "$lock"
     exchange || echo 'the client certificate for etcd was not exchanged'
     least=$renew_below

@@ -6,6 +6,8 @@
 #   renewed        exits 0 if the API accepts the client certificate
 #   serve          lets it create another self-signed serving certificate
 #   served DIGEST  exits 0 if the serving certificate is not the one with this SHA-256 (hex)
+#   follow         standard input: the CAs to trust, in base64; and the user, if it must request both certificates anew
+#   follows CAS FORMER   exits 0 if it has these, and not that client certificate
 # uses: deadline.sh
 set -u
 : "${server:?URL of the API, if there is no kubelet.conf}" "${patience:?seconds}"
@@ -15,6 +17,7 @@ bootstrap=$root/etc/kubernetes/bootstrap-kubelet.conf
 ca=$root/etc/kubernetes/pki/ca.crt
 client=$root/var/lib/kubelet/pki/kubelet-client-current.pem
 serving=$root/var/lib/kubelet/pki/kubelet
+changing=$root/etc/kubernetes/pki/ca.trivet-changing
 
 known=$(sed -n 's/^ *server: *//p' "$kubeconfig" 2> /dev/null)
 server=${known:-$server}
@@ -51,7 +54,34 @@ wait_for() {
   return 1
 }
 
+# put FILE: replaces it by standard input.
+put() { cp -p "$1" "$1.trivet-new" && cat > "$1.trivet-new" && sync "$1.trivet-new" && mv -f "$1.trivet-new" "$1"; }
+
+# A restart also gives the pods new tokens.
+follow() {
+  read -r trusted && touch "$changing" && sync "$changing" && echo "$trusted" | base64 -d | put "$ca" || return
+  # shellcheck disable=SC2094 # put replaces the file at its end
+  sed "s|\(certificate-authority-data:\).*|\1 $trusted|" "$kubeconfig" | put "$kubeconfig" || return
+  # The endpoint may depend on it.
+  systemctl try-restart trivet-care 2> /dev/null
+  if read -r user; then
+    signed=$(ls "$serving-server-current.pem" 2> /dev/null)
+    rm -f "$serving-server-current.pem"
+    write_bootstrap "$user" && wait_for 'client certificate' renewed && rm -f "$bootstrap" || return
+    [ -z "$signed" ] || wait_for 'serving certificate' test -s "$signed" || return
+  else
+    systemctl restart kubelet.service && wait_for 'connection' renewed || return
+  fi
+  systemctl try-restart trivet-fencing 2> /dev/null
+  rm -f "$changing"
+}
+
 case ${1:-} in
+  follow) follow ;;
+  follows)
+    [ ! -e "$changing" ] && [ "$(base64 -w 0 "$ca")" = "$2" ] && [ -s "$client" ] &&
+      [ "$(sed -n '/-BEGIN CERT/,/-END CERT/{/-----/!p}' "$client" | tr -d '\n')" != "$3" ]
+    ;;
   start) write_bootstrap '' ;;
   renew)
     read -r user && write_bootstrap "$user" || exit 1

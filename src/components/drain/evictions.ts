@@ -57,7 +57,7 @@ export function unlessReleased({ hooks }: Cluster, wave: readonly Pod[]): Goal {
   };
 }
 
-function evict(api: Api, { namespace, name, uid }: Pod): Promise<string | undefined> {
+export function evict(api: Api, { namespace, name, uid }: Pod): Promise<string | undefined> {
   const eviction = { apiVersion: 'policy/v1', kind: 'Eviction', metadata: { name }, deleteOptions: { preconditions: { uid } } };
   return write(api, 'POST', `/api/v1/namespaces/${namespace}/pods/${name}/eviction`, eviction);
 }

@@ -78,6 +78,10 @@ function podOf({ metadata, spec, status = {} }: PodObject) {
     emptyDirs: volumes.flatMap((volume) => (volume.emptyDir ? volume.name : volume.ephemeral ? `${volume.name} (an ephemeral claim)` : [])),
     claims: volumes.flatMap(({ persistentVolumeClaim: claim }) => (claim === undefined ? [] : [`${namespace}/${claim.claimName}`])),
     requests: requestsOf(spec),
+    /** Its service account, if it has a token of that for the API. */
+    account: volumes.some(({ projected }) => projected?.sources?.some(({ serviceAccountToken: token }) => token && !token.audience))
+      ? (spec.serviceAccountName ?? 'default')
+      : undefined,
     hostNetwork: spec.hostNetwork === true,
     priority: spec.priority ?? 0,
     hostPorts: spec.containers.flatMap(({ ports = [] }) =>

@@ -1,8 +1,8 @@
 /** Files of this or another cluster on a host. */
 
-import { type KeyObject, X509Certificate } from 'node:crypto';
 import type { Fact } from '../../model/fact.ts';
 import { clusterNamePath, completedMarker, leftEndpointPath, moveRecordPath, receiptDirectory, receiptPath } from '../../model/receipt.ts';
+import { certificatesIn } from '../certificates/pem.ts';
 import { maintenancePath } from './maintenance-record.ts';
 import { lines, readSections, sections } from './sections.ts';
 
@@ -27,22 +27,11 @@ export function hashesOf(traces: ClusterTraces | undefined): readonly string[] {
 /** The id alone proves nothing, as a host may have kept it from a former cluster: its CA must be known too, or share a key. */
 export function isSameCluster(one: ClusterTraces | undefined, reference: ClusterTraces | undefined): boolean {
   if (hashesOf(reference).includes(one?.caHashes?.at(-1) ?? one?.caSha256 ?? '')) return true;
-  const keys = publicKeys(reference?.caText);
+  const known = certificatesIn(reference?.caText);
   return (
     hashesOf(one).some((hash) => hashesOf(reference).includes(hash)) &&
-    publicKeys(one?.caText).some((key) => keys.some((other) => other.equals(key)))
+    certificatesIn(one?.caText).some(({ publicKey }) => known.some((other) => other.publicKey.equals(publicKey)))
   );
-}
-
-/** Node reads only the first certificate of a file. */
-function publicKeys(text = ''): readonly KeyObject[] {
-  try {
-    return (text.match(/-----BEGIN CERTIFICATE-----[^-]*-----END CERTIFICATE-----/g) ?? []).map(
-      (pem) => new X509Certificate(pem).publicKey,
-    );
-  } catch {
-    return [];
-  }
 }
 
 export interface ClusterTraces {
@@ -59,7 +48,7 @@ export interface ClusterTraces {
   readonly caHashes?: readonly string[];
   /** Contains the present certificates. */
   readonly caText?: string;
-  /** SHA-256 of the CA of an external etcd. Absent: the host has no member with data. */
+  /** SHA-256 of the CA of an external etcd. Absent: the host has no member with data, or that CA is being replaced. */
   readonly etcdCaSha256?: string;
   /** The apiserver that the kubelet connects to. */
   readonly kubeletServer: string | undefined;
@@ -82,7 +71,7 @@ export const clusterTraces: Fact<ClusterTraces> = {
       'ls -d /etc/kubernetes/*.conf /etc/kubernetes/manifests/*.yaml /var/lib/etcd/member /var/lib/kubelet/config.yaml /var/lib/trivet-etcd/member /etc/trivet/etcd-client/client.key',
     cni: 'ls -d /etc/cni/net.d/*.conf /etc/cni/net.d/*.conflist /etc/cni/net.d/*.json',
     ca: hashesCommand,
-    etcd: 'test -d /var/lib/trivet-etcd/member && sha256sum /etc/trivet/pki/etcd/ca.crt',
+    etcd: 'test -d /var/lib/trivet-etcd/member -a ! -e /etc/trivet/pki/keys.trivet-rotation && sha256sum /etc/trivet/pki/etcd/ca.crt',
     version: `cat ${receiptDirectory}/upgrade.json; grep -m 1 'image:' /etc/kubernetes/manifests/kube-apiserver.yaml`,
     endpoint: `cksum ${moveRecordPath} ${leftEndpointPath}`,
     maintenance: `cat ${maintenancePath}`,

@@ -77,7 +77,27 @@ export async function machineSteps(
       sysctls: sysctls.map(([key, value]) => [key.replaceAll('.', '/'), value] as const),
     }),
   ];
-  return [...names, ...(isNode ? [keepUsersFiles(host), ...modules] : []), ...(sysctls.length > 0 ? settings : [])];
+  return [...names, ...(isNode ? [keepUsersFiles(host), ...modules, ...limitSteps(host)] : []), ...(sysctls.length > 0 ? settings : [])];
+}
+
+/** With the kernel's 128 instances for all of root's processes, pods fail with "too many open files". */
+const limits = Object.entries({ 'fs.inotify.max_user_instances': 8192, 'fs.inotify.max_user_watches': 524_288 });
+
+/** The files of the administrator come later, and higher values stay. */
+function limitSteps(host: Host): readonly Step[] {
+  const text = `# Written by trivet.\n${limits.map(([key, value]) => `${key} = ${value}\n`).join('')}`;
+  const isEnough = ([key, value]: (typeof limits)[number]) => `test "$(cat ${procPath(key)})" -ge ${value}`;
+  return [
+    fileStep(host, 'machine/limits-file', '/etc/sysctl.d/00-trivet-limits.conf', text, { title: 'raise the limits of inotify at boot' }),
+    stepOf(host, 'machine')('limits', 'raise the limits of inotify', {
+      kind: 'command',
+      argv: ['sh', '-ec', limits.map((limit) => `${isEnough(limit)} || echo ${limit[1]} > ${procPath(limit[0])}`).join('\n')],
+      check: ['sh', '-c', limits.map(isEnough).join(' && '), 'has-limits'],
+      timeoutSeconds: 30,
+      // A container may not set them.
+      optional: true,
+    }),
+  ];
 }
 
 /** trivet's lines in /etc/hosts: the endpoint and, on hosts that trivet set up, all hosts. */

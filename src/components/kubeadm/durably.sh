@@ -1,5 +1,6 @@
 #!/bin/sh
 # durably COMMAND…: runs a part of kubeadm init or join. kubeadm and the kubelet never sync, so a power cut leaves their newest files empty.
+# uses: last-words.sh
 : "${kept:?the copy of what the user had in /etc/kubernetes}" "${marker?}"
 files() { find -H /etc/kubernetes /var/lib/kubelet/pki /var/lib/kubelet/*.yaml /var/lib/kubelet/*.env "$@" 2> /dev/null; }
 # Fails for an error of the disk, but not for a file that has gone meanwhile.
@@ -40,5 +41,9 @@ kill $! 2> /dev/null
 wait $! 2> /dev/null
 [ $? != 74 ] || { echo 'the files in /etc/kubernetes did not reach the disk, which is full or failing: df -h; dmesg' >&2 && exit 1; }
 save || exit
-[ $code = 0 ] || exit $code
+if [ $code != 0 ]; then
+  # kubeadm reports only that it has waited.
+  journalctl -u kubelet --since -1min -o cat --no-pager 2> /dev/null | last_words | tail -n 1 | sed 's/^/the kubelet keeps crashing: /' >&2
+  exit $code
+fi
 [ -z "$marker" ] || { touch "$marker" && sync "$marker"; }

@@ -11,7 +11,7 @@ import { removeStep } from '../steps.ts';
 
 const schema = z.object({
   /** restored: a restore has brought back objects from before the last change of the cluster file or of the nodes. */
-  kind: z.enum(['settings', 'restored', 'rotation', 'removal', 'reset']),
+  kind: z.enum(['settings', 'restored', 'rotation', 'authorities', 'removal', 'reset']),
   /** The host that is removed. */
   host: z.string().optional(),
   command: z.string(),
@@ -23,7 +23,7 @@ export type OperationRecord = Readonly<z.infer<typeof schema>>;
 
 export const storedOperation: RecordDefinition<OperationRecord> = {
   place: `${receiptDirectory}/unfinished-*.json`,
-  purpose: 'a change of settings, a rotation of the key, a removal or a reset that is under way, with the command that finishes it',
+  purpose: 'a change of settings, a rotation of keys, a removal or a reset that is under way, with the command that finishes it',
   version: 1,
   schema,
   remedy: 'delete the file on that host; then run the interrupted command again, or trivet up',

@@ -1,7 +1,8 @@
 /** Phase: pins the cluster's id, which is the hash of its first CA, and adds the hashes of later ones. */
 
+import type { Host } from '../../model/host.ts';
 import { isAdopted, masters, nodes, reachableHosts } from '../../model/cluster.ts';
-import type { Fact } from '../../model/fact.ts';
+import type { Fact, ReadFact } from '../../model/fact.ts';
 import type { Phase } from '../../model/phase.ts';
 import { clusterIdPath, hashesCommand, hashesIn } from '../host/cluster-traces.ts';
 import { fileStep } from '../steps.ts';
@@ -12,6 +13,10 @@ const hashes: Fact<readonly string[]> = {
   argv: ['sh', '-c', hashesCommand, 'ca-hashes'],
   parse: ({ stdout }) => hashesIn(stdout),
 };
+
+export async function hadOtherAuthority(master: Host, read: ReadFact): Promise<boolean> {
+  return new Set(await read(master, hashes)).size > 1;
+}
 
 export const clusterId: Phase = {
   name: 'cluster-id',

@@ -47,6 +47,11 @@ const ofStatus: Readonly<Record<string, Explanation>> = {
     see: 'ping -c 3 HOST; ssh HOST',
   },
   crashes: { means: 'Kubernetes starts it again, at most five minutes later, and it ends the same way.', see: 'ls /var/log/pods' },
+  'own-rights': {
+    means: 'trivet can neither see nor change the objects of the cluster.',
+    see: 'kubectl --kubeconfig /etc/kubernetes/admin.conf auth can-i list nodes',
+  },
+  repairs: { means: 'Hosts repair what they can without a loss, at most three times a day.', see: 'journalctl -u trivet-repair' },
   'same-data': {
     means:
       'The etcd on this host has lost its data and founded an empty cluster. Clients that reach this apiserver see none of your objects.',

@@ -69,6 +69,9 @@ function blocks(one: Unfinished, { name, cluster, during }: Intent): boolean {
     case 'move':
       return !movesEndpoint(cluster);
     case 'operation':
+      // These apply no setting, and issue no certificate.
+      if (one.record.kind === 'authorities')
+        return !/^(certs rotate|restore|fence|etcd|reboot|maintenance|stop|start|doctor)/.test(name ?? '');
       return one.record.kind === 'reset';
   }
 }
@@ -148,6 +151,7 @@ function finishes({ cluster, operation, leavingNext }: Recording, { kind, host }
       return operation.name === 'secrets rotate' || (appliesFile && operation.name !== 'remove');
     case 'removal':
       return has(cluster.leaving) || (appliesFile && operation.name === 'up' && !has(leavingNext));
+    case 'authorities':
     case 'reset':
       return false;
   }

@@ -9,7 +9,9 @@ import { pressureProblems } from '../../health/doctor/node-state.ts';
 import { fencingWorks } from '../../health/fencing-works.ts';
 import { notCreated } from '../../health/not-created.ts';
 import { outOfSupport } from '../../health/out-of-support.ts';
+import { ownRights } from '../../health/own-rights.ts';
 import { backedUp } from '../../health/recent-backup.ts';
+import { recentRepairs } from '../../health/repairs.ts';
 import { dormantPolicies } from '../../health/security/network-policies.ts';
 import { plainSecrets } from '../../health/security/stored-secrets.ts';
 import { starved } from '../../health/starved.ts';
@@ -18,14 +20,16 @@ import { userData } from '../../health/user-data.ts';
 import { webhooks } from '../../health/webhooks.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import type { Connect } from '../../model/connection.ts';
+import { accessFromHere } from '../kubeconfig/access-check.ts';
 
 export async function readStatus(cluster: Cluster, connect: Connect, signal = new AbortController().signal): Promise<ClusterStatus> {
   const read = batchingFactReader({ connect, signal });
   const input = { cluster, hosts: cluster.hosts, read };
-  const [facts, data, fencing, begun, refusing, busy, dormant, backups, secrets, { problems, ...addons }] = await Promise.all([
+  const [facts, data, fencing, repaired, begun, refusing, busy, dormant, backups, secrets, { problems, ...addons }] = await Promise.all([
     clusterFacts(input),
     userData.run(input),
     fencingWorks.run(input),
+    recentRepairs.run(input),
     unfinished.run(input),
     webhooks.run(input),
     starved.run(input),
@@ -34,15 +38,21 @@ export async function readStatus(cluster: Cluster, connect: Connect, signal = ne
     plainSecrets.run(input),
     addonStatus(input),
   ]);
-  const more = [...begun, ...data, ...fencing, ...refusing, ...busy, ...dormant, ...backups, ...secrets, ...problems];
+  const more = [...begun, ...data, ...fencing, ...repaired, ...refusing, ...busy, ...dormant, ...backups, ...secrets, ...problems];
   const pressed = pressureProblems(facts.nodes).map((problem) => ({ ...problem, check: 'node-state' }));
   const symptoms = clusterStatus(cluster, facts, [...more, ...pressed]);
   // A further round trip, which a sound cluster is spared.
   const isCrashing = symptoms.findings?.some(({ check }) => ['apiservers', 'controllers', 'etcd', 'kernel-state'].includes(check));
   const answering = cluster.hosts.filter(({ name }) => typeof facts.hosts.get(name) === 'object');
-  const causes = isCrashing ? await crashProblems({ ...input, hosts: answering }, facts.members) : [];
+  const causes = [
+    ...(isCrashing ? await crashProblems({ ...input, hosts: answering }, facts.members) : []),
+    ...(facts.nodes.length === 0 ? await ownRights.run({ ...input, hosts: answering }) : []),
+  ];
   const status = { ...clusterStatus(cluster, facts, [...more, ...pressed, ...causes]), ...addons };
   const missing = begun.length > 0 ? undefined : await notCreated(cluster, facts, read);
   if (missing !== undefined) return { ...status, problems: [missing.message], findings: [missing] };
-  return { ...status, findings: [...(status.findings ?? []), ...outOfSupport(cluster.kubernetes.version, Date.now())] };
+  return {
+    ...status,
+    findings: [...(status.findings ?? []), ...(await accessFromHere.run(input)), ...outOfSupport(cluster.kubernetes.version, Date.now())],
+  };
 }

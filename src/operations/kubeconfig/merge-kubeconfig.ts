@@ -31,19 +31,25 @@ export function mergeKubeconfig(text: string, own: Kubeconfig, { switches = true
 /**
  * A context name that no other cluster has: `name`, else `name-2`, `name-3`, … A cluster is the same one only if it has the same CA:
  * another network may have the same addresses. `others`: the other files that kubectl reads, whose names must not be hidden.
+ * `wasOurs`: whether a CA is one that the cluster has replaced.
  */
-export function freeContextName(text: string, name: string, make: (name: string) => Kubeconfig, others: readonly string[] = []): string {
+export function freeContextName(
+  text: string,
+  name: string,
+  make: (name: string) => Kubeconfig,
+  others: readonly string[] = [],
+  wasOurs: (ca: string) => boolean = () => false,
+): string {
   const { clusters, names, contexts: present } = kubeconfigContents([text, ...others]);
   for (let number = 1; ; number += 1) {
     const candidate = number === 1 ? name : `${name}-${number}`;
     const { clusters: own, contexts, users } = make(candidate);
     const taken = [...own, ...contexts, ...users].some(({ name: wanted }) => names.includes(wanted));
-    const ours = clusters.some((known) =>
-      own.some(({ name: same, cluster }) => same === known.name && cluster['certificate-authority-data'] === known.ca),
-    );
+    const isOurs = (ca: string) => ca === own[0]?.cluster['certificate-authority-data'] || wasOurs(ca);
+    const ours = clusters.some((known) => isOurs(known.ca) && own.some(({ name: same }) => same === known.name));
     // With several servers, the plain name is that of their forwarder.
     const isOthers =
-      [...clusters, ...present].some((one) => one.name === candidate && one.ca !== own[0]?.cluster['certificate-authority-data']) ||
+      [...clusters, ...present].some((one) => one.name === candidate && !isOurs(one.ca)) ||
       (own.length > 1 &&
         present.some((one) => one.name === candidate && ![`${candidate}-forwarded`, `${candidate}-admin`].includes(one.user)));
     if ((!taken || ours) && !isOthers) return candidate;
@@ -60,6 +66,7 @@ export interface Context {
   readonly ca: string;
   /** Of its user, likewise. */
   readonly certificate: string;
+  readonly key: string;
 }
 
 export interface KubeconfigContents {
@@ -89,14 +96,8 @@ export function kubeconfigContents(texts: readonly string[]): KubeconfigContents
     contexts: contexts.map(({ name, value }) => {
       const [cluster, user] = [value('cluster'), value('user')];
       const { server = '', ca = '' } = clusters.find((one) => one.name === cluster) ?? {};
-      return {
-        name,
-        cluster,
-        user,
-        server,
-        ca,
-        certificate: users.find((one) => one.name === user)?.value('client-certificate-data') ?? '',
-      };
+      const data = (key: string) => users.find((one) => one.name === user)?.value(`client-${key}-data`) ?? '';
+      return { name, cluster, user, server, ca, certificate: data('certificate'), key: data('key') };
     }),
     names: [...clusters, ...contexts, ...users].map(({ name }) => name),
     current: configs.map((config) => textOf(config['current-context'])).find(Boolean),

@@ -1,9 +1,11 @@
 /** Refuses backups that cannot be restored onto the hosts, before anything changes. */
 
 import { backupDirectory } from '../../components/backup/backup-paths.ts';
+import { certificatesIn } from '../../components/certificates/pem.ts';
 import { hashesOf, isSameCluster } from '../../components/host/cluster-traces.ts';
 import { Failure } from '../../model/failure.ts';
 import type { Host } from '../../model/host.ts';
+import { listed } from '../../model/text.ts';
 import { isOlderMinor, minorOf } from '../../versions/versions.ts';
 import { type RestoreRequest, refused } from './restore-request.ts';
 import type { HostFacts } from './survey-restore.ts';
@@ -37,7 +39,21 @@ export function isUnpackedByHalf({ kubernetes, restore: { record, restored } }: 
 }
 
 /** On new hosts, kubeadm continues from the keys and the data of the backup. */
-export function refuseUnfitBackup({ survey: { cluster }, backup, content: { files } }: RestoreRequest): void {
+export function refuseUnfitBackup({ survey: { cluster, hosts }, backup, content: { files, authority } }: RestoreRequest): void {
+  const [own] = certificatesIn(authority);
+  const knowing = [...hosts].flatMap(([{ name }, facts]) => {
+    const trusted = certificatesIn(facts?.traces.caText);
+    const [present] = trusted;
+    return own && present && present.validFromDate > own.validFromDate && !trusted.some(({ publicKey }) => publicKey.equals(own.publicKey))
+      ? name
+      : [];
+  });
+  if (knowing.length > 0) {
+    throw refused(
+      `the keys of this backup were replaced since, as ${listed(knowing, 3)} knows, and new hosts would trust them again`,
+      'first restore a backup from after trivet certs rotate, and then this one with --discard-changes. Without any: reinstall the workers too, restore this one, and run trivet certs rotate',
+    );
+  }
   const missing = missingKeys(files);
   if (missing.length > 0) {
     throw refused(

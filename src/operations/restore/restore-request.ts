@@ -12,7 +12,7 @@ export interface RestoreRequest {
   readonly survey: RestoreSurvey;
   readonly backup: BackupManifest;
   /** The size of its file, and the names of the packed keys. */
-  readonly content: Pick<LocalBackup, 'bytes' | 'files'>;
+  readonly content: Pick<LocalBackup, 'bytes' | 'files' | 'authority'>;
   /** The disks of members that are not part of a quorum. */
   readonly disks: readonly MemberDisk[];
   /** Names of hosts that will never start again with their present disks. */

@@ -1,5 +1,6 @@
 /** trivet restore: rebuilds etcd on all control-plane nodes from one backup, or creates the cluster again on new hosts. */
 
+import { publishedKeys } from '../../components/authorities/published-keys.ts';
 import { forgetOldNodes, foundFromBackup } from '../../components/backup/found-from-backup.ts';
 import { forgetOldData, restorePhases } from '../../components/backup/restore-phases.ts';
 import type { Restore } from '../../components/backup/restore-steps.ts';
@@ -21,9 +22,17 @@ export function restoreMembers(restore: Restore, lastCheck?: Phase): Operation {
     name: 'restore',
     summary: 'rebuild etcd on all control-plane nodes from one backup',
     needs: 'quorum',
-    stages: [prepare, stop, lastCheck, start, labels, finish, outdatedObjects(restore.hosts), fencing].flatMap((phase) =>
-      phase === undefined ? [] : [parallel(phase)],
-    ),
+    stages: [
+      prepare,
+      stop,
+      lastCheck,
+      start,
+      publishedKeys('restored-keys'),
+      labels,
+      finish,
+      outdatedObjects(restore.hosts),
+      fencing,
+    ].flatMap((phase) => (phase === undefined ? [] : [parallel(phase)])),
   };
 }
 

@@ -43,13 +43,14 @@ export interface Issued extends Grant {
   readonly key: Secret;
 }
 
-/** The certificate has no rights until `keep` has stored it. Its key never leaves this computer. */
+/** The certificate has no rights until `keep` has stored it. Its key never leaves this computer. `known`: an id that gets a further one. */
 export async function grantAccess(
   client: KubernetesClient,
   { name, role, namespace, seconds }: AccessWish,
   keep: (issued: Issued) => Promise<void>,
+  known?: string,
 ): Promise<Issued> {
-  const id = randomBytes(6).toString('hex');
+  const id = known ?? randomBytes(6).toString('hex');
   const user = `trivet:${name}:${id}`;
   if (namespace !== undefined && (await client.get(`/api/v1/namespaces/${namespace}`)) === undefined)
     throw new Failure('USAGE', `there is no namespace ${namespace}`, { remedy: 'kubectl get namespaces lists them' });
@@ -65,16 +66,18 @@ export async function grantAccess(
       roleRef: { apiGroup, kind: 'ClusterRole', name: role === 'admin' && namespace === undefined ? 'cluster-admin' : role },
       subjects: [{ apiGroup, kind: 'User', name: user }],
     });
-  await bind('', '?dryRun=All');
+  if (known === undefined) await bind('', '?dryRun=All');
   const { key, request } = signingRequest(user);
   // The signer dates a certificate of 8 hours or more back by five minutes, and its end too.
-  const certificate = await signed(client, accessName(id), request, seconds + (seconds < 8 * 3600 ? 0 : 300));
+  const certificate = await signed(client, `${accessName(id)}-${Date.now()}`, request, seconds + (seconds < 8 * 3600 ? 0 : 300));
   // The signer may allow less.
   const until = new Date(new X509Certificate(Buffer.from(certificate, 'base64')).validTo).toISOString().replace('.000', '');
   const issued = { id, name, role, namespace, until, user, certificate, key };
   await keep(issued);
-  await client.create(issuedPath, { metadata: metadata(until) });
-  await bind(until);
+  if (known === undefined) {
+    await client.create(issuedPath, { metadata: metadata(until) });
+    await bind(until);
+  } else await client.patch(`${rbacApi}/clusterrolebindings/${accessName(id)}`, { metadata: metadata(until) });
   return issued;
 }
 

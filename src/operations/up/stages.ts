@@ -7,6 +7,7 @@ import { metrics, monitoringNodes } from '../../addons/monitoring/phases.ts';
 import { offSite } from '../../archive/recorder/phase.ts';
 import { keepRevoked } from '../../components/access/grants.ts';
 import { personalAccess } from '../../components/access/personal-access.ts';
+import { nodeKeys } from '../../components/authorities/node-keys.ts';
 import { backups } from '../../components/backup/backups.ts';
 import { backupOfUp } from '../../components/backup/recent-backup.ts';
 import { binaries } from '../../components/binaries/binaries.ts';
@@ -40,6 +41,7 @@ import { firstPatches } from '../../components/priority/first-patches.ts';
 import { listLimit } from '../../components/priority/list-limit.ts';
 import { liveness } from '../../components/priority/liveness.ts';
 import { priority } from '../../components/priority/priority.ts';
+import { repairs } from '../../components/repair/repair.ts';
 import { removedWorkers } from '../../components/restored/removed-workers.ts';
 import { restoredObjects } from '../../components/restored/restored-objects.ts';
 import { clusterId } from '../../components/security/cluster-id.ts';
@@ -84,6 +86,7 @@ export const up: Operation = {
     parallel(etcdAccess, approver),
     parallel(clearAlarm),
     parallel(firstMaster, images, staleLearners),
+    parallel(nodeKeys('node-keys')),
     rolling([replacedRuntime, replacedTools], joinedServe),
     ...settings,
     parallel(restoreLabels),
@@ -92,7 +95,7 @@ export const up: Operation = {
     parallel(restoredKernelState, fencedBalancers, movableVip, networkAddons),
     parallel(finish, clusterFile, monitoringNodes, listLimit, kubeletCertificates, keepRevoked([]), personalAccess, backupOfUp(false)),
     rolling([foundedOnce], [etcdRedundancy, ...joinedServe]),
-    parallel(metrics, offSite, nodeFencing, ephemeralVolumes, lostMembers),
+    parallel(metrics, offSite, nodeFencing, repairs, ephemeralVolumes, lostMembers),
     parallel(installAddons),
     parallel(retainedVolumes, renewReplicas),
     parallel(backupOfUp(true)),

@@ -55,7 +55,7 @@ export function drillSuite({ step, cluster }: DrillSuite): void {
   });
 
   step('clients on hosts have no admin key, only a token with minimal rights that expires with the drill', async () => {
-    const access = readKubeconfig(await trivetOk('kubeconfig', '-o', '-', '-f', file()));
+    const access = readKubeconfig(await trivetOk('kubeconfig', '--shared', '-o', '-', '-f', file()));
     const secret = access.key.reveal().split('\n')[1] ?? '';
     expect(secret.length).toBeGreaterThan(40);
     let found: Found | undefined;

@@ -2,8 +2,8 @@ import { X509Certificate } from 'node:crypto';
 import { afterAll, expect, test } from 'vitest';
 import { stringify } from 'yaml';
 import { throwawayPki } from '../../../test/care/throwaway-pki.ts';
-import { adminKubeconfig } from '../../operations/kubeconfig/admin-kubeconfig.ts';
-import { mergeKubeconfig } from '../../operations/kubeconfig/merge-kubeconfig.ts';
+import { adminKubeconfig } from './admin-kubeconfig.ts';
+import { mergeKubeconfig } from './merge-kubeconfig.ts';
 import { ownAccess } from './own-access.ts';
 
 const pki = throwawayPki();
