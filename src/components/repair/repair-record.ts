@@ -28,7 +28,6 @@ export const repairFiles = {
   /** The repair that is due or under way. */
   obstacle: '/run/trivet/repair-due',
   pid_file: '/run/trivet/etcd.pid',
-  permit: '/run/trivet/repair-permit',
 } as const;
 
 export const repairUnit = 'trivet-repair';

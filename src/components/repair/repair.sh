@@ -5,7 +5,7 @@
 # uses: repair/hung.sh repair/rejoin.sh repair/defragment.sh
 set -u
 : "${host:?}" "${history:?file of the repairs}" "${obstacle:?start of the files with the repairs that are due}" "${pid_file:?of the member of etcd}"
-: "${records:?patterns of the records of operations}" "${permit:?file by which a drill allows repairs}" "${per_day:?repairs of a kind}"
+: "${records:?patterns of the records of operations}" "${per_day:?repairs of a kind}"
 : "${topology?stacked, hosted, or empty without a member}" "${is_node?}"
 run=${run:-/run} proc=${proc:-/proc}
 umask 077
@@ -37,11 +37,9 @@ begin() {
   recent=$(awk -F '[:,]' -v since=$(($(date +%s) - 86400)) -v kind="\"$kind\"" '$4 > since && $6 == kind' "$history" 2> /dev/null | wc -l)
   [ "$recent" -lt "$per_day" ] || wait_for "that was needed $recent times within a day: look for the reason"
   exec 8>> "$run/trivet/operator.lock" 9>> "$run/trivet/machine.lock"
-  if [ ! -e "$permit" ]; then
-    flock -w 1 8 || wait_for 'a command of trivet is running'
-    printf '{"operator":"the repair of %s","pid":%s,"since":"%s","repair":true}\n' "$host" $$ "$(date -u +%FT%TZ)" > "$run/trivet/operator.owner"
-    trap 'rm -f "$run/trivet/operator.owner"' EXIT
-  fi
+  flock -w 1 8 || wait_for 'a command of trivet is running'
+  printf '{"operator":"the repair of %s","pid":%s,"since":"%s","repair":true}\n' "$host" $$ "$(date -u +%FT%TZ)" > "$run/trivet/operator.owner"
+  trap 'rm -f "$run/trivet/operator.owner"' EXIT
   flock -w 5 9 || wait_for 'a command of trivet is running'
   echo "the repair: $kind" > "$run/trivet/machine.lock"
   ! in_operation || wait_for 'an operation of trivet is not finished'
