@@ -6,7 +6,6 @@
 # While it exists, the repair is under way: the id of the damaged member, the boot, the name for its files, and the cause.
 marker=$data/trivet-repairing
 stopped=$run/trivet/repair-stopped
-crashed=$run/trivet/repair-crashed
 
 member_process() { if [ "$topology" = stacked ]; then processes etcd | head -n 1; else processes "$unit"; fi; }
 answers() { etcd_at "$1" get health > /dev/null 2>&1; }
@@ -26,28 +25,24 @@ look_at_member() {
   rejoin
 }
 
-# Prints "RUN WORDS" for the last crash.
+# Prints the last words of a member that crashes at its start, since the last repair.
 last_crash() {
+  since=$(stat -c %Y "${history:?}" 2> /dev/null || echo 0) now=$(date +%s)
   if [ "$topology" = hosted ]; then
-    words=$(journalctl -u "$unit" --since -1min -n 5000 -o cat --no-pager | last_words | tail -n 1)
-    [ -z "$words" ] || echo "$(systemctl show -p NRestarts --value "$unit") $words"
+    [ "$(systemctl show -p NRestarts --value "$unit")" -lt 3 ] ||
+      journalctl -u "$unit" --since "@$((since > now - 30 ? since : now - 30))" -n 5000 -o cat --no-pager | last_words | tail -n 1
     return
   fi
-  # The newest run may have just begun.
-  pod_logs etcd | xargs -r -I @ find @ -name '*.log' -mmin -6 -printf '%T@ %p\n' | sort -rn | head -n 2 | while read -r _ log; do
-    words=$(last_words_in "$log" | head -n 1)
-    [ -z "$words" ] || { printf '%s %s\n' "$log" "$words" && break; }
-  done
+  log=$(pod_logs etcd | xargs -r -I {} find {} -name '*.log' -newermt "@$since" -printf '%T+ %p\n' | sort | sed -n '$s/[^ ]* //p')
+  [ -n "$log" ] && read -r began _ < "$log" && [ $(($(stat -c %Y "$log") - $(date -d "$began" +%s))) -lt "$(start_seconds 60)" ] || return
+  last_words_in "$log" | head -n 1
 }
 
 # Sets $cause. Damage has many messages, so those are listed that new data would not help against.
 keeps_crashing() {
-  crash=$(last_crash | sed 's/,"stacktrace".*/}/')
-  cause=${crash#* }
-  [ -n "$crash" ] || return
-  ! printf %s "$cause" | grep -qiE 'no space left|permission denied|read-only file|input/output error|too many open|out of memory|cannot allocate|listen tcp|tls:|x509|\.(crt|key)|downgrade|storage version|already locked' || return
-  [ -n "$(find "$crashed" -mmin -10 2> /dev/null)" ] || echo "${crash%% *}" > "$crashed"
-  [ "$(cat "$crashed")" != "${crash%% *}" ]
+  cause=$(last_crash | sed 's/,"stacktrace".*/}/')
+  [ -n "$cause" ] && ! printf %s "$cause" |
+    grep -qiE 'no space left|permission denied|read-only file|input/output error|too many open|out of memory|cannot allocate|listen tcp|tls:|x509|\.(crt|key)|downgrade|storage version|already locked'
 }
 
 # Sets $others to their client URLs, and returns if each of them votes and reads with a quorum. They then have all that was ever acknowledged.
@@ -77,7 +72,7 @@ rejoin() {
   fi
   find "$data" -maxdepth 1 -name 'trivet-damaged-*' | sort -r | tail -n +3 | xargs -r rm -rf --
   record 'done' "it has joined again; its former files are in $data/$aside"
-  rm -f -- "$marker" "${joining:?}" "$crashed"
+  rm -f -- "$marker" "${joining:?}"
   exit
 }
 
