@@ -166,6 +166,7 @@ test('at a shutdown, a container gets its hook and its grace period, and its pod
     lifecycle: { preStop: { exec: { command: ['sh', '-c', note('"<hook>"')] } } },
   };
   const volumes = [{ name: 'notes', hostPath: { path: '/var/notes', type: 'DirectoryOrCreate' } }];
+  await kubectl('delete pod slow --ignore-not-found --grace-period 1');
   await outputOf(lab, 'w1', 'rm -f /var/notes/stop');
   await apply({ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'slow' }, spec: { nodeName: 'w1', containers: [container], volumes } });
   await kubectl('wait --for condition=Ready pod/slow --timeout 120s');

@@ -93,8 +93,12 @@ TimeoutStopSec=15min
 WantedBy=multi-user.target
 `;
 
+/** systemd would stop the containers at once, with the slices of their pods. */
+const scopes = `# Written by trivet.\n[Unit]\nBefore=${shutdownUnit}\n`;
+
 function shutdownSteps(host: Host): readonly Step[] {
   return [
+    fileStep(host, 'repairs/scopes', '/etc/systemd/system/cri-containerd-.scope.d/10-trivet.conf', scopes, { restarts: shutdownUnit }),
     fileStep(host, 'repairs/shutdown-unit', `/etc/systemd/system/${shutdownUnit}`, unit, { restarts: shutdownUnit }),
     serviceStep(host, 'repairs/shutdown', shutdownUnit, 'give containers their grace period at a shutdown'),
   ];
