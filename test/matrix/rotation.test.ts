@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { readKubeconfig } from '../../src/kubernetes/kubeconfig.ts';
 import { powerOff, powerOn } from '../../src/lab/power.ts';
-import { emit, expectNothingToChange, healthyStatus, onHost, outputOf, trivet } from '../lab/on-lab.ts';
+import { emit, expectNothingToChange, healthyStatus, onHost, outputOf, trivet, trivetOk } from '../lab/on-lab.ts';
 import { allInstances, apply, dataLab, file, installDatabase, kubectl, lab, refusal, run, underClient } from '../lab/parts/data-lab.ts';
 import { runKilledAfter } from '../lab/parts/kill-often.ts';
 import { withoutFailure } from '../lab/parts/without-failure.ts';
@@ -106,8 +106,9 @@ test('killed at each stage, it replaces all keys with no failed request', long, 
       host,
       `rm -rf /root/old; cp -rL ${pki} /root/old; cp /run/trivet/admin.pem /root/old; echo 'Authorization: Bearer ${token}' > /root/old/token`,
     );
+  await trivetOk('kubeconfig', '-f', file);
   copyFileSync(join(directory, 'config'), join(directory, 'former'));
-  backup = JSON.parse(await run('backup', 'now', '--to', directory, '-o', 'json')).path;
+  backup = JSON.parse(await trivetOk('backup', 'now', '--to', directory, '-o', 'json', '-f', file)).path;
   const before = (await keys()).split('\n');
   const args = ['certs', 'rotate', '--restart-pods'];
   await underClient(() =>
