@@ -14,7 +14,7 @@ find . -path './kube-system_*/*/*.log' -mmin -6 -printf '%T@ %P\n' | sort -rn | 
   name=${container%_*}/${container#*/}
   case "$seen " in *" $name "*) continue ;; esac
   seen="$seen $name"
-  case "$open" in *"/${container%_*}_"*) continue ;; esac
+  if printf '%s\n' "$open" | grep -q "/${container%_*}_[^/]*/${container#*/}/"; then continue; fi
   [ "${log##*/}" != 0.log ] || continue
   echo "== ${container#*/}"
   last_words_in "$log"
