@@ -1,5 +1,6 @@
 /** The phases of a restore onto existing control-plane nodes. Each finishes on all hosts before the next one starts. */
 
+import { forgetTrust } from '../authorities/published-keys.ts';
 import { type Cluster, isAdopted, masters } from '../../model/cluster.ts';
 import type { Host } from '../../model/host.ts';
 import type { Phase, PlanInput } from '../../model/phase.ts';
@@ -61,7 +62,7 @@ export function restorePhases(restore: Restore): { readonly [Name in 'prepare' |
       name: 'start-control-plane',
       summary: 'start etcd, apiservers and controllers with the restored data',
       usualSeconds: 2,
-      plan: async ({ cluster, host }) => [
+      plan: async ({ cluster, host, read }) => [
         restoreStep(cluster, host, restore, {
           phase: 'start-control-plane',
           verb: 'switch',
@@ -79,7 +80,9 @@ export function restorePhases(restore: Restore): { readonly [Name in 'prepare' |
             ]
           : []),
         // The next phase reads the restored bindings there.
-        ...(firstOf(cluster, restore) === host ? [servingStep(cluster, host, restore, 'start-control-plane')] : []),
+        ...(firstOf(cluster, restore) === host
+          ? [...(await forgetTrust({ cluster, host, read }, `${restoreDirectory}/trust`)), servingStep(cluster, host, restore, 'start-control-plane')]
+          : []),
       ],
     },
     finish: {
