@@ -3,7 +3,6 @@
  * damages, and TRIVET_SEED repeats a run.
  */
 
-import { setTimeout as delay } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { repairsSchema } from '../../bench/parts/second-year-results.ts';
 import { powerOn } from '../../src/lab/power.ts';
@@ -171,8 +170,7 @@ test('at a shutdown, a container gets its hook and its grace period, and its pod
   await apply({ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'slow' }, spec: { nodeName: 'w1', containers: [container], volumes } });
   await kubectl('wait --for condition=Ready pod/slow --timeout 120s');
   await onHost(lab, 'w1', 'systemctl --no-block poweroff');
-  await delay(60_000);
-  await powerOn({ lab, machine: 'w1', emit });
+  await expect.poll(() => powerOn({ lab, machine: 'w1', emit }), { timeout: 700_000, interval: 3000 }).toBe(true);
   await healthyStatus(file);
   expect(await outputOf(lab, 'w1', 'cat /var/notes/stop')).toBe('<hook>\nended');
   await kubectl('wait --for condition=Ready pod/slow --timeout 120s');
