@@ -67,7 +67,7 @@ export const suggestions: Readonly<Record<string, string>> = {
 /** The same for subcommands. By spelling, the nearest one to pull is push, which does the opposite. */
 export const subcommandSuggestions: Readonly<Record<string, string>> = {
   ...toEach('trivet bundle create', 'bundle pull'),
-  ...toEach('trivet certs renew', 'certs rotate', 'certs refresh', 'certs update', 'certs regenerate'),
+  ...toEach('trivet certs renew', 'certs refresh', 'certs update', 'certs regenerate'),
   ...toEach('trivet certs status', 'certs check-expiration', 'certs check', 'certs list', 'certs show'),
   ...toEach('trivet backup now', 'backup create', 'backup save', 'backup snapshot'),
   ...toEach('trivet restore', 'backup restore'),

@@ -5,9 +5,9 @@ import { commandTree } from './run-cli.ts';
 import { usageFailure } from './usage-failure.ts';
 
 test.each([
-  ['certs rotate', 'trivet certs renew'],
+  ['certs refresh', 'trivet certs renew'],
   ['certs check-expiration', 'trivet certs status'],
-  ['certs renwe', 'trivet certs status, or trivet certs renew'],
+  ['certs renwe', 'trivet certs status, or trivet certs renew, or trivet certs rotate'],
   ['backup create', 'trivet backup now'],
   ['bundle pull', 'trivet bundle create'],
 ])('usageFailure: %s → %s', async (line, remedy) => {

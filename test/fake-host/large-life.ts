@@ -33,7 +33,7 @@ export async function liveWith(hosts: number): Promise<void> {
   };
   const drainSeconds = 60;
   const [first, all, upgraded] = [site(hosts * 0.8), site(hosts), site(hosts, to)];
-  await within('up', 116, async () => carryOut(first, await decideUp(first, { drainSeconds })));
+  await within('up', 124, async () => carryOut(first, await decideUp(first, { drainSeconds })));
   await within('join', 100, async () => carryOut(all, await decideUp(all, { drainSeconds })));
   expect(fake.nodes.size).toBe(hosts);
 

@@ -14,6 +14,8 @@ export const changeChecks: Readonly<Record<string, string>> = {
     'The host uses cgroup v1, an older Linux interface for limiting the memory and CPU time of processes. The kubelet refuses it from Kubernetes 1.35 on. Boot the host with systemd.unified_cgroup_hierarchy=1.',
   'cluster-info-server': 'Hosts that join by kubeadm are sent to another endpoint.',
   'cluster-members': 'The nodes of the cluster and the hosts of the cluster file disagree.',
+  rotation:
+    'trivet certs rotate needs every control-plane node and member of etcd, and self-signed CAs with their keys at the usual paths.',
   containerd: 'The containerd of the host does not work with this version of Kubernetes.',
   'data-directories': 'A directory of spec.directories cannot take the data of containerd or the kubelet.',
   disk: 'The host has too little free disk space.',

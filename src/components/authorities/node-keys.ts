@@ -6,9 +6,9 @@ import type { Fact, ReadFact } from '../../model/fact.ts';
 import type { Phase } from '../../model/phase.ts';
 import { Secret } from '../../model/secret.ts';
 import { bootstrapUser, kubeletProgram } from '../certificates/kubelet-renewal.ts';
-import { certificatesIn } from '../certificates/pem.ts';
-import { hadOtherAuthority } from '../security/cluster-id.ts';
+import { hadOtherAuthority } from '../host/cluster-traces.ts';
 import { readSections, sections } from '../host/sections.ts';
+import { certificatesIn } from '../pem.ts';
 
 interface NodeKeys {
   /** In base64, as in kubeconfigs; empty on a host that has not joined. */

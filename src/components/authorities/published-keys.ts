@@ -1,17 +1,14 @@
 /** Phase: the objects in the API that hold CAs or tokens follow the keys of the control plane, after a rotation or a restore. */
 
-import type { Step } from '../../model/step.ts';
-import { etcdctl } from '../etcd/etcd-members.ts';
-import { shellFunctions } from '../shell-program.ts';
 import { createHash, createPublicKey } from 'node:crypto';
 import { masters, reachableHosts } from '../../model/cluster.ts';
 import type { Fact } from '../../model/fact.ts';
 import { fieldsOf, parseJson } from '../../model/json.ts';
-import type { Phase, PlanInput } from '../../model/phase.ts';
-import { certificatesIn } from '../certificates/pem.ts';
+import type { Phase } from '../../model/phase.ts';
 import { type Api, type Lacks, listPicked, objectNamed, requestAction, write } from '../drain/cluster-objects.ts';
-import { hadOtherAuthority } from '../security/cluster-id.ts';
+import { hadOtherAuthority } from '../host/cluster-traces.ts';
 import { readSections, sections } from '../host/sections.ts';
+import { certificatesIn } from '../pem.ts';
 
 export const publicKeys: Fact<Readonly<Record<'ca' | 'proxy' | 'accounts', string>>> = {
   name: 'public-keys',
@@ -43,21 +40,6 @@ export function publishedKeys(name: string): Phase {
       }));
     },
   };
-}
-
-/**
- * For a restore, while the apiservers start: deletes the CAs of the backup in etcd, or pods would start with them. They wait for the
- * controller manager to publish the present ones. etcd takes 128 changes at once.
- */
-export async function forgetTrust({ cluster, host, read }: PlanInput, marker: string): Promise<readonly Step[]> {
-  if (host.adopted || !(await hadOtherAuthority(host, read))) return [];
-  const client = etcdctl(cluster.etcd.access(cluster, host));
-  const script = `${shellFunctions('deadline.sh')}list() { keys=$(${client} --command-timeout=60s get /registry/configmaps/ --prefix --keys-only); }
-retry 600 0.2 list || exit
-printf '%s\\n' "$keys" | sed -nE 's,^.*/(kube-root-ca.crt|kube-system/extension-apiserver-authentication)$,del &,p' |
-  SHELL=/bin/sh split -l 100 --filter='{ echo; cat; echo; echo; } | ${client} txn > /dev/null' && touch "$1"`;
-  const action = { argv: ['sh', '-c', script, 'forget-trust', marker], check: ['test', '-e', marker], timeoutSeconds: 900 };
-  return [{ id: 'start-control-plane/trust', host: host.name, title: "delete the backup's CAs", action: { kind: 'command', ...action } }];
 }
 
 const goals: Readonly<Record<string, Lacks>> = {

@@ -1,6 +1,5 @@
 /** The phases of a restore onto existing control-plane nodes. Each finishes on all hosts before the next one starts. */
 
-import { forgetTrust } from '../authorities/published-keys.ts';
 import { type Cluster, isAdopted, masters } from '../../model/cluster.ts';
 import type { Host } from '../../model/host.ts';
 import type { Phase, PlanInput } from '../../model/phase.ts';
@@ -11,6 +10,7 @@ import { kubectlAt } from '../kubeadm/kubectl.ts';
 import { stepOf } from '../steps.ts';
 import { restoreDirectory, restoredMarker } from './backup-paths.ts';
 import { limitSeconds } from './backup-program.ts';
+import { forgetTrust } from './forget-trust.ts';
 import { dataDirectory, readEtcdManifest } from './restore-program.ts';
 import { stoppedMarker } from './restore-record.ts';
 import {
@@ -81,7 +81,10 @@ export function restorePhases(restore: Restore): { readonly [Name in 'prepare' |
           : []),
         // The next phase reads the restored bindings there.
         ...(firstOf(cluster, restore) === host
-          ? [...(await forgetTrust({ cluster, host, read }, `${restoreDirectory}/trust`)), servingStep(cluster, host, restore, 'start-control-plane')]
+          ? [
+              ...(await forgetTrust({ cluster, host, read }, `${restoreDirectory}/trust`)),
+              servingStep(cluster, host, restore, 'start-control-plane'),
+            ]
           : []),
       ],
     },

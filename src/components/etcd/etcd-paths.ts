@@ -21,6 +21,9 @@ export const etcdKubeadmPath = '/etc/trivet/etcd/kubeadm.yaml';
 /** kubeadm's certificatesDir; it writes etcd's certificates to the subdirectory etcd. */
 export const etcdPki = '/etc/trivet/pki';
 
+/** The process of the member on this host, as the repairs have last seen it. */
+export const etcdPidFile = '/run/trivet/etcd.pid';
+
 /** The apiservers' client certificate, where kubeadm writes it. */
 export const issuedClientCertificate = `${etcdPki}/apiserver-etcd-client.crt`;
 export const issuedClientKey = `${etcdPki}/apiserver-etcd-client.key`;

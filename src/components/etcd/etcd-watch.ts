@@ -1,7 +1,7 @@
 /** The watcher that resets connections to etcd members that no longer answer. */
 
-import { repairFiles } from '../repair/repair-record.ts';
 import { shellProgram } from '../shell-program.ts';
+import { etcdPidFile } from './etcd-paths.ts';
 import { watcherUnit } from './watcher-unit.ts';
 
 export const etcdWatchProgram = '/usr/local/lib/trivet/etcd-watch';
@@ -19,7 +19,7 @@ export function etcdWatch({ members, everySeconds }: EtcdWatchInput): string {
   return shellProgram('components/etcd/etcd-watch.sh', {
     members: members.join(' '),
     interval: everySeconds,
-    pid_file: repairFiles.pid_file,
+    pid_file: etcdPidFile,
   });
 }
 

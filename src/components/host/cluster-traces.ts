@@ -1,8 +1,9 @@
 /** Files of this or another cluster on a host. */
 
-import type { Fact } from '../../model/fact.ts';
+import type { Fact, ReadFact } from '../../model/fact.ts';
+import type { Host } from '../../model/host.ts';
 import { clusterNamePath, completedMarker, leftEndpointPath, moveRecordPath, receiptDirectory, receiptPath } from '../../model/receipt.ts';
-import { certificatesIn } from '../certificates/pem.ts';
+import { certificatesIn } from '../pem.ts';
 import { maintenancePath } from './maintenance-record.ts';
 import { lines, readSections, sections } from './sections.ts';
 
@@ -17,6 +18,17 @@ export const hashesCommand = `test -e /etc/kubernetes/pki/ca.crt && { grep -h ''
 /** The first is the id, the last that of the present CA. */
 export function hashesIn(text: string): readonly string[] {
   return text.match(/^[0-9a-f]{64}/gm) ?? [];
+}
+
+export const authorityHashes: Fact<readonly string[]> = {
+  name: 'ca-hashes',
+  lasting: true,
+  argv: ['sh', '-c', hashesCommand, 'ca-hashes'],
+  parse: ({ stdout }) => hashesIn(stdout),
+};
+
+export async function hadOtherAuthority(master: Host, read: ReadFact): Promise<boolean> {
+  return new Set(await read(master, authorityHashes)).size > 1;
 }
 
 /** Of all CAs that the host knows its cluster to have had. */

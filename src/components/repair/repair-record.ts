@@ -2,6 +2,7 @@
 
 import * as z from 'zod';
 import type { RecordDefinition } from '../../model/stored-format.ts';
+import { etcdPidFile } from '../etcd/etcd-paths.ts';
 
 const schema = z.object({
   /** Seconds since 1970. */
@@ -27,7 +28,7 @@ export const storedRepairs: RecordDefinition<Repair> = {
 export const repairFiles = {
   /** The repair that is due or under way. */
   obstacle: '/run/trivet/repair-due',
-  pid_file: '/run/trivet/etcd.pid',
+  pid_file: etcdPidFile,
 } as const;
 
 export const repairUnit = 'trivet-repair';

@@ -1,22 +1,9 @@
 /** Phase: pins the cluster's id, which is the hash of its first CA, and adds the hashes of later ones. */
 
-import type { Host } from '../../model/host.ts';
 import { isAdopted, masters, nodes, reachableHosts } from '../../model/cluster.ts';
-import type { Fact, ReadFact } from '../../model/fact.ts';
 import type { Phase } from '../../model/phase.ts';
-import { clusterIdPath, hashesCommand, hashesIn } from '../host/cluster-traces.ts';
+import { authorityHashes, clusterIdPath } from '../host/cluster-traces.ts';
 import { fileStep } from '../steps.ts';
-
-const hashes: Fact<readonly string[]> = {
-  name: 'ca-hashes',
-  lasting: true,
-  argv: ['sh', '-c', hashesCommand, 'ca-hashes'],
-  parse: ({ stdout }) => hashesIn(stdout),
-};
-
-export async function hadOtherAuthority(master: Host, read: ReadFact): Promise<boolean> {
-  return new Set(await read(master, hashes)).size > 1;
-}
 
 export const clusterId: Phase = {
   name: 'cluster-id',
@@ -25,7 +12,7 @@ export const clusterId: Phase = {
   hosts: (cluster) => (isAdopted(cluster) && (cluster.security ?? 'none') === 'none' ? [] : nodes(cluster)),
   adopted: true,
   plan: async ({ cluster, host, read }) => {
-    const lists = await Promise.all(reachableHosts(cluster, masters(cluster)).map((master) => read(master, hashes)));
+    const lists = await Promise.all(reachableHosts(cluster, masters(cluster)).map((master) => read(master, authorityHashes)));
     // A host that has just joined knows only the present CA.
     const all = new Set(lists.toSorted((one, other) => other.length - one.length).flat());
     return [fileStep(host, 'cluster-id/file', clusterIdPath, [...all].map((one) => `${one}\n`).join(''), { mode: 0o600 })];

@@ -1,6 +1,6 @@
 /** Finds out how long a kubeconfig on this computer gives access to a cluster. Pure. */
 
-import { certificatesInBase64 } from '../../components/certificates/pem.ts';
+import { certificatesInBase64 } from '../../components/pem.ts';
 import type { Problem } from '../../model/check.ts';
 import { timeOf } from '../../model/text.ts';
 import { type Context, kubeconfigContents } from './merge-kubeconfig.ts';

@@ -2,8 +2,8 @@
 
 import { hash } from 'node:crypto';
 import { revokedIds } from '../../components/access/grants.ts';
-import { certificatesInBase64 } from '../../components/certificates/pem.ts';
 import { clusterTraces, hashesOf } from '../../components/host/cluster-traces.ts';
+import { certificatesInBase64 } from '../../components/pem.ts';
 import { masters, reachableHosts } from '../../model/cluster.ts';
 import { unlessUnreadable } from '../../model/failure.ts';
 import type { Site } from '../decision.ts';

@@ -1,8 +1,8 @@
 /** Refuses backups that cannot be restored onto the hosts, before anything changes. */
 
 import { backupDirectory } from '../../components/backup/backup-paths.ts';
-import { certificatesIn } from '../../components/certificates/pem.ts';
 import { hashesOf, isSameCluster } from '../../components/host/cluster-traces.ts';
+import { certificatesIn } from '../../components/pem.ts';
 import { Failure } from '../../model/failure.ts';
 import type { Host } from '../../model/host.ts';
 import { listed } from '../../model/text.ts';

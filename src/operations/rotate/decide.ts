@@ -26,6 +26,8 @@ export interface RotationRequest {
   readonly rollback?: boolean | undefined;
   /** What becomes of the user's pods that have the old CA. Absent: the rotation stops before its last run while there are any. */
   readonly pods?: 'restart' | 'keep' | undefined;
+  /** The first run has just ended. */
+  readonly follows?: true;
 }
 
 export interface RotationOutcome {
@@ -61,6 +63,7 @@ export const decideKeyRotation: (site: Site, request: RotationRequest) => Promis
       throw new Failure('USAGE', 'the rollback of a rotation is unfinished', { remedy: `finish it: ${rollbackCommand}` });
     if (command === undefined) refuse(await obstacles(cluster, read), 'the keys cannot be replaced');
     const api = await apiFor({ cluster, read, host: await findControlPlaneNode(cluster, site.connect) });
+    if (request.follows) return afterPods(cluster, api, request);
     const pods = isDropping ? [] : (await outdatedPods(api)).filter((pod) => !isOfSystem(pod) || !canRestart(pod));
     const outcome = { workloads: workloadsOf(pods) };
     const since = Math.min(...hosts.flatMap((one) => one.since ?? []));
@@ -73,7 +76,7 @@ export const decideKeyRotation: (site: Site, request: RotationRequest) => Promis
           message: `${name} has the old CA in its caBundle: it goes on working, and trusts the old key until you give its server another certificate`,
         });
     const restarts = (pod: Pod) => isOfSystem(pod) || request.pods === 'restart';
-    const last = async (then: Site) => decideLast(then, request);
+    const last = async (then: Site) => decideKeyRotation(then, { ...request, follows: true });
     if (isDropping) return { ...(await lastRun(cluster, grants, read)), destroys };
     return {
       cluster,
@@ -86,10 +89,9 @@ export const decideKeyRotation: (site: Site, request: RotationRequest) => Promis
   },
 );
 
-const decideLast = guarded(async (site, request: RotationRequest, read): Promise<Guarded<RotationOutcome>> => {
-  const cluster = await withoutSilent(site.cluster, site.cluster.hosts, read);
-  const api = await apiFor({ cluster, read, host: await findControlPlaneNode(cluster, site.connect) });
-  const pods = (await outdatedPods(api)).filter(({ node }) => !cluster.skipped.some(({ name }) => name === node));
+async function afterPods(cluster: Cluster, api: Api, request: RotationRequest): Promise<Guarded<RotationOutcome>> {
+  const { read } = api;
+  const pods = (await outdatedPods(api)).filter(({ node }) => !cluster.skipped?.some(({ name }) => name === node));
   if (request.pods === undefined && pods.length > 0) {
     throw new Failure('CONFIRMATION', 'the old keys are still trusted, as these would lose the API without them', {
       findings: workloadsOf(pods),
@@ -98,7 +100,7 @@ const decideLast = guarded(async (site, request: RotationRequest, read): Promise
   }
   const { since = Number.POSITIVE_INFINITY } = await read(api.master, progress('control-plane'));
   return lastRun(cluster, await grantsBefore(api, since), read);
-});
+}
 
 async function lastRun(cluster: Cluster, grants: readonly Grant[], read: ReadFact): Promise<Guarded<RotationOutcome>> {
   const { stages } = (await issuedAccess(cluster, read)).revocation(grants.map(({ id }) => id));

@@ -1,9 +1,9 @@
 /** What keeps a rotation from beginning, and what trusts the old CA apart from the cluster. */
 
 import { publicKeys } from '../../components/authorities/published-keys.ts';
-import { certificatesIn, certificatesInBase64 } from '../../components/certificates/pem.ts';
 import { type Api, list } from '../../components/drain/cluster-objects.ts';
 import { etcdRedundancy } from '../../components/etcd/etcd-redundancy.ts';
+import { certificatesIn, certificatesInBase64 } from '../../components/pem.ts';
 import { shellFunctions } from '../../components/shell-program.ts';
 import { servingChecks } from '../../health/checks.ts';
 import { type Problem, runChecks } from '../../model/check.ts';

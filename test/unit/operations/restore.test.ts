@@ -53,7 +53,7 @@ function machinesOf(order: string[]): readonly FakeMachine[] {
   return cluster.hosts.map((host) =>
     fakeMachine({
       host,
-      answers: [...answers, ([, path]) => (path?.endsWith('revoked-access') ? { code: 1 } : undefined)],
+      answers: [...answers, ([, path, , name]) => (path?.endsWith('revoked-access') || name === 'ca-hashes' ? { code: 1 } : undefined)],
       units: { 'trivet-fence.service': {} },
       files: { [`${directory}/snapshots/20261218T165003Z-m1.tar.gz`]: 'x', '/etc/machine-id': `${machineIdOf(host.name)}\n` },
     }),

@@ -31,6 +31,7 @@ import { decidePastRestore } from '../../../src/operations/past/decide.ts';
 import { decideReset } from '../../../src/operations/reset/decide.ts';
 import { decideAbandon } from '../../../src/operations/restore/abandon.ts';
 import { decideDeleteOldData, decideRestore } from '../../../src/operations/restore/decide.ts';
+import { decideKeyRotation } from '../../../src/operations/rotate/decide.ts';
 import { decideRevoke } from '../../../src/operations/security/revoke.ts';
 import { decideRotation } from '../../../src/operations/security/secrets.ts';
 import { decideUp } from '../../../src/operations/up/decide.ts';
@@ -96,6 +97,7 @@ const commands: Record<string, (site: Site) => Promise<unknown>> = {
   'restore --delete-old-data': (site) => decideDeleteOldData(site, undefined),
   'restore --abandon': (site) => withRecord(restoring, () => decideAbandon(site, undefined)),
   'certs renew': (site) => decideRenewal(site, undefined),
+  'certs rotate --rollback': (site) => withRecord(rotating, () => decideKeyRotation(site, { rollback: true })),
   'doctor --fix': (site) => decideFix(site, fixes(site)),
   reboot: (site) => decideReboot(site, { ...leave, hosts: [], command: new Secret(''), ifRequired: false }),
   'maintenance start': (site) => decideMaintenance(site, { ...leave, host: 'm1' }),
@@ -133,6 +135,10 @@ const layout = (text: string) => {
 };
 const upgrading = { path: upgradeRecordPath, record: { from: running, to: newer } };
 const restoring = { path: restoreRecordPath, record: { id: timeStamp(new Date()), backup: 'b', members: ['m1', 'm2', 'm3'] } };
+const rotating = {
+  path: '/var/lib/trivet/unfinished-authorities.json',
+  record: { kind: 'authorities', command: 'trivet certs rotate', on: ['m1'] },
+};
 const moving = { path: moveRecordPath, record: { former: layout(files['another address']), next: layout(right), balancers: [] } };
 
 async function withRecord<T>({ path, record }: { path: string; record: object }, work: () => Promise<T>): Promise<T> {
@@ -177,6 +183,7 @@ test('every changing command with every kind of wrong cluster file', async () =>
     for (const [what, file] of Object.entries(files)) add(what, await verdict(decide, file));
     add('a host with another CA', await withOtherCa('worker-4', () => verdict(decide, right)));
     add('during an upgrade', await withRecord(upgrading, () => verdict(decide, right)));
+    add('during a rotation', await withRecord(rotating, () => verdict(decide, right)));
     add('during a restore', await withRecord(restoring, () => verdict(decide, right)));
     add('during a move', await withRecord(moving, () => verdict(decide, right)));
   }

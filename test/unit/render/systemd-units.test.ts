@@ -94,6 +94,8 @@ describe('trivet explain and docs/reference/units.md', () => {
       return members.length > 1 && (isMaster(host) || isEtcd(host));
     },
     'control-plane nodes and workers with the scheme `local-care`': (host, { scheme }) => isNode(host) && scheme.name === 'local-care',
+    'control-plane nodes and workers': isNode,
+    'nodes and hosts with the role `etcd`, unless `repair: false`': (host) => isNode(host) || isEtcd(host),
     'hosts with the role `etcd`': isEtcd,
     'hosts with the role `lb`': isBalancer,
     'load balancers with LVS': (host, { scheme }) => isBalancer(host) && scheme.balancer === 'lvs',
