@@ -131,7 +131,10 @@ test('an earlier backup restores, and brings no key back', long, async () => {
   // Those of the backup start again, and must have the present CA.
   await kubectl('-n trivet-network-policy rollout status daemonset/firewall --timeout 200s');
   for (const host of ['m1', 'm2', 'm3'])
-    expect((await onHost(lab, host, `find /var/log/pods/trivet-network-policy_* -name '*.log' -mmin -3 | xargs grep -l 'unknown authority'`)).stdout).toBe('');
+    expect(
+      (await onHost(lab, host, `find /var/log/pods/trivet-network-policy_* -name '*.log' -mmin -3 | xargs grep -l 'unknown authority'`))
+        .stdout,
+    ).toBe('');
   await healthyStatus(file);
   await expectOldKeysRefused();
 });

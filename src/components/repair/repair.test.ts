@@ -18,7 +18,13 @@ function look({ words = 'panic: "page" 7 \\ is zero', members = three, silent = 
   const path = (name: string) => join(root, name);
   mkdirSync(path('data/member'), { recursive: true });
   const done = { formatVersion: 1, at: Math.floor(Date.now() / 1000), kind: 'etcd', state: 'done', cause: '', detail: '' };
-  const files = { members: `${members.join('\n')}\n`, words, config: '', 'data/member/old': '', history: `${JSON.stringify(done)}\n`.repeat(earlier) };
+  const files = {
+    members: `${members.join('\n')}\n`,
+    words,
+    config: '',
+    'data/member/old': '',
+    history: `${JSON.stringify(done)}\n`.repeat(earlier),
+  };
   for (const [name, text] of Object.entries({ ...files, ...(record && { record }) })) writeFileSync(path(name), text);
   const program = shellProgram('components/repair/repair.sh', {
     ...Object.fromEntries(['run', 'data', 'history', 'obstacle', 'pid_file', 'config', 'joining'].map((name) => [name, path(name)])),
