@@ -72,7 +72,7 @@ async function personal(
   } catch (cause) {
     if (!(cause instanceof Failure) || !cause.code.startsWith('KUBERNETES')) throw cause;
     const remedy = "trivet status shows why. Without a working API, or without the CA's key: trivet kubeconfig --shared";
-    throw new Failure(cause.code, `you got no certificate of your own: ${cause.message}`, { remedy, cause });
+    throw new Failure(cause.code, `cannot issue your personal certificate: ${cause.message}`, { remedy, cause });
   }
 }
 

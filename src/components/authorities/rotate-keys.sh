@@ -10,7 +10,7 @@ set -eu
 umask 077
 
 # put FILE: replaces it by standard input. It keeps its owner and mode.
-put() { cp -p "$1" "$1.trivet-new" && cat > "$1.trivet-new" && sync "$1.trivet-new" && mv -f "$1.trivet-new" "$1"; }
+put() { cp -p "$1" "$1.trivet-new" && cat > "$1.trivet-new" && test -s "$1.trivet-new" && sync "$1.trivet-new" && mv -f "$1.trivet-new" "$1"; }
 
 names() {
   for name in $authorities; do printf '%s\n' "$name.crt" "$name.key"; done
@@ -19,8 +19,8 @@ names() {
 
 # keep old|new: unpacks standard input there, completely or not at all.
 keep() {
-  rm -rf "${keys:?}/part" && mkdir -p "$keys/part" && tar -xf - -C "$keys/part"
-  for name in $(names); do test -s "$keys/part/$name" && sync "$keys/part/$name"; done
+  rm -rf "${keys:?}/part" && mkdir -p "$keys/part" && tar -xf - -C "$keys/part" || return
+  for name in $(names); do test -s "$keys/part/$name" && sync "$keys/part/$name" || return; done
   rm -rf "${keys:?}/$1" && mv "$keys/part" "$keys/$1" && sync "$keys"
 }
 keep_old() { [ -e "$keys/old" ] || names | tar -chf - -C "$pki" -T - | keep old; }

@@ -55,7 +55,7 @@ wait_for() {
 }
 
 # put FILE: replaces it by standard input.
-put() { cp -p "$1" "$1.trivet-new" && cat > "$1.trivet-new" && sync "$1.trivet-new" && mv -f "$1.trivet-new" "$1"; }
+put() { cp -p "$1" "$1.trivet-new" && cat > "$1.trivet-new" && test -s "$1.trivet-new" && sync "$1.trivet-new" && mv -f "$1.trivet-new" "$1"; }
 
 # A restart also gives the pods new tokens.
 follow() {

@@ -5,7 +5,7 @@
 # Only silence counts: a program that refuses the connection is starting or has stopped, and systemd knows that.
 ask() { curl -s --noproxy '*' --max-time 15 -o /dev/null -w '%{http_code}' "$@" 2> /dev/null; }
 
-# A request of gRPC without arguments. crictl would take four times the CPU time.
+# A request of gRPC without arguments. curl is a much smaller program than crictl.
 containerd_answers() {
   printf '\0\0\0\0\0' | ask --unix-socket /run/containerd/containerd.sock --http2-prior-knowledge -H 'content-type: application/grpc' \
     --data-binary @- http://containerd/runtime.v1.RuntimeService/ListPodSandbox > /dev/null

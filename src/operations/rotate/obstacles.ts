@@ -24,7 +24,7 @@ export async function obstacles(cluster: Cluster, read: ReadFact): Promise<reado
   const off = (cluster.skipped ?? []).filter((host) => masters(cluster).includes(host) || hasHostedMember(cluster, host));
   if (off.length > 0)
     return off.map((host) =>
-      problem(host, 'it cannot be reached, and would lose the others', `start it; or: trivet replace ${host.name} ADDRESS`),
+      problem(host, 'it cannot be reached, and would miss the new keys', `start it; or: trivet replace ${host.name} ADDRESS`),
     );
   const each = masters(cluster).map(async (host) => {
     const [unusual, { ca }] = await Promise.all([read(host, unusualKeys(cluster)), read(host, publicKeys)]);
