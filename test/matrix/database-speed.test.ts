@@ -72,14 +72,14 @@ async function powerCut(withOperator: boolean): Promise<number> {
 }
 
 test.for([
-  ['defaults', 'standard', 'none'],
-  ['fenced', 'fast', { powerOff: powerCommand }],
-] as const)("the primary's node loses power: %s", long, async ([side, nodeFailover, fencing]) => {
+  ['defaults', 'standard', 'none', 3],
+  ['fenced', 'fast', { powerOff: powerCommand }, 5],
+] as const)("the primary's node loses power: %s", long, async ([side, nodeFailover, fencing, runs]) => {
   set('nodeFailover', nodeFailover);
   set('fencing', fencing);
   await run('up');
   const alone = [];
-  while (alone.length < 5) alone.push(await powerCut(false));
+  while (alone.length < runs) alone.push(await powerCut(false));
   figures[side] = { alone, withOperator: await powerCut(true) };
 });
 

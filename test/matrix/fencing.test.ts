@@ -1,6 +1,6 @@
 /**
  * A StatefulSet on a shared disk never has two writers, in 100 seeded faults: about 100 minutes. The power switch and the watchdogs are
- * stand-ins. TRIVET_FAULTS_ONLY=N runs N faults for each kind of fence, and TRIVET_SEED repeats a run.
+ * stand-ins. TRIVET_SEED repeats a run; each ten faults are a test, so `-t` can continue one.
  */
 
 import { readFileSync, writeFileSync } from 'node:fs';
@@ -17,7 +17,6 @@ import { seededRandom } from '../parts/seeded-random.ts';
 
 dataLab();
 const seed = Number(process.env.TRIVET_SEED ?? Math.floor(Math.random() * 1e6));
-const faultsEach = Number(process.env.TRIVET_FAULTS_ONLY ?? 50);
 let rig: Awaited<ReturnType<typeof fenceRig>>;
 
 const metadata = { name: 'writer', namespace: 'default' };
@@ -200,15 +199,19 @@ describe.for(['power', 'watchdog'] as const)('with the %s', (mode) => {
     figures[mode] = times;
   });
 
-  test(`${mode}: seeded faults give no second writer, and stop no node that reaches its peers`, { timeout: 90 * 60_000 }, async ({
-    task,
-  }) => {
-    task.meta.seed = seed;
-    console.log(`TRIVET_SEED=${seed}`);
-    const random = seededRandom(seed + mode.length);
-    const round = () => kinds.map((kind) => ({ kind, place: random() })).toSorted((one, other) => one.place - other.place);
-    for (const { kind } of Array.from({ length: 8 }, round).flat().slice(0, faultsEach)) await fault(kind, mode);
-  });
+  test.for([10, 20, 30, 40, 50])(
+    `${mode}: faults up to %i give no second writer, and stop no node that reaches its peers`,
+    async (end, { task }) => {
+      task.meta.seed = seed;
+      console.log(`TRIVET_SEED=${seed}`);
+      const random = seededRandom(seed + mode.length);
+      const round = () => kinds.map((kind) => ({ kind, place: random() })).toSorted((one, other) => one.place - other.place);
+      for (const { kind } of Array.from({ length: 8 }, round)
+        .flat()
+        .slice(end - 10, end))
+        await fault(kind, mode);
+    },
+  );
 
   test(`${mode}: a host that is shut down in order has not failed`, async () => {
     await settled(true);
