@@ -36,18 +36,20 @@ stop_container() {
   cri stop --timeout $((grace < 2 ? 2 : grace)) "$1"
 }
 
-# Prints the strings and numbers of JSON as Go writes it, as words for eval. Hosts have no program that reads JSON.
-json_words() {
-  sed 's/\\\\/\\x5c/g; s/\\"/\\x22/g; s/\\u00/\\x/g' | grep -oE '"[^"]*"|[0-9]+' | while read -r word; do
-    word=${word#\"}
-    printf "'%s' " "$(env printf '%b.' "${word%\"}" | sed "s/'/'\\\\''/g; \$s/\.\$/'\"\"'/")"
-  done
-}
+# Prints the strings and numbers of JSON as Go writes it, one on each line, with the escapes of printf. Hosts have no program that reads JSON.
+json_words() { sed 's/\\\\/\\x5c/g; s/\\"/\\x22/g; s/\\u00/\\x/g' | grep -oE '"[^"]*"|[0-9]+'; }
 
 # run_hook CONTAINER: runs $hook for at most $grace seconds.
 run_hook() {
   container=$1
-  eval "set -- $(printf '%s\n' "$hook" | json_words)"
+  set --
+  while IFS= read -r word; do
+    word=${word#\"}
+    word=$(env printf '%b.' "${word%\"}")
+    set -- "$@" "${word%.}"
+  done << END
+$(printf '%s\n' "$hook" | json_words)
+END
   case $1 in
     exec) shift 2 && cri exec --sync --timeout "$grace" -- "$container" "$@" ;;
     sleep) timeout "$grace" sleep "${3:-0}" ;;
