@@ -1,13 +1,13 @@
 /** The pods that have read the old CA at their start, and the phase that restarts them. */
 
-import type { Budget } from '../../model/api-objects.ts';
+import type { Budget, KubeNode } from '../../model/api-objects.ts';
 import { masters, reachableHosts } from '../../model/cluster.ts';
 import type { Phase } from '../../model/phase.ts';
 import { readBindings } from '../access/grants.ts';
 import { covers, isOfOperator } from '../drain/budget-problems.ts';
 import { type Api, type Lacks, list, requestAction } from '../drain/cluster-objects.ts';
 import { evict } from '../drain/evictions.ts';
-import { cordoned, uncordoned } from '../drain/node-goals.ts';
+import { cordoned, unmarked } from '../drain/node-goals.ts';
 import { allPods, type Pod, podsIn } from '../drain/pods.ts';
 import { progress } from './rotate-keys.ts';
 
@@ -53,7 +53,7 @@ export function restartPods(among: (pod: Pod) => boolean): Phase {
       const isThere = ({ node }: Pod) => !cluster.skipped?.some(({ name }) => name === node);
       const [outdated, pods] = await Promise.all([outdatedPods(api), allPods(api)]);
       const chosen = outdated.filter((pod) => canRestart(pod) && among(pod) && isThere(pod));
-      return Array.from(
+      const restarts = Array.from(
         Map.groupBy(chosen, ({ workload }) => workload),
         ([workload, own]) => {
           const ready = pods.filter((pod) => pod.workload === workload && pod.ready && pod.deletedAt === undefined && isThere(pod)).length;
@@ -62,11 +62,18 @@ export function restartPods(among: (pod: Pod) => boolean): Phase {
           return { id: `restart-pods/${workload}`, host: host.name, title: `restart the pods of ${workload}`, action };
         },
       );
+      const action = requestAction(host, withoutCordons, 60, 'kubectl get nodes');
+      return [{ id: 'restart-pods/uncordon', host: host.name, title: 'end the cordons of an interrupted run', action }, ...restarts];
     },
   };
 }
 
 const rotationMark = 'trivet.dev/rotation';
+
+const withoutCordons: Lacks = async (api, acts) => {
+  const marked = (await list<KubeNode>(api, '/api/v1/nodes')).find(({ metadata }) => metadata.annotations?.[rotationMark]);
+  return marked && ((await unmarked({ api, name: marked.metadata.name, mark: rotationMark, acts })) ?? 'another node may be cordoned');
+};
 
 /** One at a time, while `ready` pods of their workload are ready. An operator moves its primary only off a node with a cordon. */
 function restarted(outdated: readonly Pod[], ready: number): Lacks {
@@ -76,7 +83,7 @@ function restarted(outdated: readonly Pod[], ready: number): Lacks {
     const left = all.filter(({ uid }) => outdated.some((pod) => pod.uid === uid));
     const asked = ({ node }: Pod) => ({ api, name: node, mark: rotationMark, acts });
     for (const pod of outdated.filter(({ node }) => !left.some((one) => one.node === node && one.deletedAt === undefined))) {
-      const closed = await uncordoned()(asked(pod));
+      const closed = await unmarked(asked(pod));
       if (closed !== undefined) return closed;
     }
     const serving = all.filter((pod) => pod.ready && pod.deletedAt === undefined).length;

@@ -3,14 +3,11 @@
 #   make                creates the new keys
 #   pack | unpack       prints them, or takes them from standard input
 #   become STATE SUCCESSOR   STATE is TRUSTED-SIGNER-SERVING, each of them old or new; TRUSTED may be both
-# uses: static-pod.sh
+# uses: static-pod.sh certificates/put.sh
 set -eu
 : "${pki:?}" "${keys:?directory of old/ and new/}" "${authorities:?below pki, without endings}" "${config:?of kubeadm}"
 : "${renewal:?program}" "${issued:?names for kubeadm certs renew}" "${maintenance:?program}" "${control_plane?}" "${member?stacked, hosted, or empty}"
 umask 077
-
-# put FILE: replaces it by standard input. It keeps its owner and mode.
-put() { cp -p "$1" "$1.trivet-new" && cat > "$1.trivet-new" && test -s "$1.trivet-new" && sync "$1.trivet-new" && mv -f "$1.trivet-new" "$1"; }
 
 names() {
   for name in $authorities; do printf '%s\n' "$name.crt" "$name.key"; done

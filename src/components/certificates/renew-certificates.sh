@@ -7,7 +7,7 @@
 #   renew-… timer                renews them in time; postpones it while another host is not healthy
 # etcd and the apiserver read renewed files by themselves: only the controller manager and the scheduler restart, and an apiserver
 # whose loopback certificate is due. The sources and measurements are in docs/decisions/0033-certificates-renew-themselves.md.
-# uses: deadline.sh processes.sh static-pod.sh
+# uses: deadline.sh processes.sh static-pod.sh certificates/put.sh
 set -u
 : "${config:?of kubeadm}" "${names:?for kubeadm certs renew}" "${files:?certificates and kubeconfigs}" "${authorities:?}"
 : "${root:?directory of all of them}" "${replace_pair:?program}"
@@ -93,13 +93,10 @@ replace_by() {
     case $file in
       *.key) ;;
       *.crt) cmp -s "$1$file" "$file" || sh -c "$replace_pair" replace-pair "$1${file%.crt}" "${file%.crt}" || return ;;
-      *) cmp -s "$1$file" "$file" || replace_file "$1$file" "$file" || return ;;
+      *) cmp -s "$1$file" "$file" || put "$file" < "$1$file" || return ;;
     esac
   done
 }
-
-# replace_file NEW OLD: the file keeps its owner and mode.
-replace_file() { cp -p "$2" "$2.trivet-new" && cat "$1" > "$2.trivet-new" && sync "$2.trivet-new" && mv -f "$2.trivet-new" "$2"; }
 
 # request URL CURL-OPTIONS…
 request() {

@@ -8,7 +8,7 @@
 #   served DIGEST  exits 0 if the serving certificate is not the one with this SHA-256 (hex)
 #   follow         standard input: the CAs to trust, in base64; and the user, if it must request both certificates anew
 #   follows CAS FORMER   exits 0 if it has these, and not that client certificate
-# uses: deadline.sh
+# uses: deadline.sh certificates/put.sh
 set -u
 : "${server:?URL of the API, if there is no kubelet.conf}" "${patience:?seconds}"
 root=${root:-}
@@ -53,9 +53,6 @@ wait_for() {
   journalctl --no-pager --output=cat --lines=5 --unit=kubelet
   return 1
 }
-
-# put FILE: replaces it by standard input.
-put() { cp -p "$1" "$1.trivet-new" && cat > "$1.trivet-new" && test -s "$1.trivet-new" && sync "$1.trivet-new" && mv -f "$1.trivet-new" "$1"; }
 
 # A restart also gives the pods new tokens.
 follow() {

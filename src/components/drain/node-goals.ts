@@ -33,9 +33,14 @@ export function uncordoned(version?: string): Goal {
     const node = await nodeOf(asked);
     if (!hasCondition(node, 'Ready') || (version !== undefined && node.status?.nodeInfo?.kubeletVersion !== version))
       return `${asked.name} is not Ready${version === undefined ? '' : ` with ${version}`}`;
-    const marked = node.metadata.annotations?.[asked.mark];
-    return marked ? patched(asked, { [asked.mark]: null }, marked === 'kept' ? {} : { unschedulable: null }) : undefined;
+    return unmarked(asked, node);
   };
+}
+
+/** trivet's cordon is gone. */
+export async function unmarked(asked: Asked, node?: KubeNode): Promise<string | undefined> {
+  const marked = (node ?? (await nodeOf(asked))).metadata.annotations?.[asked.mark];
+  return marked ? patched(asked, { [asked.mark]: null }, marked === 'kept' ? {} : { unschedulable: null }) : undefined;
 }
 
 /** The node has this note of its workloads; if that is empty, none. */

@@ -47,7 +47,8 @@ export function idOf(certificate: string): string | undefined {
 
 /** For a year. Further certificates of one person share an id, unless `isNew`: pipelines ask for one in every run. */
 export function issueCredentials(site: Site, isNew: boolean): Promise<Credentials> {
-  const name = (process.env.TRIVET_USER || operator).normalize().slice(0, 64);
+  const { TRIVET_USER: chosen, SUDO_USER: person } = process.env;
+  const name = (chosen || operator.replace(/^root(?=@)/, (root) => person || root)).normalize().slice(0, 64);
   return withLivingApi(site, async (client) => {
     const read = site.reader();
     const [{ grants }, revoked] = await Promise.all([findGrants(site.cluster, read), revokedIds(site.cluster, read)]);

@@ -1,5 +1,6 @@
 /** Decides the runs of trivet certs rotate: one that can be taken back, and the last one. */
 
+import { clusterNodes } from '../../components/nodes/cluster-nodes.ts';
 import { namedAddons } from '../../addons/named-addons.ts';
 import { grantLabel, grantOf, readBindings } from '../../components/access/grants.ts';
 import { canRestart, outdatedPods } from '../../components/authorities/outdated-pods.ts';
@@ -68,7 +69,7 @@ export const decideKeyRotation: (site: Site, request: RotationRequest) => Promis
     const outcome = { workloads: workloadsOf(pods) };
     const since = Math.min(...hosts.flatMap((one) => one.since ?? []));
     const grants = await grantsBefore(api, since);
-    const destroys = await losses(api, grants, pods, request);
+    const destroys = await losses(cluster, api, grants, pods, request);
     if (!isDropping && !site.locked)
       for (const name of await signedByCluster(api))
         site.emit({
@@ -137,13 +138,16 @@ function workloadsOf(pods: readonly Pod[]): readonly string[] {
 }
 
 async function losses(
+  { hosts }: Cluster,
   api: Api,
   grants: readonly Grant[],
   pods: readonly Pod[],
   { pods: fate }: RotationRequest,
 ): Promise<readonly string[]> {
   const restarting = fate === 'restart' ? pods.filter(canRestart) : [];
+  const known = (await api.read(api.master, clusterNodes([]))).map(({ name }) => name);
   const lines = {
+    'until they join again, the nodes that the cluster file lacks:': known.filter((name) => !hosts.some((host) => host.name === name)),
     'the personal kubeconfigs of': [...new Set(grants.map(({ name }) => name))],
     'copies of the tokens in the Secrets': (await tokenSecrets(api)).map(({ namespace, name }) => `${namespace}/${name}`),
     'the emptyDir volumes of': workloadsOf(restarting.filter(({ emptyDirs }) => emptyDirs.length > 0)),

@@ -60,7 +60,7 @@ export function finishRotation(cluster: Cluster, revoke: readonly Stage[]): Oper
 export function rollBack(cluster: Cluster, hasSigned: boolean): Operation {
   return operation('return to the old keys', [
     parallel(recordOperation([recordOf(cluster, rollbackCommand)])),
-    ...(hasSigned ? [...become(cluster, 'both-old-old', -1), parallel(freshTokens)] : []),
+    ...(hasSigned ? [...become(cluster, 'both-old-old', -1), parallel(freshTokens), parallel(restartPods(() => false))] : []),
     ...become(cluster, 'old-old-old', -1),
     ...end(cluster, rollbackCommand),
   ]);

@@ -69,6 +69,8 @@ ${table([storedRestore, storedUpgrade, storedMove, storedMaintenance, storedOper
 
 ## What was applied
 ${table([givenSettings, givenProxySettings, appliedSettings, storedDns, storedAddon, storedLeftEndpoint, storedRepairs])}
+
+The annotation \`trivet.dev/rehearsed-at\` of the namespace kube-system has the time at which a copy of a backup was last restored for a trial.
 `,
   );
 });
