@@ -18,6 +18,8 @@ export interface NodeDetail extends ClusterNode {
   readonly os?: string;
   /** 6.12.57+deb13-amd64 */
   readonly kernel?: string;
+  /** Why its kubelet reports it as not Ready. */
+  readonly complaint?: string;
   readonly cordoned: boolean;
   /** Cordoned for a reboot, or for maintenance. */
   readonly maintenance?: true;
@@ -63,8 +65,10 @@ export function apiserverView(address: string): Fact<ApiserverView> {
 
 function detailOf(node: KubeNode): NodeDetail {
   const { metadata, spec, status } = node;
+  const complaint = status?.conditions?.find((one) => one.type === 'Ready' && one.status === 'False')?.message;
   return {
     ...nodeOf(node),
+    ...(complaint && { complaint }),
     kubeletVersion: status?.nodeInfo?.kubeletVersion ?? '',
     runtimeVersion: status?.nodeInfo?.containerRuntimeVersion ?? '',
     os: status?.nodeInfo?.osImage ?? '',

@@ -24,14 +24,15 @@ import { type Check, checksOf, type Judge } from '../model/check.ts';
 import { addonCheck } from './addon-status.ts';
 import { amongJoined } from './among-joined.ts';
 import { clusterFacts } from './cluster-facts.ts';
-import { clusterJudges } from './cluster-judges.ts';
+import { clusterJudges, healthOf } from './cluster-judges.ts';
 import { crashes } from './crashes.ts';
 import { examine } from './doctor/examine.ts';
 import type { Examined } from './doctor/subject.ts';
 import { subjects } from './doctor/subjects.ts';
 import { fencingWorks } from './fencing-works.ts';
 import { ownRights } from './own-rights.ts';
-import { podTrafficInFull } from './pod-traffic.ts';
+import { podStart } from './pods/pod-start.ts';
+import { podTrafficAndNames, podTrafficInFull } from './pods/pod-traffic.ts';
 import { addressRanges } from './preflight/checks/address-ranges.ts';
 import { adoptedHosts } from './preflight/checks/adopted-hosts.ts';
 import { capacity } from './preflight/checks/capacity.ts';
@@ -93,6 +94,9 @@ export const joinedServe: readonly Check[] = servingChecks.map(amongJoined);
 /** For the end of an operation: clients are served everywhere, and no load balancer holds an apiserver back. */
 export const settledChecks: readonly Check[] = clusterChecks.filter(({ name }) => name === 'endpoint' || serving.includes(name));
 
+/** For status. They start a container, and connect a pod's network, on each node. */
+export const podChecks: readonly Check[] = [podStart, podTrafficAndNames];
+
 /** All checks of a running cluster, including one that was set up by hand: for doctor. */
 export const doctorChecks: readonly Check[] = [
   unfinished,
@@ -109,6 +113,7 @@ export const doctorChecks: readonly Check[] = [
   releasedVolumes,
   strandedForLong,
   storageHosts,
+  whereRunning(podStart),
   podTrafficInFull,
   dormantPolicies,
   enforcedPolicies,
@@ -184,6 +189,17 @@ export const componentChecks: readonly Check[] = [
   backupRoom,
   unconfinedAccess,
 ];
+
+/** Leaves out the hosts whose containerd is reported already. */
+function whereRunning({ name, run }: Check): Check {
+  return {
+    name,
+    run: async (input) => {
+      const running = healthOf(input.hosts, (await clusterFacts(input)).hosts).filter(({ health }) => health.containerd === 'active');
+      return run({ ...input, hosts: running.map(({ host }) => host) });
+    },
+  };
+}
 
 /** What trivet installs has requirements; on adopted hosts it installs nothing. */
 function ofNewHosts(judge: Judge<Survey>): Judge<Survey> {

@@ -13,9 +13,11 @@ import type { Host } from '../model/host.ts';
 import { serves } from '../model/serves.ts';
 import { backupProblems } from './backup-problems.ts';
 import type { ClusterFacts } from './cluster-facts.ts';
+import { reasonIn } from './crashes.ts';
 import { restoreKernelState, runUnit } from './doctor/fixes.ts';
 import type { HostHealth } from './host-health.ts';
 import { memberProblems } from './member-problems.ts';
+import { nodeServiceProblems, stopped } from './stopped-services.ts';
 
 export type Observed = ClusterFacts & { readonly cluster: Cluster };
 
@@ -56,7 +58,11 @@ export const clusterJudges: Readonly<Record<string, Judge<Observed>>> = {
       const node = known.find(({ name }) => name === host.name);
       if (node === undefined) return [error('nodes', host, 'not a node of the cluster', 'trivet up joins it')];
       const remedy = typeof hosts.get(host.name) === 'string' ? `make ${host.name} reachable first` : `kubectl describe node ${host.name}`;
-      return node.ready ? [] : [error('nodes', host, 'the node is NotReady', remedy)];
+      const why = node.complaint === undefined ? '' : `: ${reasonIn(node.complaint)}`;
+      const lacksNetwork = why.includes('cni ') && cluster.network.podNetwork.kind === 'builtin';
+      return node.ready
+        ? []
+        : [error('nodes', host, `the node is NotReady${why}`, lacksNetwork ? 'trivet up restores its pod network' : remedy)];
     });
   },
 
@@ -65,10 +71,7 @@ export const clusterJudges: Readonly<Record<string, Judge<Observed>>> = {
     healthOf(nodes(cluster), hosts).flatMap(({ host, health }) => {
       // Adopted hosts may have another container runtime.
       const { runtimeVersion = 'containerd' } = known.find(({ name }) => name === host.name) ?? {};
-      return [
-        ...stopped(host, 'kubelet', health.kubelet, health.kubeletError),
-        ...(runtimeVersion.startsWith('containerd') ? stopped(host, 'containerd', health.containerd) : []),
-      ];
+      return nodeServiceProblems(host, health, runtimeVersion.startsWith('containerd'));
     }),
 
   'kernel-state': ({ cluster, hosts }) =>
@@ -263,17 +266,6 @@ export function healthOf(
     const health = hosts.get(host.name);
     return health === undefined || typeof health === 'string' ? [] : [{ host, health }];
   });
-}
-
-function stopped(host: Host, unit: string, state: string, reason?: string): readonly Problem[] {
-  if (state === 'active') return [];
-  const problem = error(
-    'services',
-    host,
-    `${unit} is not running (${state || 'no such unit'})${reason === undefined ? '' : `: ${reason}`}`,
-    `on that host: systemctl status ${unit}; journalctl -u ${unit}`,
-  );
-  return [state === '' ? problem : { ...problem, fix: runUnit(`${unit}.service`) }];
 }
 
 function error(check: string, host: Host, message: string, remedy: string): Problem {

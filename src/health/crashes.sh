@@ -1,8 +1,11 @@
 #!/bin/sh
-# Prints the end of the log of each container in kube-system that has restarted, has run within six minutes, and does not run now.
+# Prints the end of the log of each container in kube-system that has restarted, has run within six minutes, and does not run now; and
+# why the kubelet cannot read the manifest of a static pod.
 # uses: last-words.sh
 set -u
 : "${logs:?directory of the logs of pods}"
+journalctl -u kubelet --since -25s -o cat --no-pager 2> /dev/null |
+  sed -n 's|.*"Could not process manifest file".* path="[^"]*/\([^"/]*\)".*|== \1\n&|p' | tail -n 2 | cut -c 1-2000
 cd -P "$logs" 2> /dev/null || exit 0
 
 # The runtime keeps the log of a running container open for writing. Collectors of logs only read.

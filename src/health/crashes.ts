@@ -39,9 +39,10 @@ export function reasonIn(line: string): string {
 }
 
 /** Only etcd and the apiserver are errors: the cluster serves without the other containers of a host. */
-function crashProblem(host: string, name: string, words: string, hasQuorum: boolean): Problem {
-  const message = `${name} keeps crashing: ${words}`;
-  const log = `on that host: tail -n 50 /var/log/pods/kube-system_*/${name}/*.log`;
+function crashProblem(host: string, source: string, words: string, hasQuorum: boolean): Problem {
+  const [name = '', ending] = source.split('.');
+  const message = ending ? `the kubelet cannot read a manifest: ${words}` : `${name} keeps crashing: ${words}`;
+  const log = `on that host: ${ending ? `correct /etc/kubernetes/manifests/${source}` : `tail -n 50 /var/log/pods/kube-system_*/${name}/*.log`}`;
   const isOf = (other: Problem, ...checks: string[]) => other.host === host && checks.includes(other.check);
   if (name !== 'etcd' && name !== 'kube-apiserver') {
     const explains = (other: Problem) => isOf(other, 'controllers') && other.message.startsWith(name);

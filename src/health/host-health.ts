@@ -15,6 +15,7 @@ export interface HostHealth {
   readonly kubelet: string;
   /** Its last error, if it does not run: `running with swap on is not supported …`. Absent: unknown. */
   readonly kubeletError?: string;
+  readonly containerdError?: string;
   readonly keepalived: string;
   /** HTTP status of the local apiserver's /readyz with etcd; 0 without an answer. */
   readonly apiserver: number;
@@ -36,6 +37,24 @@ export interface HostHealth {
   readonly absence?: MaintenanceRecord['state'];
 }
 
+/** UNIT STATE PATTERN: prints the last two. A unit that keeps crashing is active for moments; systemd makes that link at each start. */
+const lastWords = `young=$(find /run/systemd/units -name 'invocation:[kc]*' -mmin -0.2)
+last_words() {
+  case $2:$young in active:*":$1.service"*) since=-25s ;; active:* | inactive:*) return ;; *) since=-1h ;; esac
+  journalctl -u "$1" --since=$since -n 1000 -o cat --no-pager | grep -E "$3" | tail -n 2 | cut -c 1-1000
+}`;
+
+/** systemd's state, and the reason. */
+function unitState(state: string, words: string): readonly [string, string | undefined] {
+  const all = lines(words);
+  const last = all
+    .at(-1)
+    ?.replace(/.* err="(.*)"$/, '$1')
+    .replace(/^(containerd|failed to run Kubelet): |.*level=fatal /, '');
+  if (state !== 'active') return [state, last];
+  return all.length > 1 ? ['activating', last] : [state, undefined];
+}
+
 /** One round trip. The requests run in parallel: a silent apiserver costs 3 s instead of 5. */
 export function hostHealth(address: string, endpoint: { readonly address: string; readonly port: number }): Fact<HostHealth> {
   return {
@@ -49,8 +68,9 @@ curl $flags --noproxy '*' --max-time 3 -w 'endpoint %{http_code}\\n' "https://$2
   --next $flags --noproxy '*' --max-time 2 -w 'apiserver %{http_code}\\n' "https://$1:6443/readyz" \\
   --next $client -A trivet --noproxy '*' --max-time 1 "https://$1:6443/api/v1/namespaces/default/services/kubernetes?resourceVersion=0"`,
         // A systemctl takes as long as a request to the apiserver.
-        units: `set -- $(systemctl is-active containerd kubelet keepalived ${kernelStateUnit}); kubelet=$2 state=$4; printf '%s\\n' "$1" "$2" "$3"`,
-        'kubelet-error': `[ "$kubelet" = active ] || journalctl -u kubelet -n 50 -o cat --no-pager | sed -n 's/.*"command failed" err="\\(.*\\)"$/\\1/p' | tail -n 1`,
+        units: `set -- $(systemctl is-active containerd kubelet keepalived ${kernelStateUnit}); containerd=$1 kubelet=$2 state=$4; printf '%s\\n' "$1" "$2" "$3"`,
+        'kubelet-error': `${lastWords}; last_words kubelet "$kubelet" '"command failed"|"Failed to start ContainerManager"|^panic: '`,
+        'containerd-error': `last_words containerd "$containerd" '^(containerd|panic): |level=fatal'`,
         addresses: "hostname -I | tr ' ' '\\n'",
         // Listening sockets at the ports 10257 and 10259, which also a slow process keeps.
         controllers: "echo ports; grep -hoE ':281[13] [0:]+ 0A' /proc/net/tcp /proc/net/tcp6",
@@ -64,8 +84,9 @@ curl $flags --noproxy '*' --max-time 3 -w 'endpoint %{http_code}\\n' "https://$2
     ),
     parse: ({ stdout }) => {
       const section = readSections(stdout);
-      const [containerd = '', kubelet = '', keepalived = ''] = lines(section('units'));
-      const kubeletError = section('kubelet-error').replace(/^failed to run Kubelet: /, '');
+      const [runtime = '', agent = '', keepalived = ''] = lines(section('units'));
+      const [containerd, containerdError] = unitState(runtime, section('containerd-error'));
+      const [kubelet, kubeletError] = unitState(agent, section('kubelet-error'));
       const cpu = parseCpuTime(section('cpu'));
       const statuses = new Map(lines(section('requests')).map((line) => [line.split(' ')[0], Number(line.split(' ')[1]) || 0]));
       const [, servesSince] = /"creationTimestamp":"([^"]+)/.exec(section('requests')) ?? [];
@@ -75,7 +96,8 @@ curl $flags --noproxy '*' --max-time 3 -w 'endpoint %{http_code}\\n' "https://$2
         ...(absence && { absence }),
         containerd,
         kubelet,
-        ...(kubeletError === '' ? {} : { kubeletError }),
+        ...(kubeletError && { kubeletError }),
+        ...(containerdError && { containerdError }),
         keepalived,
         apiserver: statuses.get('apiserver') ?? 0,
         ...(servesSince && { servesSince }),

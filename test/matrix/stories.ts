@@ -54,7 +54,7 @@ export const stories: readonly Story[] = [
       'archive/{past,recorder}',
       'operations/{past,maintenance*}',
       'cli/past',
-      'health/pod-traffic.ts',
+      'health/pods/pod-traffic.ts',
     ],
   },
   {
@@ -100,7 +100,7 @@ export const stories: readonly Story[] = [
     proves:
       'status names causes; hosts repair etcd, the kubelet and containerd; operators have their own certificates; all keys are replaced',
     files: ['causes', 'repairs', 'rotation'],
-    source: ['health/{crashes*,production}', 'components/{repair,authorities}', 'operations/{rotate,kubeconfig}'],
+    source: ['health/{crashes*,pods,production}', 'components/{repair,authorities}', 'operations/{rotate,kubeconfig}'],
   },
   {
     name: 'pipeline',

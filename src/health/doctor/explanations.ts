@@ -101,6 +101,8 @@ const ofStatus: Readonly<Record<string, Explanation>> = {
     means: 'Programs on this host wait for CPU time, memory or the disk. The control plane comes first; other pods are slow, or are ended.',
     see: 'grep . /proc/pressure/*; free -m',
   },
+  'pod-start': { means: 'The node is Ready, so it gets pods, but they stay in ContainerCreating.', see: 'journalctl -u kubelet -n 50' },
+  'pod-names': { means: 'Applications do not find each other, or what is outside the cluster.', see: 'cat /etc/resolv.conf' },
   'pod-traffic': {
     means: 'Nodes are Ready, but pods do not reach those on other nodes, or the DNS.',
     see: 'ip route show proto 201; tcpdump -ni any udp',

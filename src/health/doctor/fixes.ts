@@ -13,6 +13,10 @@ export const safeFixes: readonly { readonly does: string; readonly undo: string 
   { does: 'set a sysctl that Kubernetes needs, until the next boot', undo: 'needs none: no file changes' },
   { does: 'restore routes, firewall tables and sysctls that another program removed', undo: 'needs none: they are recorded already' },
   { does: 'make a private key or an admin kubeconfig readable by root only', undo: 'needs none: kubeadm creates them so' },
+  { does: 'set a damaged checkpoint of the kubelet aside', undo: 'it stays beside the new one, as FILE.damaged' },
+  { does: 'free the addresses of pods that no longer exist', undo: 'needs none' },
+  { does: 'restart the pods of the DNS in turn, so that they use the present name servers', undo: 'needs none' },
+  { does: "create the binding of trivet's own access again", undo: 'kubectl delete clusterrolebinding kubeadm:cluster-admins' },
   {
     does: "from the next boot on, keep an adopted node's etcd from founding another cluster",
     undo: 'recorded: reset removes the unit, which edits the manifest only if the data are lost',
@@ -54,6 +58,12 @@ export function makePrivate(path: string): Fix {
     ['chmod', '600', path],
     ['sh', '-c', 'test "$(stat -c %a "$1")" = 600', 'private', path],
   );
+}
+
+/** Its program writes another one at its next start. */
+export function setAside(path: string): Fix {
+  const isNew = ['sh', '-c', 'test ! -e "$1" || { test -e "$1.damaged" && systemctl -q is-active kubelet; }', 'set-aside', path];
+  return command(`set-aside-${path}`, `set ${path} aside`, ['mv', '-f', path, `${path}.damaged`], isNew);
 }
 
 function command(id: string, title: string, argv: readonly string[], check: readonly string[]): Fix {

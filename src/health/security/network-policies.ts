@@ -8,7 +8,7 @@ import type { Check, CheckInput, Problem } from '../../model/check.ts';
 import { masters, nodes } from '../../model/cluster.ts';
 import { listed } from '../../model/text.ts';
 import { valueOrReason } from '../cluster-facts.ts';
-import { asPod } from '../pod-traffic.ts';
+import { asPod } from '../pods/pod-traffic.ts';
 
 const check = 'network-policies';
 const logs = `kubectl -n ${networkPolicy.namespace} logs -l app=firewall --prefix; to restore its objects: trivet up --revert-edits`;

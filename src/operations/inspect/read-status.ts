@@ -2,6 +2,7 @@
 
 import { batchingFactReader } from '../../engine/fact-reader.ts';
 import { addonStatus } from '../../health/addon-status.ts';
+import { podChecks } from '../../health/checks.ts';
 import { clusterFacts } from '../../health/cluster-facts.ts';
 import { type ClusterStatus, clusterStatus } from '../../health/cluster-status.ts';
 import { crashProblems } from '../../health/crashes.ts';
@@ -18,31 +19,57 @@ import { starved } from '../../health/starved.ts';
 import { unfinished } from '../../health/unfinished.ts';
 import { userData } from '../../health/user-data.ts';
 import { webhooks } from '../../health/webhooks.ts';
+import { type Check, runChecks } from '../../model/check.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import type { Connect } from '../../model/connection.ts';
 import { accessFromHere } from '../kubeconfig/access-check.ts';
 
-export async function readStatus(cluster: Cluster, connect: Connect, signal = new AbortController().signal): Promise<ClusterStatus> {
+export const tryPods: Check['run'] = (input) => runChecks(podChecks, input);
+
+/** `pods` runs only in a cluster that seems healthy: elsewhere it would wait for timeouts, and find consequences. */
+export async function readStatus(
+  cluster: Cluster,
+  connect: Connect,
+  signal = new AbortController().signal,
+  pods = tryPods,
+): Promise<ClusterStatus> {
   const read = batchingFactReader({ connect, signal });
   const input = { cluster, hosts: cluster.hosts, read };
-  const [facts, data, fencing, repaired, begun, refusing, busy, dormant, backups, secrets, { problems, ...addons }] = await Promise.all([
-    clusterFacts(input),
-    userData.run(input),
-    fencingWorks.run(input),
-    recentRepairs.run(input),
-    unfinished.run(input),
-    webhooks.run(input),
-    starved.run(input),
-    dormantPolicies.run(input),
-    backedUp.run(input),
-    plainSecrets.run(input),
-    addonStatus(input),
-  ]);
-  const more = [...begun, ...data, ...fencing, ...repaired, ...refusing, ...busy, ...dormant, ...backups, ...secrets, ...problems];
+  const reading = clusterFacts(input);
+  const [facts, tried, data, fencing, repaired, begun, refusing, busy, dormant, backups, secrets, { problems, ...addons }] =
+    await Promise.all([
+      reading,
+      reading.then((seen) => (clusterStatus(cluster, seen).healthy ? pods(input) : [])),
+      userData.run(input),
+      fencingWorks.run(input),
+      recentRepairs.run(input),
+      unfinished.run(input),
+      webhooks.run(input),
+      starved.run(input),
+      dormantPolicies.run(input),
+      backedUp.run(input),
+      plainSecrets.run(input),
+      addonStatus(input),
+    ]);
+  const more = [
+    ...begun,
+    ...tried,
+    ...data,
+    ...fencing,
+    ...repaired,
+    ...refusing,
+    ...busy,
+    ...dormant,
+    ...backups,
+    ...secrets,
+    ...problems,
+  ];
   const pressed = pressureProblems(facts.nodes).map((problem) => ({ ...problem, check: 'node-state' }));
   const symptoms = clusterStatus(cluster, facts, [...more, ...pressed]);
   // A further round trip, which a sound cluster is spared.
-  const isCrashing = symptoms.findings?.some(({ check }) => ['apiservers', 'controllers', 'etcd', 'kernel-state'].includes(check));
+  const isCrashing = symptoms.findings?.some(({ check }) =>
+    ['apiservers', 'controllers', 'etcd', 'kernel-state', 'pod-names'].includes(check),
+  );
   const answering = cluster.hosts.filter(({ name }) => typeof facts.hosts.get(name) === 'object');
   const causes = [
     ...(isCrashing ? await crashProblems({ ...input, hosts: answering }, facts.members) : []),

@@ -1,6 +1,5 @@
 /** Decides the runs of trivet certs rotate: one that can be taken back, and the last one. */
 
-import { clusterNodes } from '../../components/nodes/cluster-nodes.ts';
 import { namedAddons } from '../../addons/named-addons.ts';
 import { grantLabel, grantOf, readBindings } from '../../components/access/grants.ts';
 import { canRestart, outdatedPods } from '../../components/authorities/outdated-pods.ts';
@@ -8,6 +7,7 @@ import { tokenSecrets } from '../../components/authorities/published-keys.ts';
 import { holdersOf, type Progress, progress } from '../../components/authorities/rotate-keys.ts';
 import { type Api, apiFor } from '../../components/drain/cluster-objects.ts';
 import type { Pod } from '../../components/drain/pods.ts';
+import { clusterNodes } from '../../components/nodes/cluster-nodes.ts';
 import { underWay } from '../../components/records/unfinished.ts';
 import type { Grant } from '../../model/access.ts';
 import { type Cluster, isAdopted, masters, reachableHosts } from '../../model/cluster.ts';

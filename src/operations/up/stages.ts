@@ -53,7 +53,7 @@ import { reservedMemory, workersMemory } from '../../components/settings/reserve
 import { replacedTools } from '../../components/tools/tools.ts';
 import { foundedOnce, lostMembers } from '../../components/upgrade/founded-once.ts';
 import { joinedServe, settledChecks } from '../../health/checks.ts';
-import { podTraffic } from '../../health/pod-traffic.ts';
+import { podTraffic } from '../../health/pods/pod-traffic.ts';
 import { enforcedPolicies } from '../../health/security/network-policies.ts';
 import { type Operation, parallel, rolling, type Stage, tenthOfWorkers } from '../../model/operation.ts';
 import { endpoint, movableVip } from '../../schemes/endpoint.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { bind, clusterFile, specOf } from '../../test/fake-host/rehearsal.ts';
-import type { ReadFact } from '../model/fact.ts';
+import { bind, clusterFile, specOf } from '../../../test/fake-host/rehearsal.ts';
+import type { ReadFact } from '../../model/fact.ts';
 import { podTraffic } from './pod-traffic.ts';
 
 const cluster = bind(specOf(clusterFile({ masters: 1, workers: 1 })), undefined);
