@@ -23,7 +23,7 @@ export function addonAnswers(cluster: FakeCluster): Answer {
   return (argv, machine, stdin) => {
     const isFact = argv.join('\n') === addonWorkloads.argv.join('\n');
     const [, , script = '', marker, target = '', argument = ''] = argv;
-    if (marker === 'api-list' && /addon-record|networkpolicies|v1\/daemonsets$|trivet-network-policy/.test(target))
+    if (marker === 'api-list' && /addon-record|v1\/events\?|networkpolicies|v1\/daemonsets$|trivet-network-policy/.test(target))
       return { stdout: serves(cluster) ? '==list listed\n' : '==list silent connection refused\n' };
     const isNetwork = marker === 'apply-manifest' || (marker === 'api-list' && target.endsWith('trivet-pod-network'));
     if (!isFact && !isNetwork && marker !== 'restart-pods' && (marker !== 'addons' || !script.includes('k() { kubectl '))) return undefined;

@@ -12,7 +12,12 @@ export function fakeApiserver(cluster: FakeCluster): Answer {
   return ([, , , name, first = '', ...words], machine, stdin) => {
     if (words.some((word) => word.startsWith('namespaces,persistentvolumeclaims'))) return {};
     if (name === 'fencing-key') return { stdout: 'f'.repeat(64) };
-    if (['fencing-runs', 'last-words', 'own-rights', 'repairs', 'has-limits', 'key-progress'].includes(name ?? '')) return {};
+    if (
+      ['fencing-runs', 'last-words', 'start-container', 'host-resolves', 'own-rights', 'repairs', 'has-limits', 'key-progress'].includes(
+        name ?? '',
+      )
+    )
+      return {};
     if (name !== 'cluster-objects' && name !== 'api-write') return undefined;
     const answers = machine.files.has('/etc/kubernetes/admin.conf') && serves(cluster);
     if (name === 'api-write')
