@@ -32,3 +32,11 @@ look_for_hangs() {
     exit
   done
 }
+
+# With cgroup v1, runc freezes a container while it sets it up. If the kubelet restarts just then, runc is killed, and the pod can never end.
+thaw_unstarted() {
+  for state in "${freezer:?}"/kubepods.slice/*/*.scope/freezer.state "$freezer"/kubepods.slice/*/*/*.scope/freezer.state; do
+    { read -r word < "$state" && [ "$word" = FROZEN ] && read -r process < "${state%/*}/cgroup.procs"; } 2> /dev/null || continue
+    grep -qs '^[0-9]* (runc:\[2:INIT\]) . 1 ' "${proc:?}/$process/stat" && echo THAWED > "$state" && echo "thawed ${state%/*}, which runc has left"
+  done
+}

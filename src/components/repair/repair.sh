@@ -7,7 +7,7 @@ set -u
 : "${host:?}" "${history:?file of the repairs}" "${obstacle:?start of the files with the repairs that are due}" "${pid_file:?of the member of etcd}"
 : "${records:?patterns of the records of operations}" "${per_day:?repairs of a kind}"
 : "${topology?stacked, hosted, or empty without a member}" "${is_node?}"
-run=${run:-/run} proc=${proc:-/proc}
+run=${run:-/run} proc=${proc:-/proc} freezer=${freezer:-/sys/fs/cgroup/freezer}
 umask 077
 
 # line KIND STATE CAUSE DETAIL
@@ -57,6 +57,7 @@ look() (
 case $1 in
   look)
     mkdir -p "$run/trivet"
+    thaw_unstarted
     # A host that is out of service has no member, and answers nothing.
     if in_operation; then rm -f "$pid_file" "$obstacle"-* && exit; fi
     [ -z "$topology" ] || look etcd

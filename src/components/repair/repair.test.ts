@@ -12,22 +12,28 @@ const line = (id: string, n: number, learner = false) =>
   `${id}, started, e${n}, https://192.0.2.3${n}:2380, https://192.0.2.3${n}:2379, ${learner}`;
 const three = [line('a1', 1), line('a2', 2), line('a3', 3)];
 
-function look({ words = 'panic: "page" 7 \\ is zero', members = three, silent = '', freeMb = 9000, earlier = 0, record = '' }) {
+function look({ words = 'panic: "page" 7 \\ is zero', members = three, silent = '', freeMb = 9000, earlier = 0, record = '', frozen = '' }) {
   const root = mkdtempSync(join(tmpdir(), 'trivet-repair-'));
   onTestFinished(() => rmSync(root, { recursive: true }));
   const path = (name: string) => join(root, name);
   mkdirSync(path('data/member'), { recursive: true });
+  const scope = 'freezer/kubepods.slice/burstable.slice/pod.slice/container.scope';
+  for (const directory of [scope, 'proc/7', 'proc/sys/kernel/random']) mkdirSync(path(directory), { recursive: true });
   const done = { formatVersion: 1, at: Math.floor(Date.now() / 1000), kind: 'etcd', state: 'done', cause: '', detail: '' };
   const files = {
     members: `${members.join('\n')}\n`,
     words,
     config: '',
     'data/member/old': '',
+    [`${scope}/freezer.state`]: 'FROZEN\n',
+    [`${scope}/cgroup.procs`]: '7\n',
+    'proc/7/stat': `7 ${frozen} 7 7 0\n`,
+    'proc/sys/kernel/random/boot_id': 'boot\n',
     history: `${JSON.stringify(done)}\n`.repeat(earlier),
   };
   for (const [name, text] of Object.entries({ ...files, ...(record && { record }) })) writeFileSync(path(name), text);
   const program = shellProgram('components/repair/repair.sh', {
-    ...Object.fromEntries(['run', 'data', 'history', 'obstacle', 'pid_file', 'config', 'joining'].map((name) => [name, path(name)])),
+    ...Object.fromEntries(['run', 'data', 'history', 'obstacle', 'pid_file', 'config', 'joining', 'proc', 'freezer'].map((name) => [name, path(name)])),
     ...{ host: 'e3', name: 'e3', address: '192.0.2.33', endpoints: 'others', ca: 'c', cert: 'c', key: 'k', unit: 'trivet-etcd.service' },
     ...{ records: path('record'), per_day: 3, is_node: '', topology: 'hosted', quota: 1e9, apiservers: '', maintenance: 'false' },
   });
@@ -49,6 +55,7 @@ esac`,
     readdirSync(root).includes(name) ? readFileSync(path(name), 'utf8').trim().split('\n').at(-1) || undefined : undefined;
   const text = last('obstacle-etcd') ?? last('history');
   return {
+    freezer: readFileSync(path(`${scope}/freezer.state`), 'utf8').trim(),
     changes: calls.flatMap((call) => /member (remove|add|promote)|systemctl stop/.exec(call)?.[0] ?? []),
     data: readdirSync(path('data'), { recursive: true }).map((name) => String(name).replace(/\d{8}T\d{6}Z/, 'TIME')),
     repair: text === undefined ? undefined : storedRepairs.schema.safeParse(JSON.parse(text)).data,
@@ -79,4 +86,12 @@ test.each([
   const { changes, data, repair } = look(given);
   expect([changes, data]).toEqual([[], ['member', 'member/old']]);
   expect(repair?.detail).toEqual(why && expect.stringContaining(why));
+});
+
+test.each([
+  ['(runc:[2:INIT]) D 1', 'THAWED'],
+  ['(runc:[2:INIT]) D 812', 'FROZEN'],
+  ['(postgres) D 1', 'FROZEN'],
+])('a frozen container with the process %s is then %s', (frozen, freezer) => {
+  expect(look({ frozen, words: '' }).freezer).toBe(freezer);
 });
