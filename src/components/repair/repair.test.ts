@@ -12,7 +12,15 @@ const line = (id: string, n: number, learner = false) =>
   `${id}, started, e${n}, https://192.0.2.3${n}:2380, https://192.0.2.3${n}:2379, ${learner}`;
 const three = [line('a1', 1), line('a2', 2), line('a3', 3)];
 
-function look({ words = 'panic: "page" 7 \\ is zero', members = three, silent = '', freeMb = 9000, earlier = 0, record = '', frozen = '' }) {
+function look({
+  words = 'panic: "page" 7 \\ is zero',
+  members = three,
+  silent = '',
+  freeMb = 9000,
+  earlier = 0,
+  record = '',
+  frozen = '',
+}) {
   const root = mkdtempSync(join(tmpdir(), 'trivet-repair-'));
   onTestFinished(() => rmSync(root, { recursive: true }));
   const path = (name: string) => join(root, name);
@@ -33,7 +41,9 @@ function look({ words = 'panic: "page" 7 \\ is zero', members = three, silent = 
   };
   for (const [name, text] of Object.entries({ ...files, ...(record && { record }) })) writeFileSync(path(name), text);
   const program = shellProgram('components/repair/repair.sh', {
-    ...Object.fromEntries(['run', 'data', 'history', 'obstacle', 'pid_file', 'config', 'joining', 'proc', 'freezer'].map((name) => [name, path(name)])),
+    ...Object.fromEntries(
+      ['run', 'data', 'history', 'obstacle', 'pid_file', 'config', 'joining', 'proc', 'freezer'].map((name) => [name, path(name)]),
+    ),
     ...{ host: 'e3', name: 'e3', address: '192.0.2.33', endpoints: 'others', ca: 'c', cert: 'c', key: 'k', unit: 'trivet-etcd.service' },
     ...{ records: path('record'), per_day: 3, is_node: '', topology: 'hosted', quota: 1e9, apiservers: '', maintenance: 'false' },
   });
