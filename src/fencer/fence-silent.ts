@@ -87,7 +87,8 @@ async function reportsOn({ call, settings: { addresses } }: Agent, node: string,
 }
 
 /** The controllers change a dead node too, so its patch may meet a conflict. */
-async function fence({ adminApi, log }: Agent, judged: KubeNode): Promise<void> {
+async function fence(agent: Agent, judged: KubeNode): Promise<void> {
+  const { adminApi, log } = agent;
   const { name } = judged.metadata;
   const path = `/api/v1/nodes/${name}`;
   await adminApi(async (api) => {
@@ -100,8 +101,18 @@ async function fence({ adminApi, log }: Agent, judged: KubeNode): Promise<void> 
       if (status >= 300 && status !== 409) throw new Error(refusalText(request, answer));
     }
     log(`${name} is fenced`);
+    void announce(agent, judged);
     const pods = (await api.list(podsPath(name))).map((pod): PodObject => Object(pod)).filter(endsWithFence);
     // Kubernetes deletes those that fail here.
     await Promise.allSettled(pods.map(forcedDeletion).map(({ path: own, body }) => api.delete(own, { body })));
   });
+}
+
+/** Three times: until Kubernetes has taken the node out of its Services, new connections lead there too. */
+async function announce({ call, sleep, settings: { addresses } }: Agent, { metadata: { name }, spec }: KubeNode): Promise<void> {
+  const notice = { kind: 'fenced', node: name, address: addresses[name] ?? '', podRange: spec?.podCIDR } as const;
+  for (const pauseMs of [0, 3000, 5000]) {
+    await sleep(pauseMs);
+    for (const address of Object.values(addresses)) if (address !== notice.address) void call(address, notice);
+  }
 }

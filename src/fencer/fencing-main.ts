@@ -4,7 +4,6 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { closeSync, openSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
-import { openFlowCutter } from '../care/dataplane/cut-flows.ts';
 import { type AgentSettings, agentDirectory, agentPort, type Objection, runDirectory } from '../components/node-fencing/agent-files.ts';
 import { kubernetesClient } from '../kubernetes/client.ts';
 import { type KubernetesAccess, readKubeconfig } from '../kubernetes/kubeconfig.ts';
@@ -12,7 +11,7 @@ import { messageOf } from '../model/failure.ts';
 import { Secret } from '../model/secret.ts';
 import { storedValue } from '../model/stored-format.ts';
 import type { Agent, WithApi } from './agent.ts';
-import { cutDeadApiservers } from './dead-apiservers.ts';
+import { closeConnections } from './dead-connections.ts';
 import { openPeers } from './peers.ts';
 import { leaseMs } from './pledge.ts';
 import { runAgent } from './run-agent.ts';
@@ -27,27 +26,8 @@ export async function fencingMain(): Promise<never> {
   const stop = new AbortController();
   process.once('SIGTERM', () => stop.abort());
   writeFileSync(`${runDirectory}/pid`, String(process.pid));
-  await runAgent(cuttingDeadApiservers(agent), openWatchdog(runDirectory), stop.signal);
+  await runAgent(agent, openWatchdog(runDirectory), stop.signal);
   process.exit(0);
-}
-
-/** Returns the agent with calls whose answers it notes. */
-function cuttingDeadApiservers(agent: Agent): Agent {
-  const { settings, now } = agent;
-  if (settings.service === undefined) return agent;
-  const answered = new Map<string, number>();
-  const cutter = openFlowCutter({ service: { ip: settings.service, port: 443, family: 4 }, log: (_, line) => log(line) });
-  const unansweredMs = (address: string) => now() - (answered.get(address) ?? now());
-  void (async () => {
-    for (; ; await delay(1000))
-      await cutDeadApiservers({ settings, log, unansweredMs, kernelAnswers, cutter }).catch((error: unknown) => log(messageOf(error)));
-  })();
-  const call: Agent['call'] = async (address, request) => {
-    const report = await agent.call(address, request);
-    if (report !== undefined) answered.set(address, now());
-    return report;
-  };
-  return { ...agent, call };
 }
 
 async function openAgent(): Promise<Agent> {
@@ -73,7 +53,12 @@ async function openAgent(): Promise<Agent> {
   return {
     ...{ settings, now, silentMs, powerOff, log, sleep: delay },
     boot: read('/proc/sys/kernel/random/boot_id').trim(),
-    call: await openPeers(addresses[node] ?? '', agentPort, read(`${agentDirectory}/key`), serve),
+    call: await openPeers(addresses[node] ?? '', agentPort, read(`${agentDirectory}/key`), async (request) => {
+      const report = await serve(request);
+      // The notice may be an old one that is played again.
+      if (request.kind === 'fenced' && !report.answers) await closeConnections(request, log).catch((error) => log(messageOf(error)));
+      return report;
+    }),
     ownApi: using(() => {
       const pem = read('/var/lib/kubelet/pki/kubelet-client-current.pem');
       return { cert: pem, key: new Secret(pem) };

@@ -8,7 +8,15 @@ import { parseJson } from '../model/json.ts';
 /** `boot`: empty while the node may not be fenced. `isLinked`: it hears a witness too. */
 export type Request =
   | { readonly kind: 'ping'; readonly node: string; readonly boot: string; readonly isLinked: boolean }
-  | { readonly kind: 'ask'; readonly node: string; readonly address: string };
+  | { readonly kind: 'ask'; readonly node: string; readonly address: string }
+  | FencedNotice;
+
+export interface FencedNotice {
+  readonly kind: 'fenced';
+  readonly node: string;
+  readonly address: string;
+  readonly podRange: string | undefined;
+}
 
 /** What a witness knows of a node. `boot`: absent if it has not heard the node since its own start. `answers`: the node's kernel. */
 export interface Report {

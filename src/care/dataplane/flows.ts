@@ -5,6 +5,8 @@ import { type Address, addressText, parseAddress } from '../address.ts';
 
 export interface Flow {
   readonly client: Address;
+  /** What it has connected to. */
+  readonly target: Address;
   readonly backend: Address;
   readonly established: boolean;
 }
@@ -17,7 +19,8 @@ export function parseConntrack(output: string): readonly Flow[] {
     const [clientPort, backendPort] = values('sport');
     const one = addressOf(client, clientPort);
     const other = addressOf(backend, backendPort);
-    return one === undefined || other === undefined ? [] : [{ client: one, backend: other, established: line.includes(' ESTABLISHED ') }];
+    const target = addressOf(values('dst')[0], values('dport')[0]);
+    return one && other && target ? [{ client: one, target, backend: other, established: line.includes(' ESTABLISHED ') }] : [];
   });
 }
 
@@ -28,7 +31,7 @@ export function parseIpvsConnections(output: string, service: Address): readonly
     const [protocol, , state, client = '', vs = '', backend = ''] = line.trim().split(/\s+/);
     const [one, middle, other] = [client, vs, backend].map(parseAddress);
     if (protocol !== 'TCP' || one === undefined || other === undefined || middle === undefined) return [];
-    return addressText(middle) === virtual ? [{ client: one, backend: other, established: state === 'ESTABLISHED' }] : [];
+    return addressText(middle) === virtual ? [{ client: one, target: middle, backend: other, established: state === 'ESTABLISHED' }] : [];
   });
 }
 

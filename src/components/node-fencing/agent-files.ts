@@ -3,7 +3,6 @@
 import { masters, workers } from '../../model/cluster.ts';
 import type { ClusterSpec, Fencing } from '../../model/cluster-spec.ts';
 import type { Host } from '../../model/host.ts';
-import { subnetAddress } from '../../model/ipv4.ts';
 
 export const agentUnit = 'trivet-fencing.service';
 export const agentDirectory = '/etc/trivet/fencing';
@@ -16,8 +15,6 @@ export interface AgentSettings {
   /** Absent: the control-plane nodes run power-off in agentDirectory. */
   readonly watchdog?: string;
   readonly masters: readonly string[];
-  /** The address of the Service kubernetes. */
-  readonly service?: string | undefined;
   /** The nodes that this one reports to. */
   readonly witnesses: readonly string[];
   /** By name. A control-plane node has those of all nodes. */
@@ -39,7 +36,6 @@ export function agentSettings(cluster: ClusterSpec, fencing: Fencing, host: Host
     node: host.name,
     ...('watchdog' in fencing && fencing),
     masters: control.map(({ name }) => name),
-    service: subnetAddress(cluster.network.serviceSubnet, 1),
     witnesses: witnesses.map(({ name }) => name),
     addresses: Object.fromEntries(known.map(({ name, internalAddress }) => [name, internalAddress])),
   };
