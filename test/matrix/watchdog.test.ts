@@ -25,7 +25,7 @@ const cut = (rules: string) => runInLab(lab, ['nft', `table bridge cut; delete t
 const device = () => vm.run('cat /sys/class/watchdog/watchdog0/state');
 
 beforeAll(async () => {
-  set('fencing', { powerOff: 'false' });
+  set('fencing', { powerOff: 'false $TRIVET_HOST' });
   await run('up');
   const onM1 = (path: string) => join(hostDirectories(lab, 'm1').upper, path);
   const copied = [
