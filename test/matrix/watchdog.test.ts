@@ -27,7 +27,7 @@ const device = () => vm.run('cat /sys/class/watchdog/watchdog0/state');
 beforeAll(async () => {
   set('fencing', { powerOff: 'false $TRIVET_HOST' });
   await run('up');
-  const onM1 = (path: string) => join(hostDirectories(lab, 'm1').upper, path);
+  const onM1 = (path: string) => join(hostDirectories(lab, 'm1').upper, path.replace('/usr/local/lib/trivet', '/opt/trivet/libexec'));
   const copied = [
     '/usr/local/lib/trivet/fencing-agent',
     '/etc/trivet/fencing/key',
@@ -51,7 +51,7 @@ afterAll(async () => {
   await cut('');
   await vm?.powerOff();
   rmSync(scratch, { recursive: true });
-  await kubectl('delete node vm');
+  await kubectl('delete node vm --ignore-not-found');
   set('fencing', 'none');
   await run('up');
 });
