@@ -73,11 +73,12 @@ test('an agent that reaches its peers keeps the machine running, and one that is
 test('a machine that is cut off is reset before it would be fenced, and only once', async () => {
   await vm.run('systemctl start trivet-fencing');
   await armed();
-  // Only the other hosts are dropped, so the pings of this test show when its kernel stops.
-  const pings = runInLab(lab, ['ping', '-D', '-i', '0.2', '-w', '23', vmHost.address]);
+  // Only the other hosts are dropped. Until its kernel stops, it refuses the connections of this test.
+  const knock = `while ((SECONDS < 23)); do LC_ALL=C timeout 0.5 bash -c ': < /dev/tcp/${vmHost.address}/9' 2>&1 | grep -q refused && date +%s.%N; sleep 0.2; done`;
+  const answers = runInLab(lab, ['bash', '-c', knock]);
   await cut('table bridge cut { chain cut { type filter hook forward priority 0; iifname vm drop; oifname vm drop; }; }');
   const since = Date.now() / 1000;
-  const times = [...(await pings).stdout.matchAll(/^\[([\d.]+)\].*bytes from/gm)].map(([, at]) => Number(at) - since);
+  const times = [...(await answers).stdout.matchAll(/[\d.]+/g)].map(([at]) => Number(at) - since);
   console.log(`the machine was reset ${times.at(-1)} s after it was cut off`);
   expect(times.at(-1)).toBeGreaterThan(14);
   expect(times.at(-1)).toBeLessThan(19);
