@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { readVitals } from '../health/vitals.ts';
 import { stateDirectory } from '../local/directories.ts';
 import type { Event } from '../model/event.ts';
-import { readStatus, tryPods } from '../operations/inspect/read-status.ts';
+import { readStatus, tryPodsSeldom } from '../operations/inspect/read-status.ts';
 import { openDashboard } from '../web/open-dashboard.ts';
 import { printWarning } from './print-result.ts';
 import { withCluster } from './with-cluster.ts';
@@ -27,19 +27,14 @@ export async function dashboard({ recordings, port, ...options }: DashboardOptio
     warned.add(event.message);
     printWarning(event.message);
   };
-  let tried: { readonly until: number; readonly found: ReturnType<typeof tryPods> } | undefined;
-  // Each try leaves lines in the kernel's log of every node.
-  const tryPodsSeldom: typeof tryPods = (input) => {
-    if (tried === undefined || tried.until < Date.now()) tried = { until: Date.now() + 60_000, found: tryPods(input) };
-    return tried.found;
-  };
+  const pods = tryPodsSeldom();
   let closed: Promise<void> | undefined;
   // Only ssh enters the lab: a browser could not reach a page inside.
   await withCluster(options, { bundle: false, listeners: [warnOnce] }, async ({ cluster, connect, reader, signal }) => {
     const page = await openDashboard({
       cluster: cluster.name,
       scheme: cluster.scheme.variant,
-      status: () => readStatus(cluster, connect, undefined, tryPodsSeldom),
+      status: () => readStatus(cluster, connect, undefined, pods),
       vitals(before, { machines }) {
         const reachable = cluster.hosts.filter((_, index) => machines[index]?.unreachable === undefined);
         return readVitals({ cluster, hosts: reachable, read: reader() }, before);

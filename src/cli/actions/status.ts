@@ -1,6 +1,7 @@
 /** Implements trivet status: hosts, nodes, etcd members and quorum, endpoint, leaders. */
 
 import type { ClusterStatus } from '../../health/cluster-status.ts';
+import type { Check } from '../../model/check.ts';
 import { isUnreachable } from '../../model/failure.ts';
 import type { ClusterOptions } from '../cluster-options.ts';
 import { fitTerminal } from '../fit-terminal.ts';
@@ -33,9 +34,10 @@ async function show(session: Session, format: OutputFormat | undefined, error: o
 /** A terminal shows the last state; other readers get every change, in JSON as one line each. */
 async function watch(session: Session, format: OutputFormat | undefined): Promise<void> {
   const { signal, clock } = session;
+  const pods = (await import('../../operations/inspect/read-status.ts')).tryPodsSeldom();
   try {
     for (let last = ''; ; await clock.sleep(2000, signal)) {
-      const result = await resultOf(session);
+      const result = await resultOf(session, pods);
       const now = format === 'wide' ? result.wide?.() : result.text();
       const redraws = process.stdout.isTTY && !isForPrograms(format);
       if (now === last && !redraws) continue;
@@ -50,13 +52,13 @@ async function watch(session: Session, format: OutputFormat | undefined): Promis
   }
 }
 
-async function resultOf({ cluster, connect, signal }: Session): Promise<Result & { readonly data: ClusterStatus }> {
+async function resultOf({ cluster, connect, signal }: Session, pods?: Check['run']): Promise<Result & { readonly data: ClusterStatus }> {
   // Loaded while ssh connects.
   const [{ readStatus }, { statusText }] = await Promise.all([
     import('../../operations/inspect/read-status.ts'),
     import('../status-text.ts'),
   ]);
-  const found = await readStatus(cluster, connect, signal);
+  const found = await readStatus(cluster, connect, signal, pods);
   return {
     data: found,
     text: () => fitTerminal(statusText(found, { width: process.stdout.columns || undefined }), process.stdout),

@@ -32,13 +32,15 @@ const traffic = (depth: 'connections' | 'names' | 'packets'): Check => ({
     // doctor knows more about that.
     if (!isBuiltin) return depth === 'names' && (await dnsOf(input)).isDown ? [noDns] : [];
     const present = nodes({ ...cluster, hosts });
-    const tunnels = new Map(await Promise.all(present.map(async (host) => [host, await valueOrReason(read(host, tunnelPeers))] as const)));
+    const ofEach = async <T>(fact: Fact<T>) =>
+      new Map(await Promise.all(present.map(async (host) => [host, await valueOrReason(read(host, fact))] as const)));
+    const [tunnels, online] = await Promise.all([ofEach(tunnelPeers), depth === 'connections' ? undefined : ofEach(hostResolves)]);
     const answering = present.filter((host) => typeof tunnels.get(host) === 'object');
     const { pods, service, isDown } = await dnsOf({ ...input, hosts: answering });
     if (pods.length === 0) return depth === 'names' && isDown ? [noDns] : [];
     const found = answering.map(async (host) => {
       const others = pods.filter((pod) => pod.host !== host).slice(0, 3);
-      const isOnline = depth !== 'connections' && (await valueOrReason(read(host, hostResolves))) === true;
+      const isOnline = online?.get(host) === true;
       const questions = [
         ...(depth === 'connections' ? [] : service).map((server) => ({
           server,

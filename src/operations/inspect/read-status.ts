@@ -24,7 +24,16 @@ import type { Cluster } from '../../model/cluster.ts';
 import type { Connect } from '../../model/connection.ts';
 import { accessFromHere } from '../kubeconfig/access-check.ts';
 
-export const tryPods: Check['run'] = (input) => runChecks(podChecks, input);
+const tryPods: Check['run'] = (input) => runChecks(podChecks, input);
+
+/** For those who poll: once a minute, as each try leaves lines in the logs of every node. */
+export function tryPodsSeldom(): Check['run'] {
+  let last: { readonly until: number; readonly found: ReturnType<Check['run']> } | undefined;
+  return (input) => {
+    if (last === undefined || last.until < performance.now()) last = { until: performance.now() + 60_000, found: tryPods(input) };
+    return last.found;
+  };
+}
 
 /** `pods` runs only in a cluster that seems healthy: elsewhere it would wait for timeouts, and find consequences. */
 export async function readStatus(
