@@ -1,10 +1,12 @@
 /** Everything that `trivet doctor --fix` may do. Each fix is small, cannot cost a quorum or data, and can be undone or needs no undo. */
 
+import { basename } from 'node:path';
 import { hostsBlock } from '../../components/host/host.ts';
 import { kernelStateProgram } from '../../components/kernel-state/kernel-state.ts';
 import type { Fix } from '../../model/check.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import type { Host } from '../../model/host.ts';
+import { receiptDirectory } from '../../model/receipt.ts';
 
 /** For the documentation: what may be fixed, and how it is undone. @internal */
 export const safeFixes: readonly { readonly does: string; readonly undo: string }[] = [
@@ -13,7 +15,7 @@ export const safeFixes: readonly { readonly does: string; readonly undo: string 
   { does: 'set a sysctl that Kubernetes needs, until the next boot', undo: 'needs none: no file changes' },
   { does: 'restore routes, firewall tables and sysctls that another program removed', undo: 'needs none: they are recorded already' },
   { does: 'make a private key or an admin kubeconfig readable by root only', undo: 'needs none: kubeadm creates them so' },
-  { does: 'set a damaged checkpoint of the kubelet aside', undo: 'it stays beside the new one, as FILE.damaged' },
+  { does: 'set a damaged checkpoint of the kubelet aside', undo: 'it stays in /var/lib/trivet until a reset' },
   { does: 'free the addresses of pods that no longer exist', undo: 'needs none' },
   { does: 'restart the pods of the DNS in turn, so that they use the present name servers', undo: 'needs none' },
   { does: "create the binding of trivet's own access again", undo: 'kubectl delete clusterrolebinding kubeadm:cluster-admins' },
@@ -62,8 +64,10 @@ export function makePrivate(path: string): Fix {
 
 /** Its program writes another one at its next start. */
 export function setAside(path: string): Fix {
-  const isNew = ['sh', '-c', 'test ! -e "$1" || { test -e "$1.damaged" && systemctl -q is-active kubelet; }', 'set-aside', path];
-  return command(`set-aside-${path}`, `set ${path} aside`, ['mv', '-f', path, `${path}.damaged`], isNew);
+  const aside = `${receiptDirectory}/${basename(path)}.damaged`;
+  const run = (script: string) => ['sh', '-c', script, 'set-aside', path, aside];
+  const isNew = 'test ! -e "$1" || { test -e "$2" && systemctl -q is-active kubelet; }';
+  return command(`set-aside-${path}`, `move ${path} to ${aside}`, run('mkdir -p "$(dirname "$2")" && mv -f "$1" "$2"'), run(isNew));
 }
 
 function command(id: string, title: string, argv: readonly string[], check: readonly string[]): Fix {
