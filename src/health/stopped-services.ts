@@ -21,15 +21,15 @@ export function stopped(host: Host, unit: string, state: string, reason?: string
   const message = `${unit} is not running (${state || 'no such unit'})${reason === undefined ? '' : `: ${reason}`}`;
   const remedy = `on that host: systemctl status ${unit}; journalctl -u ${unit}`;
   const fix = state === '' ? {} : { fix: runUnit(`${unit}.service`) };
-  return [{ severity: 'error', check: 'services', host: host.name, message, remedy, ...fix, ...cure(host, reason ?? '') }];
+  return [{ severity: 'error', check: 'services', host: host.name, message, remedy, ...fix, ...cure(host, unit, reason ?? '') }];
 }
 
-function cure({ name, adopted }: Host, reason: string): Partial<Problem> {
+function cure({ name, adopted }: Host, unit: string, reason: string): Partial<Problem> {
   const [, checkpoint] = /checkpoint file \W*(\/[\w/.-]+_manager_state)/.exec(reason) ?? [];
   if (checkpoint !== undefined && /corrupt|JSON|invalid character/.test(reason))
     return { remedy: 'trivet doctor --fix sets that file aside', fix: setAside(checkpoint) };
   if (adopted) return {};
-  if (/^panic: |meta\.db|invalid database|failed to recover state/.test(reason))
+  if (unit === 'containerd' && /^panic: |meta\.db|invalid database|failed to recover state/.test(reason))
     return { remedy: `its data are damaged; clean the host, and let it join again: trivet replace ${name}` };
   return /config\.toml|unknown service runtime/.test(reason) ? { remedy: "trivet up restores containerd's configuration" } : {};
 }

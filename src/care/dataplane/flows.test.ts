@@ -8,10 +8,26 @@ conntrack v1.4.8 (conntrack-tools): 3 flow entries have been shown.
 `;
 
 test('parseConntrack: the client from the original tuple, the backend from the reply tuple', () => {
-  expect(parseConntrack(listed)).toMatchObject([
-    { client: { ip: '192.0.2.11', family: 4, port: 45_548 }, backend: { ip: '127.0.0.1', family: 4, port: 6443 }, established: false },
-    { client: { ip: '198.51.100.2', family: 4, port: 4444 }, backend: { ip: '192.0.2.12', family: 4, port: 6443 }, established: true },
-    { client: { ip: '192.0.2.11', family: 4, port: 4445 }, backend: { ip: '192.0.2.12', family: 4, port: 6443 }, established: false },
+  const target = { ip: '10.103.97.2', family: 4, port: 6443 };
+  expect(parseConntrack(listed)).toEqual([
+    {
+      client: { ip: '192.0.2.11', family: 4, port: 45_548 },
+      target,
+      backend: { ip: '127.0.0.1', family: 4, port: 6443 },
+      established: false,
+    },
+    {
+      client: { ip: '198.51.100.2', family: 4, port: 4444 },
+      target,
+      backend: { ip: '192.0.2.12', family: 4, port: 6443 },
+      established: true,
+    },
+    {
+      client: { ip: '192.0.2.11', family: 4, port: 4445 },
+      target,
+      backend: { ip: '192.0.2.12', family: 4, port: 6443 },
+      established: false,
+    },
   ]);
 });
 
@@ -33,8 +49,19 @@ TCP 01:59  TIME_WAIT   192.0.2.41:43435 10.103.97.12:6443 127.0.0.1:8082
 TCP 14:59  ESTABLISHED 192.0.2.41:43436 203.0.113.1:80 192.0.2.11:80
 TCP 00:01  NONE        192.0.2.41:0 10.103.97.12:6443 127.0.0.1:8081
 `;
-  expect(parseIpvsConnections(output, { ip: '10.103.97.12', family: 4, port: 6443 })).toMatchObject([
-    { client: { ip: '192.0.2.41', family: 4, port: 43_434 }, backend: { ip: '127.0.0.1', family: 4, port: 8081 }, established: true },
-    { client: { ip: '192.0.2.41', family: 4, port: 43_435 }, backend: { ip: '127.0.0.1', family: 4, port: 8082 }, established: false },
+  const target = { ip: '10.103.97.12', family: 4, port: 6443 } as const;
+  expect(parseIpvsConnections(output, target)).toEqual([
+    {
+      client: { ip: '192.0.2.41', family: 4, port: 43_434 },
+      target,
+      backend: { ip: '127.0.0.1', family: 4, port: 8081 },
+      established: true,
+    },
+    {
+      client: { ip: '192.0.2.41', family: 4, port: 43_435 },
+      target,
+      backend: { ip: '127.0.0.1', family: 4, port: 8082 },
+      established: false,
+    },
   ]);
 });

@@ -33,7 +33,7 @@ look_for_hangs() {
   done
 }
 
-# With cgroup v1, runc freezes a container while it sets it up. If the kubelet restarts just then, runc is killed, and the pod can never end.
+# With cgroup v1, runc freezes a container while it sets it up. If runc is killed just then, the pod can never end.
 thaw_unstarted() {
   for state in "${freezer:?}"/kubepods.slice/*/*.scope/freezer.state "$freezer"/kubepods.slice/*/*/*.scope/freezer.state; do
     { read -r word < "$state" && [ "$word" = FROZEN ] && read -r process < "${state%/*}/cgroup.procs"; } 2> /dev/null || continue

@@ -12,13 +12,13 @@ find /var/lib/cni/networks/trivet -name '[0-9]*' -mmin +2 -print0 | xargs -0r gr
 export async function refusalProblem(host: Host, refusal: string, read: ReadFact): Promise<Problem> {
   const problem = (why: string, remedy: string) => ({ ...cannotStart(host.name, why, remedy), check: 'pod-traffic' });
   if (!refusal.includes('no IP addresses available'))
-    return problem(refusal, `trivet up restores the plugins, and trivet reboot ${host.name} the bridge cni0`);
+    return problem(refusal, `run trivet up to restore the plugins; if the bridge cni0 is wrong: trivet reboot ${host.name}`);
   const count = await read(host, {
     name: 'leaked-addresses',
     argv: ['sh', '-c', leaked, 'leaked-addresses'],
     parse: ({ stdout }) => stdout.split('\n').length - 1,
   });
-  if (count === 0) return { ...problem('its pods have all of its addresses', 'add a node: trivet join'), severity: 'warning' };
+  if (count === 0) return { ...problem('all of its pod addresses are in use', 'add a node: trivet join'), severity: 'warning' };
   const [argv, check] = [
     ['sh', '-c', `${leaked} | xargs -r rm`, 'free-addresses'],
     ['sh', '-c', `! { ${leaked}; } | grep -q .`, 'free-addresses'],

@@ -18,7 +18,7 @@ export async function nameProblems(host: Host, answers: readonly Answer[], input
     return [{ ...common, host: host.name, message, remedy: 'admit UDP port 53 for pods in the firewalls; on that host: nft list ruleset' }];
   }
   if (own !== undefined && own.outcome !== 'found') {
-    const remedy = `correct its plugin kubernetes: kubectl -n kube-system edit configmap coredns; ${dnsLogs}`;
+    const remedy = `correct the kubernetes plugin in its Corefile: kubectl -n kube-system edit configmap coredns; ${dnsLogs}`;
     return [{ ...common, message: `the cluster's DNS does not resolve ${own.name}`, remedy }];
   }
   const [master] = masters({ ...input.cluster, hosts: input.hosts });
@@ -31,7 +31,7 @@ export async function nameProblems(host: Host, answers: readonly Answer[], input
   if (servers === undefined) return [];
   const message = `pods do not resolve what hosts resolve: the cluster's DNS gets no answer from ${servers.trim()}`;
   if (!servers.includes('resolv.conf')) return [{ ...common, message, remedy: 'kubectl -n kube-system edit configmap coredns' }];
-  const remedy = `its pods have the name servers of their start, and trivet doctor --fix restarts them in turn. If that does not help: ${dnsLogs}`;
+  const remedy = `its pods read resolv.conf only when they start; trivet doctor --fix restarts them in turn. If that does not help: ${dnsLogs}`;
   return [{ ...common, host: master.name, message, remedy, fix: restartDns(Date.now()) }];
 }
 
