@@ -65,7 +65,14 @@ export type EventBody =
    */
   | { readonly kind: 'load'; readonly host?: string; readonly tasksPerCore: number; readonly stolen?: number }
   /** A pod that was ready before a load, as it is found afterwards. */
-  | { readonly kind: 'pod'; readonly pod: string; readonly host: string; readonly state: 'restarted' | 'evicted' | 'deleted' | 'ended' }
+  | {
+      readonly kind: 'pod';
+      readonly pod: string;
+      readonly host: string;
+      readonly state: 'restarted' | 'evicted' | 'deleted' | 'ended' | 'failed';
+    }
+  /** The end of the wait for a host to repair the fault by itself. `detail`: what it has done, or why not. */
+  | { readonly kind: 'repair'; readonly host: string; readonly done: boolean; readonly detail: string }
   /** The health of the cluster before and after a fault. */
   | { readonly kind: 'health'; readonly healthy: boolean; readonly problems: readonly string[] }
   /** The writes of one probe location that exist after the drill, each with the revision that created it (0: unknown). */

@@ -40,6 +40,8 @@ export interface FakeOptions {
   readonly abortAt?: string | number;
   /** How long clients are not served after a fault. */
   readonly outageMs?: number;
+  /** What the victim says of its repair, so long after the fault. */
+  readonly repair?: (ms: number) => { readonly state: 'waiting' | 'done' | 'failed'; readonly detail: string } | undefined;
   /** Loses acknowledged writes. */
   readonly losesWrites?: boolean;
   /** Clients that are never served. */
@@ -190,7 +192,7 @@ export function fakeDrill(options: FakeOptions = {}): FakeDrill {
             inside.delete(victim.name);
             return { atMs: nowMs };
           });
-        return { atMs: nowMs, recover };
+        return { atMs: nowMs, recover, repair: async () => options.repair?.(nowMs - faultMs) };
       }),
     startAgent: ({ host, probes, signal }) =>
       step(`agent ${host.name}`, (): RunningAgent => {

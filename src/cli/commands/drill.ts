@@ -35,11 +35,11 @@ const run: Subcommand = {
 
 const suite: Subcommand = {
   name: 'suite',
-  summary: 'run all drills that apply to this cluster, except the loads',
+  summary: 'run all drills that apply to this cluster, except loads and repairs',
   examples: ['trivet drill suite', 'trivet drill suite --only network --md report.md'],
   define: (command, flags) =>
     addRunOptions(command, flags)
-      .option('--only <group>', 'only drills of this group, such as load (repeatable)', flags.list)
+      .option('--only <group>', 'only drills of this group, such as load or repair (repeatable)', flags.list)
       .action(async (options) => {
         const { drillRun } = await import('../drill/drill-run.ts');
         process.exitCode = await drillRun({ kind: 'suite', groups: options.only ?? [] }, options);

@@ -42,6 +42,7 @@ function fencingWords(fencing: Fencing): string {
 function holdWords({ drill, holdSeconds, limitSeconds }: DrillPlan): string {
   if (drill.act.kind === 'exercise') return 'usually a minute';
   if (holdSeconds === 0) return 'until it recovers by itself';
+  if (drill.group === 'repair') return `until the host has repaired it, at most ${holdSeconds} s`;
   if (drill.expects === 'no-writes') return `${holdSeconds} s; the cluster accepts no writes meanwhile`;
   // The host undoes the fault itself, and does not know whether clients are served.
   if (limitSeconds <= holdSeconds) return `${holdSeconds} s`;

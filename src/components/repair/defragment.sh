@@ -4,11 +4,13 @@
 : "${quota:?bytes}" "${maintenance:?program}" "${apiservers?of the other nodes, if one runs here}" "${data:?}" "${address:?}" "${run:?}"
 
 look_at_size() {
-  size=$(stat -c %s "$data/member/snap/db" 2> /dev/null) && [ "$size" -gt $((quota * 7 / 10)) ] || return 0
+  limit=$((quota * 7 / 10)) unused=$((quota / 5))
+  ! is_drilled defrag || limit=0 unused=-1
+  size=$(stat -c %s "$data/member/snap/db" 2> /dev/null) && [ "$size" -gt $limit ] || return 0
   # The file grows in steps, ahead of the database.
   status=$(etcd_at "https://$address:2379" endpoint status -w fields 2> /dev/null) || return 0
   size=$(echo "$status" | sed -n 's/^"DBSize" : //p') used=$(echo "$status" | sed -n 's/^"DBSizeInUse" : //p')
-  [ "$size" -gt $((quota * 7 / 10)) ] && [ $((size - used)) -gt $((quota / 5)) ] || return 0
+  [ "$size" -gt $limit ] && [ $((size - used)) -gt $unused ] || return 0
   begin defrag "its database has $((size * 100 / quota)) % of the quota, and $((used * 100 / quota)) % are in use"
   take_turn
   # A larger database takes so long that clients of the apiserver beside it would time out.

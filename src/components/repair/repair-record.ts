@@ -4,7 +4,7 @@ import * as z from 'zod';
 import type { RecordDefinition } from '../../model/stored-format.ts';
 import { etcdPidFile } from '../etcd/etcd-paths.ts';
 
-const schema = z.object({
+export const repairSchema = z.object({
   /** Seconds since 1970. */
   at: z.number(),
   kind: z.enum(['etcd', 'defrag', 'kubelet', 'containerd']),
@@ -15,13 +15,13 @@ const schema = z.object({
   detail: z.string(),
 });
 
-export type Repair = Readonly<z.infer<typeof schema>>;
+export type Repair = Readonly<z.infer<typeof repairSchema>>;
 
 export const storedRepairs: RecordDefinition<Repair> = {
   place: '/var/lib/trivet/repairs',
   purpose: 'the last 50 repairs that the host has made by itself, one on each line',
   version: 1,
-  schema,
+  schema: repairSchema,
   remedy: 'delete the file on that host',
 };
 

@@ -7,7 +7,7 @@ set -u
 : "${host:?}" "${history:?file of the repairs}" "${obstacle:?start of the files with the repairs that are due}" "${pid_file:?of the member of etcd}"
 : "${records:?patterns of the records of operations}" "${per_day:?repairs of a kind}"
 : "${topology?stacked, hosted, or empty without a member}" "${is_node?}"
-run=${run:-/run} proc=${proc:-/proc} freezer=${freezer:-/sys/fs/cgroup/freezer}
+run=${run:-/run} proc=${proc:-/proc} freezer=${freezer:-/sys/fs/cgroup/freezer} drills=${drills:-/var/lib/trivet-drill}
 umask 077
 
 # line KIND STATE CAUSE DETAIL
@@ -19,7 +19,11 @@ record() {
   echo "$kind: $1: $2"
   { tail -n 49 "$history" 2> /dev/null; line "$kind" "$1" "$cause" "$2"; } > "$history.new" && sync "$history.new" && mv "$history.new" "$history"
   rm -f "$obstacle"
+  ! is_drilled "$kind" || rm -f "$drills"/*/repair
 }
+
+# is_drilled KIND: a drill waits for this repair.
+is_drilled() { grep -qsxF "$1" "$drills"/*/repair; }
 
 # wait_for REASON: ends without a repair.
 wait_for() {
@@ -34,12 +38,18 @@ in_operation() { grep -Ls '"state":"rebooted"' $records | grep -q .; }
 # begin KIND CAUSE: returns with the locks, if this host may be repaired now.
 begin() {
   kind=$1 cause=$2
-  recent=$(awk -F '[:,]' -v since=$(($(date +%s) - 86400)) -v kind="\"$kind\"" '$4 > since && $6 == kind' "$history" 2> /dev/null | wc -l)
+  ! is_drilled "$kind" || cause="a drill: ${cause#a drill: }"
+  recent=$(awk -F '[:,]' -v since=$(($(date +%s) - 86400)) -v kind="\"$kind\"" '$4 > since && $6 == kind && $10 != "\"a drill"' "$history" 2> /dev/null | wc -l)
   [ "$recent" -lt "$per_day" ] || wait_for "that was needed $recent times within a day: look for the reason"
   exec 8>> "$run/trivet/operator.lock" 9>> "$run/trivet/machine.lock"
-  flock -w 1 8 || wait_for 'a command of trivet is running'
-  printf '{"operator":"the repair of %s","pid":%s,"since":"%s","repair":true}\n' "$host" $$ "$(date -u +%FT%TZ)" > "$run/trivet/operator.owner"
-  trap 'rm -f "$run/trivet/operator.owner"' EXIT
+  if flock -w 1 8; then
+    printf '{"operator":"the repair of %s","pid":%s,"since":"%s","repair":true}\n' "$host" $$ "$(date -u +%FT%TZ)" > "$run/trivet/operator.owner"
+    trap 'rm -f "$run/trivet/operator.owner"' EXIT
+  else
+    is_drilled "$kind" && cmp -s "$drills"/*/owner "$run/trivet/operator.owner" || wait_for 'a command of trivet is running'
+    # The drill has the lock. If it ends first, this repair is the next to get it.
+    flock -w 900 8 > /dev/null 2>&1 9>&- &
+  fi
   flock -w 5 9 || wait_for 'a command of trivet is running'
   echo "the repair: $kind" > "$run/trivet/machine.lock"
   ! in_operation || wait_for 'an operation of trivet is not finished'

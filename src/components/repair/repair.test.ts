@@ -20,14 +20,17 @@ function look({
   earlier = 0,
   record = '',
   frozen = '',
+  owner = '',
+  cause = '',
 }) {
   const root = mkdtempSync(join(tmpdir(), 'trivet-repair-'));
   onTestFinished(() => rmSync(root, { recursive: true }));
   const path = (name: string) => join(root, name);
   mkdirSync(path('data/member'), { recursive: true });
   const scope = 'freezer/kubepods.slice/burstable.slice/pod.slice/container.scope';
-  for (const directory of [scope, 'proc/7', 'proc/sys/kernel/random']) mkdirSync(path(directory), { recursive: true });
-  const done = { formatVersion: 1, at: Math.floor(Date.now() / 1000), kind: 'etcd', state: 'done', cause: '', detail: '' };
+  for (const directory of [scope, 'drills/d1', 'run/trivet', 'proc/7', 'proc/sys/kernel/random'])
+    mkdirSync(path(directory), { recursive: true });
+  const done = { formatVersion: 1, at: Math.floor(Date.now() / 1000), kind: 'etcd', state: 'done', cause, detail: '' };
   const files = {
     members: `${members.join('\n')}\n`,
     words,
@@ -39,10 +42,14 @@ function look({
     'proc/sys/kernel/random/boot_id': 'boot\n',
     history: `${JSON.stringify(done)}\n`.repeat(earlier),
   };
-  for (const [name, text] of Object.entries({ ...files, ...(record && { record }) })) writeFileSync(path(name), text);
+  const drill = { 'drills/d1/repair': 'etcd\n', 'drills/d1/owner': 'the drill', 'run/trivet/operator.owner': owner };
+  for (const [name, text] of Object.entries({ ...files, ...(record && { record }), ...(owner && drill) })) writeFileSync(path(name), text);
   const program = shellProgram('components/repair/repair.sh', {
     ...Object.fromEntries(
-      ['run', 'data', 'history', 'obstacle', 'pid_file', 'config', 'joining', 'proc', 'freezer'].map((name) => [name, path(name)]),
+      ['run', 'data', 'history', 'obstacle', 'pid_file', 'config', 'joining', 'proc', 'freezer', 'drills'].map((name) => [
+        name,
+        path(name),
+      ]),
     ),
     ...{ host: 'e3', name: 'e3', address: '192.0.2.33', endpoints: 'others', ca: 'c', cert: 'c', key: 'k', unit: 'trivet-etcd.service' },
     ...{ records: path('record'), per_day: 3, is_node: '', topology: 'hosted', quota: 1e9, apiservers: '', maintenance: 'false' },
@@ -52,6 +59,7 @@ function look({
     journalctl: `cat ${path('words')}`,
     df: `echo ${freeMb}`,
     sleep: '',
+    flock: owner ? '[ $3 != 8 ]' : '',
     etcdctl: `list=${path('members')}
 case $* in
   *'member list') cat $list ;;
@@ -80,6 +88,13 @@ test('a member that crashes on its data leaves, keeps them aside, and joins as a
   });
 });
 
+test("a drill's repair works under its lock, and does not count against the limit", () => {
+  expect(look({ owner: 'the drill', earlier: 3, cause: 'a drill: panic' }).repair).toMatchObject({
+    state: 'done',
+    cause: expect.stringMatching(/^a drill: panic: "page"/),
+  });
+});
+
 test.each([
   [{ silent: '192.0.2.32' }, 'the member at https://192.0.2.32:2379 does not answer'],
   [{ members: [...three, line('a4', 4, true)] }, 'another member is joining'],
@@ -88,6 +103,7 @@ test.each([
   [{ members: [] }, 'the other members have no quorum'],
   [{ freeMb: 150 }, 'its disk lacks 50 MB'],
   [{ earlier: 3 }, 'that was needed 3 times within a day'],
+  [{ owner: 'another command' }, 'a command of trivet is running'],
   [{ record: '{"kind":"removal"}' }, undefined],
   [{ words: 'panic: write /var/lib/etcd/member/wal/0.tmp: no space left on device' }, undefined],
   [{ words: '{"level":"fatal","msg":"discovery failed","error":"open /pki/peer.crt: no such file"}' }, undefined],

@@ -17,7 +17,7 @@ import { timerSteps } from '../timer-steps.ts';
 import { undoScript } from '../undo.ts';
 import { repairFiles, repairUnit, storedRepairs } from './repair-record.ts';
 
-const shutdownUnit = 'trivet-shutdown.service';
+export const shutdownUnit = 'trivet-shutdown.service';
 
 export const repairs: Phase = {
   name: 'repairs',

@@ -82,10 +82,10 @@ describe('drills', () => {
   test('have unique names and a summary; process drills have the fault of their name', () => {
     const names = drills.map((drill) => drill.name);
     expect(new Set(names).size).toBe(names.length);
-    for (const { name, summary, holdSeconds } of drills) {
+    for (const { name, group, summary, holdSeconds } of drills) {
       expect(name).toMatch(/^[a-z-]+$/);
       expect(summary.length).toBeGreaterThan(10);
-      expect(holdSeconds).toBeLessThanOrEqual(60);
+      if (group !== 'repair') expect(holdSeconds).toBeLessThanOrEqual(60);
     }
     expect(drillNamed('nonsense')).toBeUndefined();
   });
@@ -191,7 +191,7 @@ test('victimNamed: accepts hosts to which the fault applies, and gives the reaso
 test('docs/reference/drills.md lists every drill; TRIVET_UPDATE_GOLDEN=1 updates it', () => {
   const groups = [...Map.groupBy(drills, ({ group }) => group)].map(([group, own]) => {
     const rows = own.map(({ name, summary, holdSeconds, expects }) => {
-      const lasts = holdSeconds === 0 ? 'recovers by itself' : `${holdSeconds} s`;
+      const lasts = holdSeconds === 0 ? 'recovers by itself' : `${group === 'repair' ? 'at most ' : ''}${holdSeconds} s`;
       return `| \`${name}\` | ${summary}${expects === 'no-writes' ? ' (needs `--allow-downtime`)' : ''} | ${lasts} |\n`;
     });
     return `## ${group}\n| drill | does | lasts |\n|---|---|---|\n${rows.join('')}`;

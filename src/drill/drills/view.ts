@@ -4,7 +4,7 @@ import type { ClusterStatus } from '../../health/cluster-status.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import type { Host } from '../../model/host.ts';
 
-export type DrillGroup = 'machine' | 'process' | 'network' | 'endpoint' | 'quorum' | 'disk' | 'clock' | 'load' | 'application';
+export type DrillGroup = 'machine' | 'process' | 'network' | 'endpoint' | 'quorum' | 'disk' | 'clock' | 'repair' | 'load' | 'application';
 
 /** The cluster before the fault. */
 export interface DrillView {

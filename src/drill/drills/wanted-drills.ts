@@ -15,8 +15,10 @@ export function wantedDrills(wanted: Wanted): readonly Drill[] {
   const unknown = wanted.groups.filter((group) => !groups.has(group));
   if (unknown.length > 0)
     throw new Failure('USAGE', `--only ${unknown.join(', ')}: unknown group`, { remedy: `groups are ${[...groups].join(', ')}` });
-  // Loads slow the user's own pods down, so they run only on request.
-  return allDrills.filter(({ group }) => (wanted.groups.length === 0 ? group !== 'load' : wanted.groups.includes(group)));
+  // Only on request: loads slow the user's own pods down, and a repair replaces a member of etcd.
+  return allDrills.filter(({ group }) =>
+    wanted.groups.length === 0 ? group !== 'load' && group !== 'repair' : wanted.groups.includes(group),
+  );
 }
 
 function named(name: string): Drill {

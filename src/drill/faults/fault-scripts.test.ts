@@ -38,8 +38,7 @@ describe('faults', () => {
     for (const { cluster } of clusters) {
       for (const host of cluster.hosts) {
         for (const fault of faults) {
-          const { available, inject, recover, gone } = scriptsOn(fault, host, cluster);
-          for (const text of [available, inject, recover, gone]) if (text !== '') scripts.add(text);
+          for (const text of Object.values(scriptsOn(fault, host, cluster))) if (text !== '') scripts.add(text);
         }
       }
     }

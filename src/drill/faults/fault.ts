@@ -1,5 +1,6 @@
 /** A fault is one value: how it is injected and undone on a host, and which hosts it applies to. faults.ts lists them. */
 
+import type { Repair } from '../../components/repair/repair-record.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import type { Connect } from '../../model/connection.ts';
 import type { Host } from '../../model/host.ts';
@@ -47,6 +48,8 @@ export type Effect =
   | 'balancer'
   /** The hosts are only busy: no write may fail, and nothing may restart or move. */
   | 'load'
+  /** The host must repair it by itself, within the duration. */
+  | 'repair'
   /** Clients are served slowly, which does not count as a failure. */
   | 'slow'
   /** The host's API server and etcd reconnect in a busy loop. */
@@ -57,6 +60,8 @@ export interface FaultScripts {
   /** Exits with 0 if the fault can be injected; otherwise prints the reason and exits with 1. Changes nothing. */
   readonly available: string;
   readonly inject: string;
+  /** Prints the record of the host's own repair, as JSON. */
+  readonly repaired?: string;
   /** Empty: it recovers by itself. */
   readonly recover: string;
   /** Exits with 0 if nothing of the fault is left on the host. */
@@ -101,6 +106,8 @@ export interface InjectInput {
 export interface Injected {
   /** When the effect began, in milliseconds of this process's monotonic clock (probes/monotonic.ts). */
   readonly atMs: number;
+  /** undefined: the host has not begun a repair, or does not answer. */
+  readonly repair?: () => Promise<Pick<Repair, 'state' | 'detail'> | undefined>;
   /** Undoes the fault, disarms the host's own undo and verifies that nothing is left. Throws DRILL_HEAL with what is left, and how to undo it by hand. */
   readonly recover: () => Promise<{ readonly atMs: number }>;
 }

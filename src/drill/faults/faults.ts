@@ -7,6 +7,7 @@ import { loadFaults } from './load-faults.ts';
 import { deaf, isolated, masterCutOff, multicastBlocked, mute, packetDelay, packetLoss } from './network-faults.ts';
 import { frozen, powerOff, reboot } from './power-faults.ts';
 import { processFaults } from './process-faults.ts';
+import { repairFaults } from './repair-faults.ts';
 import { vipDrift } from './vip-drift.ts';
 
 export const faults: readonly Fault[] = [
@@ -24,6 +25,7 @@ export const faults: readonly Fault[] = [
   etcdDiskFull,
   clockMoved,
   ...processFaults,
+  ...repairFaults,
   ...loadFaults,
 ];
 

@@ -1,7 +1,9 @@
 /** Injects a fault on a host: checks whether that is possible, arms the undo on the host, and only then acts. */
 
+import { repairSchema } from '../../components/repair/repair-record.ts';
 import type { Connection } from '../../model/connection.ts';
 import { Failure, messageOf } from '../../model/failure.ts';
+import { parseJson } from '../../model/json.ts';
 import { monotonicMs } from '../probes/monotonic.ts';
 import { armUndo, undoUnit } from './arm-undo.ts';
 import { actionOn, checkAvailable } from './available.ts';
@@ -44,12 +46,21 @@ async function onHost(input: InjectInput, scripts: FaultScripts): Promise<Inject
   try {
     await armUndo(connection, { id, fault: fault.name, scripts, limitSeconds }, signal);
     signal.throwIfAborted();
-    return { atMs: await run(connection, input, scripts), recover };
+    const { repaired } = scripts;
+    return { atMs: await run(connection, input, scripts), recover, ...(repaired && { repair: () => readRepair(input, repaired) }) };
   } catch (error) {
     // Does not affect a fault of another drill.
     await recover();
     throw error;
   }
+}
+
+async function readRepair({ id, victim, connect }: InjectInput, script: string): ReturnType<NonNullable<Injected['repair']>> {
+  const reading = connect(victim, AbortSignal.timeout(5000)).then((host) =>
+    host.run(['sh', '-c', `${prelude(id)}${script}`], { timeoutSeconds: 5 }),
+  );
+  const [line = ''] = (await reading.catch(() => undefined))?.stdout.split('\n') ?? [];
+  return repairSchema.pick({ state: true, detail: true }).safeParse(parseJson(line)).data;
 }
 
 /** Ignores the signal, as the injection is short and must not be interrupted half-way. */

@@ -1,7 +1,7 @@
 /** Powers off, reboots or freezes a host. */
 
 import { mainMaster } from '../drills/choose-victims.ts';
-import type { Fault } from './fault.ts';
+import type { Fault, FaultScripts } from './fault.ts';
 import { packetFault } from './network-faults.ts';
 import { unavailable } from './shell-parts.ts';
 
@@ -34,6 +34,21 @@ const bootId = '/proc/sys/kernel/random/boot_id';
 /** Delay, so that the answer is sent first. */
 const laterMs = 300;
 
+export const rebootScripts: FaultScripts = {
+  available: `[ -r ${bootId} ] || { echo 'its kernel provides no boot id'; exit 1; }\n`,
+  // Idempotent: does not reboot the host again after it has come back.
+  inject: `if [ ! -s "$drill/boot-id" ]; then
+  cat ${bootId} > "$drill/boot-id" && sync "$drill/boot-id"
+  setsid sh -c 'sleep 0.3; exec systemctl reboot' < /dev/null > /dev/null 2>&1 &
+  echo "effect $(($(date +%s%N) + ${laterMs}000000))"
+fi
+`,
+  recover: '',
+  gone: `[ -s "$drill/boot-id" ] || exit 0
+if [ "$(cat "$drill/boot-id")" = "$(cat ${bootId})" ]; then echo 'it has not rebooted yet'; exit 1; fi
+`,
+};
+
 /** In a lab, switches the power off and on. */
 export const reboot: Fault = {
   name: 'machine-reboot',
@@ -43,21 +58,5 @@ export const reboot: Fault = {
   choose: mainMaster,
   effects: ['member-lost', 'vrrp-cut'],
   inLab: 'off',
-  scripts: (_host, { lab }) =>
-    lab === undefined
-      ? {
-          available: `[ -r ${bootId} ] || { echo 'its kernel provides no boot id'; exit 1; }\n`,
-          // Idempotent: does not reboot the host again after it has come back.
-          inject: `if [ ! -s "$drill/boot-id" ]; then
-  cat ${bootId} > "$drill/boot-id" && sync "$drill/boot-id"
-  setsid sh -c 'sleep 0.3; exec systemctl reboot' < /dev/null > /dev/null 2>&1 &
-  echo "effect $(($(date +%s%N) + ${laterMs}000000))"
-fi
-`,
-          recover: '',
-          gone: `[ -s "$drill/boot-id" ] || exit 0
-if [ "$(cat "$drill/boot-id")" = "$(cat ${bootId})" ]; then echo 'it has not rebooted yet'; exit 1; fi
-`,
-        }
-      : unavailable('a lab host can be rebooted only by its power switch'),
+  scripts: (_host, { lab }) => (lab === undefined ? rebootScripts : unavailable('a lab host can be rebooted only by its power switch')),
 };

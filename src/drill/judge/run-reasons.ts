@@ -21,7 +21,12 @@ export interface RunFigures {
 const clockErrorMs = 50;
 
 export function runReasons(recording: Recording, figures: RunFigures): readonly Reason[] {
-  return [...probeReasons(recording, figures), ...faultReasons(recording, figures), ...healthReasons(recording, figures.fault)];
+  return [
+    ...probeReasons(recording, figures),
+    ...faultReasons(recording, figures),
+    ...healthReasons(recording, figures.fault),
+    ...repairReasons(recording),
+  ];
 }
 
 function probeReasons({ header }: Recording, { lanes, gaps, watches, untilMs }: RunFigures): readonly Reason[] {
@@ -72,6 +77,14 @@ function enduredMs({ probe, from }: GapFigures, budgets: readonly Budget[]): num
   const name = probe === 'counter' ? 'watch' : budgetName(probe);
   const budget = budgets.find((one) => one.name === `${name}@${from}`) ?? budgets.find((one) => one.name === name);
   return Math.max(budget?.limitMs ?? 0, probe === 'kubelet' ? 5000 : 1000);
+}
+
+function repairReasons({ lines }: Recording): readonly Reason[] {
+  return lines.flatMap(({ line, event }) =>
+    event.kind === 'repair' && !event.done
+      ? [reason('fail', 'not-repaired', `${event.host} has not repaired it: ${event.detail}`, { lines: [line], atMs: event.atMs })]
+      : [],
+  );
 }
 
 function healthReasons({ lines }: Recording, { injectedMs, healedMs }: FaultTimes): readonly Reason[] {

@@ -52,7 +52,9 @@ export function eventTexts(): (event: RecordedEvent) => EventText | undefined {
       case 'health':
         return healthText(event);
       case 'pod':
-        return plain(`the pod ${event.pod} on ${event.host} was ${event.state}`, 'bad');
+        return plain(`the pod ${event.pod} on ${event.host} ${event.state === 'failed' ? 'has' : 'was'} ${event.state}`, 'bad');
+      case 'repair':
+        return plain(`${event.host} has ${event.done ? '' : 'not '}repaired it: ${event.detail}`, event.done ? 'good' : 'bad');
       case 'read-back':
         return plain(`${plural(event.writes.length, 'write')} from ${event.from} read back`);
       case 'warning':

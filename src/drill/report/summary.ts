@@ -57,7 +57,7 @@ export interface Fact {
 }
 
 /** Times and counts, the most important first. */
-export function facts({ verdict }: Judged): readonly Fact[] {
+export function facts({ verdict, recording }: Judged): readonly Fact[] {
   const { detect, failOverMs, recover, writes, fault } = verdict;
   const sum = (count: (one: (typeof writes)[number]) => number) => writes.reduce((total, one) => total + count(one), 0);
   const unknown = sum(({ unknown: { there } }) => there);
@@ -69,6 +69,9 @@ export function facts({ verdict }: Judged): readonly Fact[] {
           { name: 'new connections restored after', value: failOverMs === undefined ? 'not recorded' : seconds(failOverMs) },
           { name: 'healthy after recovery', value: recover === undefined ? 'not recorded' : seconds(recover.ms) },
         ]),
+    ...recording.lines.flatMap(({ event }) =>
+      event.kind === 'repair' && event.done ? [{ name: 'repaired after', value: seconds(event.atMs - (fault.injectedMs ?? 0)) }] : [],
+    ),
     ...applicationFacts(verdict.application),
     {
       name: 'writes',

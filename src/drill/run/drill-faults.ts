@@ -11,6 +11,8 @@ import type { Running } from './running.ts';
 export interface DrillFaults {
   /** Injects the fault on all victims at the same time. If it fails on one, recover() undoes the others. */
   readonly inject: () => Promise<void>;
+  /** Returns once the victim has repaired the fault or failed to, or after that time. Records which. */
+  readonly awaitRepair: (limitMs: number) => Promise<void>;
   /** Undoes the first fault. Returns false if there is none. */
   readonly recoverFirst: () => Promise<boolean>;
   /** Undoes all faults, and cannot be aborted. Tries all before it throws the first DRILL_HEAL. */
@@ -86,6 +88,18 @@ export function drillFaults(
       const tried = await Promise.allSettled(plan.victims.map((victim) => injectOn(fault, victim)));
       const failed = tried.find((one) => one.status === 'rejected');
       if (failed !== undefined) throw failed.reason;
+    },
+    async awaitRepair(limitMs) {
+      const endMs = run.clock.nowMs() + limitMs;
+      for (const { victim, injected } of active) {
+        let last = await injected.repair?.();
+        while (last?.state !== 'done' && last?.state !== 'failed' && run.clock.nowMs() < endMs) {
+          await run.pause(1000);
+          last = (await injected.repair?.()) ?? last;
+        }
+        const detail = last?.detail || `it has not ${last ? 'finished' : 'begun'} within ${limitMs / 1000} s`;
+        run.record({ kind: 'repair', atMs: run.clock.nowMs(), host: victim.name, done: last?.state === 'done', detail });
+      }
     },
     async recoverFirst() {
       const first = active.shift();

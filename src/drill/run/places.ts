@@ -6,6 +6,7 @@ import type { Host } from '../../model/host.ts';
 import type { Secret } from '../../model/secret.ts';
 import type { AgentSamples } from '../agent/agent-plan.ts';
 import { samplesOn } from '../agent/samples-on.ts';
+import { shutdown } from '../faults/repair-faults.ts';
 import type { ApiEndpoint } from '../probes/api-dialer.ts';
 import type { ConnectionTimeouts } from '../probes/api-session.ts';
 import type { ProbeKind, ProbePlan } from '../probes/probe-plan.ts';
@@ -171,7 +172,7 @@ function observedNode(cluster: Cluster, { victims }: DrillPlan): Host | undefine
 /** Reports whether clients on the victims would be useless, as the hosts are off, frozen or isolated. */
 function ownClientsSuffer({ drill: { group, act } }: DrillPlan): boolean {
   if (act.kind === 'exercise') return act.masterDown;
-  return group === 'machine' || group === 'network' || group === 'quorum' || group === 'clock';
+  return act.fault === shutdown || group === 'machine' || group === 'network' || group === 'quorum' || group === 'clock';
 }
 
 export function endpointOf(server: string): ApiEndpoint {

@@ -39,7 +39,7 @@ export async function lostPods(
     const lost = (state: HarmedPod['state']) => [{ kind: 'pod', pod: `${namespace}/${name}`, host, state } as const];
     const now = (await client.get(`/api/v1/namespaces/${namespace}/pods/${name}`, { signal })) as PodObject | undefined;
     if (now?.metadata.uid === uid && now.metadata.deletionTimestamp === undefined)
-      return now.status?.phase === 'Failed' ? lost('ended') : [];
+      return now.status?.phase === 'Failed' ? lost(now.spec?.restartPolicy === 'Always' ? 'failed' : 'ended') : [];
     if (job === undefined) return lost('deleted');
     const owner = await client.get(`/apis/batch/v1/namespaces/${namespace}/jobs/${job}`, { signal });
     return owner === undefined || fieldsOf(owner.status).completionTime !== undefined ? [] : lost('deleted');

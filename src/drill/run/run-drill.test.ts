@@ -7,6 +7,7 @@ import { type FakeDrill, type FakeOptions, fakeDrill, interrupted, powerOff } fr
 import { everyVariant } from '../../../test/parts/every-point.ts';
 import { Failure } from '../../model/failure.ts';
 import type { Drill } from '../drills/drill.ts';
+import { drillNamed } from '../drills/drills.ts';
 import { readRecording } from '../recording/read-recording.ts';
 import { planDrill } from './plan-drill.ts';
 import { type DrillResult, runDrill } from './run-drill.ts';
@@ -60,6 +61,19 @@ describe('runDrill', () => {
     const readStatus = fails ? () => Promise.reject(new Error('broken')) : fake.context.readStatus;
     await failed({ ...fake, context: { ...fake.context, readStatus, power: { act: () => expect.fail(), aside } } });
     expect(afterwards).toEqual(['low m1', 'usual m1']);
+  });
+
+  it.each([
+    ['done', []],
+    ['waiting', ['m1 has not repaired it: words']],
+    ['failed', ['m1 has not repaired it: words']],
+    [undefined, ['m1 has not repaired it: it has not begun within 180 s']],
+  ] as const)('a repair that is %s after 20 s', async (state, reasons) => {
+    const fake = fakeDrill({ repair: (ms) => (state && ms > 20_000 ? { state, detail: 'words' } : undefined) });
+    const { judged } = await run(fake, drillNamed('kubelet-hung'));
+    expect(judged.verdict.reasons.filter(({ verdict }) => verdict !== 'note').map(({ text }) => text)).toEqual(reasons);
+    const { injectedMs = 0, healedMs = 0 } = judged.verdict.fault;
+    expect(healedMs - injectedMs < 30_000).toBe(state === 'done' || state === 'failed');
   });
 
   it('passes, and runs its steps in order', async () => {

@@ -95,8 +95,13 @@ async function duringFault({ plan, run, faults, application }: SequenceInput): P
     return;
   }
   const holdMs = plan.holdSeconds === 0 ? watchedMs : plan.holdSeconds * 1000;
-  run.report(plan.holdSeconds === 0 ? 'injected; it recovers by itself' : `injected, for ${plan.holdSeconds} s`, holdMs / 1000);
-  await run.pause(holdMs);
+  if (plan.fault?.effects.includes('repair')) {
+    run.report(`injected; waiting for ${names} to repair it`, 60);
+    await faults.awaitRepair(holdMs);
+  } else {
+    run.report(plan.holdSeconds === 0 ? 'injected; it recovers by itself' : `injected, for ${plan.holdSeconds} s`, holdMs / 1000);
+    await run.pause(holdMs);
+  }
   if (plan.drill.expects === 'no-writes') await recoverOneFirst(plan, run, faults);
   else await servedAgain(run, faultMs);
   run.report('recovering', plan.fault?.inLab === 'off' ? 20 : 3);
