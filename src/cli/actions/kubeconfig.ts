@@ -7,6 +7,7 @@ import { yamlStyle } from '../../model/yaml-style.ts';
 import type { Site } from '../../operations/decision.ts';
 import { adminKubeconfig } from '../../operations/kubeconfig/admin-kubeconfig.ts';
 import { findControlPlaneNode } from '../../operations/kubeconfig/find-control-plane-node.ts';
+import { readImported } from '../../operations/kubeconfig/import-kubeconfig.ts';
 import { changeKubeconfig, kubeconfigPath, kubeconfigPaths, readKubeconfigFile } from '../../operations/kubeconfig/kubeconfig-file.ts';
 import { freeContextName, kubeconfigContents, mergeKubeconfig } from '../../operations/kubeconfig/merge-kubeconfig.ts';
 import { authoritiesOf, flawOf, idOf, issueCredentials, withCredentials } from '../../operations/kubeconfig/own-credentials.ts';
@@ -25,6 +26,8 @@ export interface KubeconfigOptions extends ClusterOptions {
   readonly context?: string;
   /** With the certificate of admin.conf. */
   readonly shared?: boolean;
+  /** A file of `access add`. */
+  readonly import?: string;
 }
 
 const onlyOnRequest = 'the kubeconfig is not printed: trivet kubeconfig -o FILE writes it to a file, and -o - prints it\n';
@@ -33,6 +36,16 @@ export async function kubeconfig(options: KubeconfigOptions): Promise<void> {
   // Elsewhere, -o chooses a format. Here it would leave the admin's key in a file of that name.
   if (isForPrograms(options.output)) {
     throw new Failure('USAGE', '-o names a file here, not a format', { remedy: 'trivet kubeconfig -o - prints the kubeconfig as YAML' });
+  }
+  if (options.import !== undefined) {
+    const { text, cluster, name, make } = await readImported(options.import);
+    const next = `next: kubectl get pods. ${options.import} is no longer needed, and holds your key\n`;
+    return merge(options, options.context || name, make, {
+      cluster: { name: cluster, lab: undefined },
+      adminConf: text,
+      next,
+      isOurs: () => false,
+    });
   }
   await withCluster(options, { bundle: false, finds: true, direct: true }, async (session) => {
     const { cluster, connect, signal } = session;

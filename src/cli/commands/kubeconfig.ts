@@ -12,6 +12,11 @@ export const kubeconfig: Subcommand = {
       .option('-o, --output <file>', 'merge into this file instead of kubectl’s own; - prints the kubeconfig')
       .option('--context <name>', 'name for this cluster in kubectl config get-contexts (default: the name of the cluster)')
       .option('--shared', 'take the certificate of admin.conf, which needs no API; only trivet certs rotate ends it')
+      .addOption(
+        command
+          .createOption('--import <file>', 'take a file of trivet access add, with a context that uses all nodes; needs no SSH')
+          .conflicts(['file', 'output', 'shared', 'master', 'cluster']),
+      )
       .action(async (options) => {
         const actions = await import('../actions/kubeconfig.ts');
         await actions.kubeconfig(options);

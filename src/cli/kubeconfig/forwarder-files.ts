@@ -47,7 +47,7 @@ export function forwarderDirectory(kubeconfig: string, context: string, lab: str
 }
 
 export interface Forwarded {
-  readonly cluster: ClusterSpec;
+  readonly cluster: Pick<ClusterSpec, 'name' | 'lab'>;
   readonly adminConf: string;
   /** Of the kubeconfig. */
   readonly path: string;
@@ -86,7 +86,7 @@ export async function withForwarder(direct: Kubeconfig, { cluster, adminConf, pa
   return {
     ...direct,
     clusters: [...direct.clusters, { name, cluster: { ...first.cluster, server: `https://127.0.0.1:${port}` } }],
-    contexts: [...direct.contexts, { name, context: { cluster: name, user } }],
+    contexts: [...direct.contexts, { name, context: { ...direct.contexts[0]?.context, cluster: name, user } }],
     users: [...direct.users, { name: user, user: { exec } }],
     'current-context': name,
   };

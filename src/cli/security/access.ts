@@ -9,6 +9,7 @@ import { yamlStyle } from '../../model/yaml-style.ts';
 import { refuseOtherCluster } from '../../operations/guard/file-fits.ts';
 import { adminKubeconfig } from '../../operations/kubeconfig/admin-kubeconfig.ts';
 import { withLivingApi } from '../../operations/kubeconfig/living-api.ts';
+import { withCredentials } from '../../operations/kubeconfig/own-credentials.ts';
 import { runUnlocked } from '../../operations/runner/run.ts';
 import { type AccessWish, accessList, accessWish, grantAccess, validGrants } from '../../operations/security/access.ts';
 import { decideConfining } from '../../operations/security/confine.ts';
@@ -45,7 +46,8 @@ export async function addAccess(name: string, options: AddOptions): Promise<void
     );
     if (grant.role !== 'view' && grant.namespace === undefined)
       printWarning('with this role, its owner can take over the cluster, and make credentials that no revoke ends');
-    if (contexts > 1) printWarning('each context of this kubeconfig uses one node: if that is down, choose another context');
+    if (contexts > 1)
+      printWarning('each context of this kubeconfig uses one node; for one that uses all, its owner runs: trivet kubeconfig --import FILE');
     for (const other of await validGrants(cluster, session.reader()))
       if (other.name === grant.name && other.id !== grant.id) printWarning(`${other.id} stays valid too, for ${grantLine(other)}`);
     const confined = operation ? `  done: ${operation.summary}\n` : '';
@@ -82,21 +84,18 @@ function fileName(person: string): string {
 function issue(session: Session, wish: AccessWish, confine: Operation | undefined, keep: (text: string, id: string) => Promise<void>) {
   const { cluster, signal } = session;
   return withLivingApi(session, async (client, _, adminConf) => {
-    const admin = adminKubeconfig({ adminConf, context: cluster.name, ...(await clusterAccess(cluster, adminConf, signal)) });
+    const access = await clusterAccess(cluster, adminConf, signal);
     const {
       key: _key,
       certificate: _certificate,
       ...grant
     } = await grantAccess(client, wish, async ({ id, certificate, key }) => {
       if (confine) await runUnlocked(session, confine);
-      const user = `${cluster.name}-${id}`;
-      const users = [
-        { name: user, user: { 'client-certificate-data': certificate, 'client-key-data': Buffer.from(key.reveal()).toString('base64') } },
-      ];
-      const contexts = admin.contexts.map((one) => ({ ...one, context: { ...one.context, user, namespace: wish.namespace } }));
-      await keep(stringify({ ...admin, contexts, users }, yamlStyle), id);
+      const own = withCredentials(adminConf, { certificate, key: btoa(key.reveal()) });
+      const names = { context: cluster.name, user: `${cluster.name}-${id}`, namespace: wish.namespace };
+      await keep(stringify(adminKubeconfig({ adminConf: own, ...names, ...access }), yamlStyle), id);
     });
-    return { grant, contexts: admin.contexts.length };
+    return { grant, contexts: access.servers.length };
   });
 }
 

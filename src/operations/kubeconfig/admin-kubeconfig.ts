@@ -10,7 +10,10 @@ export interface Kubeconfig {
   readonly apiVersion: 'v1';
   readonly kind: 'Config';
   readonly clusters: readonly NamedCluster[];
-  readonly contexts: readonly { readonly name: string; readonly context: { readonly cluster: string; readonly user: string } }[];
+  readonly contexts: readonly {
+    readonly name: string;
+    readonly context: { readonly cluster: string; readonly user: string; readonly namespace?: string };
+  }[];
   readonly users: readonly { readonly name: string; readonly user: unknown }[];
   readonly 'current-context': string;
 }
@@ -41,11 +44,14 @@ export interface AdminKubeconfigInput {
   readonly servers: readonly Server[];
   /** Index of the server that becomes the current context. */
   readonly current: number;
+  /** Default: CONTEXT-admin, which trivet renews. */
+  readonly user?: string;
+  readonly namespace?: string | undefined;
 }
 
-export function adminKubeconfig({ adminConf, context, serverName, servers, current }: AdminKubeconfigInput): Kubeconfig {
+export function adminKubeconfig(input: AdminKubeconfigInput): Kubeconfig {
+  const { adminConf, context, serverName, servers, current, user = `${context}-admin`, namespace } = input;
   const admin = readAdminConf(adminConf);
-  const user = `${context}-admin`;
   const named = servers.map(({ node, url }) => ({ name: node === undefined ? context : `${context}@${node}`, url }));
   return {
     apiVersion: 'v1',
@@ -58,7 +64,7 @@ export function adminKubeconfig({ adminConf, context, serverName, servers, curre
         ...(serverName === undefined ? {} : { 'tls-server-name': serverName }),
       },
     })),
-    contexts: named.map(({ name }) => ({ name, context: { cluster: name, user } })),
+    contexts: named.map(({ name }) => ({ name, context: { cluster: name, user, ...(namespace && { namespace }) } })),
     users: [{ name: user, user: admin.users[0].user }],
     'current-context': named[current]?.name ?? context,
   };

@@ -60,6 +60,8 @@ export interface Context {
   readonly name: string;
   readonly cluster: string;
   readonly user: string;
+  /** Empty if it has none. */
+  readonly namespace: string;
   /** Of its cluster; empty if unknown. */
   readonly server: string;
   /** Of its cluster, in base64; empty if it is not inline. */
@@ -97,7 +99,7 @@ export function kubeconfigContents(texts: readonly string[]): KubeconfigContents
       const [cluster, user] = [value('cluster'), value('user')];
       const { server = '', ca = '' } = clusters.find((one) => one.name === cluster) ?? {};
       const data = (key: string) => users.find((one) => one.name === user)?.value(`client-${key}-data`) ?? '';
-      return { name, cluster, user, server, ca, certificate: data('certificate'), key: data('key') };
+      return { name, cluster, user, namespace: value('namespace'), server, ca, certificate: data('certificate'), key: data('key') };
     }),
     names: [...clusters, ...contexts, ...users].map(({ name }) => name),
     current: configs.map((config) => textOf(config['current-context'])).find(Boolean),
