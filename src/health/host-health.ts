@@ -39,7 +39,7 @@ export interface HostHealth {
 
 /** UNIT STATE PATTERN: prints the last two. A unit that keeps crashing is active for moments; systemd makes that link at each start. */
 const lastWords = `young=$(find /run/systemd/units -name 'invocation:[kc]*' -mmin -0.2)
-last_words() {
+unit_words() {
   case $2:$young in active:*":$1.service"*) since=-25s ;; active:* | inactive:*) return ;; *) since=-1h ;; esac
   journalctl -u "$1" --since=$since -n 1000 -o cat --no-pager | grep -E "$3" | tail -n 2 | cut -c 1-1000
 }`;
@@ -69,8 +69,8 @@ curl $flags --noproxy '*' --max-time 3 -w 'endpoint %{http_code}\\n' "https://$2
   --next $client -A trivet --noproxy '*' --max-time 1 "https://$1:6443/api/v1/namespaces/default/services/kubernetes?resourceVersion=0"`,
         // A systemctl takes as long as a request to the apiserver.
         units: `set -- $(systemctl is-active containerd kubelet keepalived ${kernelStateUnit}); containerd=$1 kubelet=$2 state=$4; printf '%s\\n' "$1" "$2" "$3"`,
-        'kubelet-error': `${lastWords}; last_words kubelet "$kubelet" '"command failed"|"Failed to start ContainerManager"|^panic: '`,
-        'containerd-error': `last_words containerd "$containerd" '^(containerd|panic): |level=fatal'`,
+        'kubelet-error': `${lastWords}; unit_words kubelet "$kubelet" '"command failed"|"Failed to (start ContainerManager|listen and serve)"|^panic: '`,
+        'containerd-error': `unit_words containerd "$containerd" '^(containerd|panic): |level=fatal'`,
         addresses: "hostname -I | tr ' ' '\\n'",
         // Listening sockets at the ports 10257 and 10259, which also a slow process keeps.
         controllers: "echo ports; grep -hoE ':281[13] [0:]+ 0A' /proc/net/tcp /proc/net/tcp6",

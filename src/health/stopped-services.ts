@@ -28,6 +28,8 @@ function cure({ name, adopted }: Host, unit: string, reason: string): Partial<Pr
   const [, checkpoint] = /checkpoint file \W*(\/[\w/.-]+_manager_state)/.exec(reason) ?? [];
   if (checkpoint !== undefined && /corrupt|JSON|invalid character/.test(reason))
     return { remedy: 'trivet doctor --fix sets that file aside', fix: setAside(checkpoint) };
+  const [, port] = /:(\d+): bind: address already in use/.exec(reason) ?? [];
+  if (port !== undefined) return { remedy: `on that host, stop the program that has its port: ss -ltnp sport = ${port}` };
   if (adopted) return {};
   if (unit === 'containerd' && /^panic: |meta\.db|invalid database|failed to recover state/.test(reason))
     return { remedy: `its data are damaged; clean the host, and let it join again: trivet replace ${name}` };

@@ -19,17 +19,20 @@ const errors = async (command: string) => (await findings(command)).filter((line
 const causes = async () => (await errors('status')).filter((line) => !/^error (workloads|replicas)/.test(line));
 const soon = { timeout: 60_000, interval: 1000 };
 
-test.for(publicCases)('status names only the cause, and its remedy works: $name', async ({ on, plant, says, cure }) => {
-  if (plant.includes('/root/admin.conf'))
-    await outputOf(lab, on, `cat > /root/admin.conf <<'END'\n${await outputOf(lab, 'm1', 'cat /etc/kubernetes/admin.conf')}\nEND`);
-  await outputOf(lab, on, plant);
-  try {
-    await expect.poll(causes, soon).toEqual([expect.stringMatching(says)]);
-  } finally {
-    await (typeof cure === 'string' ? outputOf(lab, on, cure) : trivet([...cure, '-f', file, '-y']));
-  }
-  await healthyStatus(file);
-});
+test.for(publicCases.map((one) => [one.name, one] as const))(
+  'status names only the cause, and its remedy works: %s',
+  async ([, { on, plant, says, cure }]) => {
+    if (plant.includes('/root/admin.conf'))
+      await outputOf(lab, on, `cat > /root/admin.conf <<'END'\n${await outputOf(lab, 'm1', 'cat /etc/kubernetes/admin.conf')}\nEND`);
+    await outputOf(lab, on, plant);
+    try {
+      await expect.poll(causes, soon).toEqual([expect.stringMatching(says)]);
+    } finally {
+      await (typeof cure === 'string' ? outputOf(lab, on, cure) : trivet([...cure, '-f', file, '-y']));
+    }
+    await healthyStatus(file);
+  },
+);
 
 test('status notices that the DNS still asks a former name server, and doctor --fix restarts it (rancher/rancher#26272)', async () => {
   const noSuchName = `const s = require('dgram').createSocket('udp4').bind(53, '192.0.2.53');

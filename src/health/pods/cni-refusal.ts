@@ -16,8 +16,10 @@ export async function refusalProblem(host: Host, refusal: string, read: ReadFact
   const count = await read(host, {
     name: 'leaked-addresses',
     argv: ['sh', '-c', leaked, 'leaked-addresses'],
-    parse: ({ stdout }) => stdout.split('\n').length - 1,
+    parse: ({ stdout, stderr }) => (stderr === '' ? stdout.split('\n').length - 1 : undefined),
   });
+  if (count === undefined)
+    return problem('it has no free pod address', 'on that host, compare crictl pods with /var/lib/cni/networks/trivet');
   if (count === 0) return { ...problem('all of its pod addresses are in use', 'add a node: trivet join'), severity: 'warning' };
   const [argv, check] = [
     ['sh', '-c', `${leaked} | xargs -r rm`, 'free-addresses'],

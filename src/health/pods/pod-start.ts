@@ -38,6 +38,8 @@ export function cannotStart(host: string, why: string, remedy: string): Problem 
 
 function remedyFor(host: string, why: string): string {
   if (why.includes('comes before')) return 'if that network was uninstalled, delete its file on that host';
+  if (why.includes('name servers'))
+    return 'on that host, restore that file; for one in /run/systemd: systemctl enable --now systemd-resolved';
   if (/no space left|read-only file|input\/output error/.test(why))
     return 'repair its disk, or free space there; on that host: df -h /var/lib/containerd /run; dmesg | tail';
   return `trivet up installs missing programs and images again; if that does not help: trivet replace ${host}`;

@@ -1,6 +1,6 @@
 #!/bin/sh
 # Starts the first container of a pod from its image, as containerd does for the kubelet, and lets it end at once. Exits 3 with the reason
-# if that fails, or if a node of the built-in pod network lacks a plugin.
+# if that fails, or if the node lacks its resolv.conf or a plugin of the built-in pod network.
 set -u
 : "${cni?configuration of the built-in pod network}"
 cd /etc/containerd || exit 0
@@ -13,6 +13,9 @@ first=$(printf '%s\n' "${cni%/*}"/* | grep -E '\.(conf|conflist|json)$' | LC_ALL
   echo "/opt/cni/bin/$plugin is missing, or cannot be run" >&2
   exit 3
 done
+names=$(sed -n 's/^resolvConf: *"*\([^"]*\).*/\1/p' /var/lib/kubelet/config.yaml 2> /dev/null)
+[ ! -e /var/lib/kubelet/config.yaml ] || grep -q '^resolvConf:' /var/lib/kubelet/config.yaml || names=/etc/resolv.conf
+[ -z "$names" ] || [ -e "$names" ] || { echo "$names is missing, from which pods get their name servers" >&2 && exit 3; }
 image=$(setting 'sandbox|sandbox_image') snapshotter=$(setting snapshotter)
 [ -n "$image" ] || exit 0
 export CONTAINERD_NAMESPACE=k8s.io CONTAINERD_SNAPSHOTTER="${snapshotter:-overlayfs}"

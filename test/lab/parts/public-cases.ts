@@ -26,6 +26,16 @@ const corefile = (script: string) => {
   return { plant: `${save}; sed '${script}' /root/corefile | ${put}`, cure: `< /root/corefile ${put}` };
 };
 const sandboxImage = `$(sed -n 's/^ *sandbox = "\\(.*\\)"/\\1/p' /etc/containerd/config.toml)`;
+const leftWebhook = {
+  ...{ apiVersion: 'admissionregistration.k8s.io/v1', kind: 'ValidatingWebhookConfiguration', metadata: { name: 'left' } },
+  webhooks: [
+    {
+      ...{ name: 'left.example.org', admissionReviewVersions: ['v1'], sideEffects: 'None', failurePolicy: 'Fail' },
+      clientConfig: { service: { name: 'gone', namespace: 'default' } },
+      rules: [{ apiGroups: [''], apiVersions: ['v1'], operations: ['CREATE'], resources: ['pods'] }],
+    },
+  ],
+};
 
 export const publicCases: readonly PublicCase[] = [
   {
@@ -137,5 +147,27 @@ dd if=/dev/zero of=$db bs=4096 seek=2 count=2000 conv=notrunc; ${restartRuntime}
     plant: `cp ${manifest} /root/planted; echo ' x: [' >> ${manifest}; systemctl restart kubelet`,
     says: /the kubelet cannot read a manifest: .*; on that host: correct .*kube-apiserver.yaml/,
     cure: `cat /root/planted > ${manifest}`,
+  },
+  {
+    name: 'resolv.conf is missing (kubernetes/kubernetes#103110)',
+    on: 'w1',
+    plant: 'mv /etc/resolv.conf /root/planted',
+    says: /cannot start pods: \/etc\/resolv.conf is missing.*restore that file/,
+    cure: 'mv /root/planted /etc/resolv.conf',
+  },
+  {
+    name: "another program has the kubelet's port (kubernetes/minikube#4500)",
+    on: 'w1',
+    plant:
+      'systemctl stop kubelet; systemd-run -q --collect -u planted systemd-socket-activate -a -l 10250 true; sleep 1; systemctl start kubelet',
+    says: /kubelet is not running .*address already in use.*ss -ltnp sport = 10250/,
+    cure: 'systemctl stop planted',
+  },
+  {
+    name: 'an uninstalled chart has left its webhook (kai-scheduler/KAI-Scheduler#751)',
+    on: 'm1',
+    plant: `echo '${JSON.stringify(leftWebhook)}' | ${admin} apply -f -`,
+    says: /admission webhook left.example.org does not answer.*failurePolicy/,
+    cure: `${admin} patch validatingwebhookconfiguration left -p '{"webhooks":[{"name":"left.example.org","failurePolicy":"Ignore"}]}'`,
   },
 ];
