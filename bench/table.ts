@@ -50,6 +50,7 @@ import {
   vipTimersSchema,
   vipTimersTable,
 } from './parts/routine-results.ts';
+import { repairsSchema, repairsTable, rotationSchema, rotationTable } from './parts/second-year-results.ts';
 import { securitySchema, securityTable } from './parts/security-result.ts';
 import { recorderSchema, recorderTable, timeMachineSchema, timeMachineTable } from './parts/time-machine-result.ts';
 import { tunnelSchema, tunnelTable } from './parts/tunnel-result.ts';
@@ -76,6 +77,8 @@ const tables = {
   'plan-objects': (result: unknown) => planObjectsTable(planObjectsSchema.parse(result)),
   database: (result: unknown) => databaseTable(databaseSchema.parse(result)),
   fencing: (result: unknown) => fencingTable(fencingSchema.parse(result)),
+  repairs: (result: unknown) => repairsTable(repairsSchema.parse(result)),
+  rotation: (result: unknown) => rotationTable(rotationSchema.parse(result)),
   'dead-nodes': (result: unknown) => deadNodesTable(deadNodesSchema.parse(result)),
   'time-machine': (result: unknown) => timeMachineTable(timeMachineSchema.parse(result)),
   recorder: (result: unknown) => recorderTable(recorderSchema.parse(result)),

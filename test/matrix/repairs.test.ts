@@ -7,7 +7,8 @@ import { expect, test } from 'vitest';
 import { repairsSchema } from '../../bench/parts/second-year-results.ts';
 import { powerOn } from '../../src/lab/power.ts';
 import { emit, expectNothingToChange, healthyStatus, onHost, outputOf, trivet, until } from '../lab/on-lab.ts';
-import { apply, dataLab, file, kubectl, lab, postgresImage, run, set } from '../lab/parts/data-lab.ts';
+import { apply, dataLab, file, hosts, kubectl, lab, postgresImage, run, set } from '../lab/parts/data-lab.ts';
+import { drillFlags, expectDrill } from '../lab/parts/expect-drill.ts';
 import { storedFigures } from '../lab/parts/measured-lab.ts';
 import { withoutFailure } from '../lab/parts/without-failure.ts';
 import { seededRandom } from '../parts/seeded-random.ts';
@@ -72,9 +73,18 @@ async function damaged(host: string, how: string) {
   return () => healed(host, former, since);
 }
 
-test('up installs the repairs', async () => {
-  set('repair', true);
+async function idleSeconds(repair: boolean): Promise<number> {
+  set('repair', repair);
   await run('up');
+  const used = 'systemctl show -p CPUUsageNSec --value system.slice kubelet containerd | xargs';
+  const each = hosts.map((host) =>
+    onHost(lab, host, `sleep 20; set -- $(${used}); sleep 180; set -- "$@" $(${used}); echo $(($4 - $5 - $6 - $1 + $2 + $3))`, 300),
+  );
+  return (await Promise.all(each)).reduce((sum, { stdout }) => sum + Number(stdout) / 3e9, 0);
+}
+
+test('up installs the repairs, which cost little while all is well', async () => {
+  figures.idle = { without: await idleSeconds(false), repairing: await idleSeconds(true) };
   await expectNothingToChange(file);
 });
 
@@ -114,6 +124,22 @@ test.for([
   await expect
     .poll(() => outputOf(lab, 'm2', `od -An -N32 -j16 -tx1 ${aside}/snap/db | head -n 1`), { timeout: 90_000 })
     .toMatch(/^[0 ]+$/);
+});
+
+test.for(['etcd-damaged', 'etcd-fragmented', 'kubelet-hung', 'containerd-hung', 'machine-shutdown'])(
+  'the drill %s passes',
+  async (name) => {
+    await expectDrill(async () => (await trivet(['drill', 'run', name, '--half-rate', '-f', file, ...drillFlags])).stdout);
+  },
+);
+
+test('a drill that the host does not repair in time fails, and puts the database back', async () => {
+  const former = await lineOf('m2');
+  await outputOf(lab, 'm2', 'systemd-run -q --collect -u holder flock /run/trivet/machine.lock sleep 100');
+  const { stdout } = await trivet(['drill', 'run', 'etcd-damaged', '--victim', 'm2', '--hold', '20', '-f', file, ...drillFlags]);
+  expect(stdout).toContain('m2 has not repaired it');
+  await healthyStatus(file);
+  expect(await lineOf('m2')).toBe(former);
 });
 
 test('with a majority damaged, nothing is touched; one member heals once the other is back', async () => {

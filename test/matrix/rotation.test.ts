@@ -4,14 +4,31 @@ import { copyFileSync, mkdtempSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { rotationSchema } from '../../bench/parts/second-year-results.ts';
 import { readKubeconfig } from '../../src/kubernetes/kubeconfig.ts';
 import { powerOff, powerOn } from '../../src/lab/power.ts';
+import { trivetCommand } from '../../src/local/trivet-command.ts';
 import { emit, expectNothingToChange, healthyStatus, onHost, outputOf, trivet, trivetOk } from '../lab/on-lab.ts';
-import { allInstances, apply, dataLab, file, installDatabase, kubectl, lab, refusal, run, underClient } from '../lab/parts/data-lab.ts';
+import {
+  allInstances,
+  apply,
+  dataLab,
+  file,
+  installDatabase,
+  kubectl,
+  lab,
+  refusal,
+  run,
+  set,
+  underClient,
+} from '../lab/parts/data-lab.ts';
 import { runKilledAfter } from '../lab/parts/kill-often.ts';
+import { storedFigures } from '../lab/parts/measured-lab.ts';
+import { spawnTrivet } from '../lab/parts/spawn-trivet.ts';
 import { withoutFailure } from '../lab/parts/without-failure.ts';
 
 dataLab();
+const figures = storedFigures(lab, rotationSchema, 'rotation');
 const directory = mkdtempSync(join(tmpdir(), 'rotation-'));
 process.env.KUBECONFIG = join(directory, 'config');
 const long = { timeout: 40 * 60_000 };
@@ -41,6 +58,18 @@ test('trivet kubeconfig gives each operator a certificate that is listed, named 
   expect([await statusFor(first), await statusFor(second)]).toEqual(['403', '403']);
   expect((await as('bo')).code).toBe(0);
   expect(await statusFor(join(directory, 'config'))).toBe('200');
+});
+
+test('an imported kubeconfig of access add survives the loss of a node', async () => {
+  const [given, env] = [join(directory, 'given'), { KUBECONFIG: join(directory, 'imported') }];
+  await trivetOk('access', 'add', 'cy', '--role', 'view', '-n', 'kube-public', '--to', given, '-f', file);
+  const inLab = (...args: string[]) => trivet(['lab', 'exec', '--name', lab, '--', ...args], { env });
+  expect((await inLab(...trivetCommand(['kubeconfig', '--import', given]))).code).toBe(0);
+  await powerOff({ lab, machine: 'm1', emit });
+  const read = () => inLab('kubectl', '--kubeconfig', env.KUBECONFIG, 'get', 'configmaps', '--request-timeout', '3s');
+  await expect.poll(async () => (await read()).stdout, { timeout: 15_000 }).toContain('cluster-info');
+  await powerOn({ lab, machine: 'm1', emit });
+  await healthyStatus(file);
 });
 
 test("trivet's own access returns after its binding is deleted", async () => {
@@ -141,9 +170,7 @@ test('an earlier backup restores, and brings no key back', long, async () => {
 
 test('a worker that was off catches up', long, async () => {
   await powerOff({ lab, machine: 'w1', emit });
-  const begun = Date.now();
   await run('certs', 'rotate', '--restart-pods');
-  console.log(`the rotation took ${(Date.now() - begun) / 1000} s`);
   await powerOn({ lab, machine: 'w1', emit });
   expect((await onHost(lab, 'w1', `cat ${pki}/ca.crt`)).stdout.trim()).not.toBe(await outputOf(lab, 'm1', `cat ${pki}/ca.crt`));
   await run('up');
@@ -151,4 +178,18 @@ test('a worker that was off catches up', long, async () => {
   await kubectl(
     `-n kube-system logs --tail 1 $(kubectl --kubeconfig /etc/kubernetes/admin.conf -n kube-system get pods -l k8s-app=kube-proxy --field-selector spec.nodeName=w1 -o name)`,
   );
+});
+
+test('its time, beside a rolling restart', long, async () => {
+  const timed = async (...args: string[]) => {
+    const begun = Date.now();
+    const { code, stderr } = await spawnTrivet([...args, '-f', file, '-y']);
+    expect(code, stderr).toBe(0);
+    const pods = Array.from(stderr.matchAll(/^(\S+) restart-pods: /gm), ([, time]) => Date.parse(`2000-01-01T${time}`));
+    return (Date.now() - begun - ((pods.at(-1) ?? 0) - (pods[0] ?? 0))) / 1000;
+  };
+  figures.rotation = await timed('certs', 'rotate', '--restart-pods');
+  for (const part of ['apiServer', 'controllerManager', 'scheduler', 'etcd.local'])
+    set(`kubernetes.kubeadm.clusterConfiguration.${part}.extraEnvs`, [{ name: 'RESTARTED', value: `${Date.now()}` }]);
+  figures.restart = await timed('up');
 });

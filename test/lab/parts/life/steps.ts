@@ -42,6 +42,19 @@ export function lifeSteps(name: string): Readonly<Record<string, Doing>> {
       return ['up'];
     },
   });
+  const repaired = (fault: string): Doing => ({
+    run: async (host) => {
+      await outputOf(name, host, `rm -f /var/lib/trivet/repairs; ${fault}`);
+      await until(
+        'it is repaired',
+        150,
+        async () => (await onHost(name, host, 'grep -q \'"done"\' /var/lib/trivet/repairs')).code === 0,
+        2000,
+      );
+      await healthyStatus(file);
+    },
+    losses: dead,
+  });
   const backUp = async () => write('backup-of-life', JSON.parse(await trivetOk('backup', 'now', '-f', file, '-o', 'json')).path);
   const backup = () => readFileSync(join(dirname(file), 'backup-of-life'), 'utf8');
   const forbid = (what: string, works: () => Promise<boolean>) => forbidden.set(name, new Map(forbidden.get(name)).set(what, works));
@@ -52,6 +65,9 @@ export function lifeSteps(name: string): Readonly<Record<string, Doing>> {
     'certs renew': command('certs', 'renew'),
     'etcd defrag': command('etcd', 'defrag'),
     'secrets rotate': command('secrets', 'rotate'),
+    'certs rotate': command('certs', 'rotate', '--restart-pods'),
+    'certs rotate --rollback': command('certs', 'rotate', '--rollback'),
+    'doctor --production': { run: async () => void expect((await trivet(['doctor', '--production', '-f', file])).code).toBe(4) },
     'backup now': { run: async () => void (await backUp()) },
     'another backup': { run: async () => void (await trivet(['backup', 'now', '-f', file])) },
     'change the apiserver': changing((index) =>
@@ -153,12 +169,13 @@ export function lifeSteps(name: string): Readonly<Record<string, Doing>> {
         await healthyStatus(file);
       },
     },
-    'lose the data of etcd': {
-      run: async (host) => {
-        await outputOf(name, host, 'systemctl stop kubelet; pkill -KILL -x etcd; rm -r /var/lib/etcd/member; systemctl start kubelet');
-        const hasFailed = "grep -qsE 'level.:.(fatal|panic)' /var/log/pods/kube-system_etcd-*/etcd/*.log";
-        await until('etcd has refused to start', 60, async () => (await onHost(name, host, hasFailed)).code === 0);
-        return ['up'];
+    'lose the data of etcd': repaired('systemctl stop kubelet; pkill -KILL -x etcd; rm -r /var/lib/etcd/member; systemctl start kubelet'),
+    'hang a kubelet': repaired('pkill -STOP -x kubelet'),
+    'shut down and boot': {
+      run: async (machine) => {
+        await onHost(name, machine, 'systemctl --no-block poweroff');
+        await until('it is off', 300, () => powerOn({ lab: name, machine, emit }), 2000);
+        await healthyStatus(file);
       },
       losses: dead,
     },
