@@ -2,6 +2,7 @@
 
 import { Failure } from '../../model/failure.ts';
 import { listed } from '../../model/text.ts';
+import { keepAuthority } from '../../operations/restore/latest-authority.ts';
 import { decideKeyRotation } from '../../operations/rotate/decide.ts';
 import { changeCluster, type RunOptions } from '../change-cluster.ts';
 import { renewAccess } from '../kubeconfig/kubectl-access.ts';
@@ -45,6 +46,7 @@ export async function certsRotate({ restartPods, keepPods, rollback, ...options 
       const { skipped } = result;
       const access = await renewAccess({ ...session, cluster }, process.env);
       if (run === 'first') return undefined;
+      if (run === 'last') await keepAuthority({ ...session, cluster });
       const notes = [
         ...access,
         ...(run === 'last'

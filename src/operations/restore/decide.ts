@@ -20,6 +20,7 @@ import { type AfterRestore, decideAfterRestore } from './after-restore.ts';
 import { chooseSource } from './choose-source.ts';
 import { judgeRestore, type RestoreDecision, restoreId, stateOfSurvey, unfinishedRestore } from './judge-restore.ts';
 import { compareDisks } from './late-writes.ts';
+import { keptAuthority } from './latest-authority.ts';
 import { lossSince } from './loss-since.ts';
 import { type Offer, refused, type Source } from './restore-request.ts';
 import { deleteOldData, restoreMembers, restoreOntoNewHosts } from './stages.ts';
@@ -153,6 +154,7 @@ async function choose(
     survey,
     backup: source.backup.manifest,
     content: source.backup,
+    keptAuthority: await keptAuthority(source.backup.manifest.caSha256),
     disks,
     lost,
     discardChanges,

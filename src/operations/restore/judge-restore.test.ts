@@ -1,4 +1,6 @@
+import { setTimeout as delay } from 'node:timers/promises';
 import { describe, expect, test } from 'vitest';
+import { throwawayPki } from '../../../test/care/throwaway-pki.ts';
 import { fakeHost } from '../../../test/fake-host/fake-machine.ts';
 import { bind, clusterFile, specOf } from '../../../test/fake-host/rehearsal.ts';
 import type { BackupManifest } from '../../components/backup/backup-manifest.ts';
@@ -390,4 +392,14 @@ describe('judgeRestore with an adopted control-plane node', () => {
     ['as on m2', member('m2', '10.0.0.1')],
     ['m1 was adopted, and is no node any more', bare],
   ])('refuses: %s', (message, facts) => refuses(() => withFirst(facts), message, 'adopt'));
+});
+
+test('new hosts get no keys that this computer knows to be replaced', async () => {
+  // Certificates have whole seconds.
+  const [former, , present] = [throwawayPki(), await delay(1000), throwawayPki()];
+  for (const pki of [former, present]) pki.remove();
+  const restore = (authority: string) => () =>
+    judge({ m1: bare, m2: bare, m3: bare, w1: bare }, { content: { bytes: 1, files: allKeys, authority }, keptAuthority: present.ca });
+  expect(restore(former.ca)).toThrow('were replaced since, as this computer knows');
+  expect(restore(present.ca)).not.toThrow();
 });

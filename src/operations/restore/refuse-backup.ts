@@ -7,6 +7,7 @@ import { Failure } from '../../model/failure.ts';
 import type { Host } from '../../model/host.ts';
 import { listed } from '../../model/text.ts';
 import { isOlderMinor, minorOf } from '../../versions/versions.ts';
+import { authorityPath } from './latest-authority.ts';
 import { type RestoreRequest, refused } from './restore-request.ts';
 import type { HostFacts } from './survey-restore.ts';
 
@@ -39,10 +40,16 @@ export function isUnpackedByHalf({ kubernetes, restore: { record, restored } }: 
 }
 
 /** On new hosts, kubeadm continues from the keys and the data of the backup. */
-export function refuseUnfitBackup({ survey: { cluster, hosts }, backup, content: { files, authority } }: RestoreRequest): void {
+export function refuseUnfitBackup({
+  survey: { cluster, hosts },
+  backup,
+  content: { files, authority },
+  keptAuthority,
+}: RestoreRequest): void {
   const [own] = certificatesIn(authority);
-  const knowing = [...hosts].flatMap(([{ name }, facts]) => {
-    const trusted = certificatesIn(facts?.traces.caText);
+  const witnesses = [...hosts].map(([{ name }, facts]) => ({ name, text: facts?.traces.caText }));
+  const knowing = [...witnesses, { name: 'this computer', text: keptAuthority }].flatMap(({ name, text }) => {
+    const trusted = certificatesIn(text);
     const [present] = trusted;
     return own && present && present.validFromDate > own.validFromDate && !trusted.some(({ publicKey }) => publicKey.equals(own.publicKey))
       ? name
@@ -51,7 +58,7 @@ export function refuseUnfitBackup({ survey: { cluster, hosts }, backup, content:
   if (knowing.length > 0) {
     throw refused(
       `the keys of this backup were replaced since, as ${listed(knowing, 3)} knows, and new hosts would trust them again`,
-      'first restore a backup from after trivet certs rotate, and then this one with --discard-changes. Without any: reinstall the workers too, restore this one, and run trivet certs rotate',
+      `first restore a backup from after trivet certs rotate, and then this one with --discard-changes. Without any: reinstall the workers too, ${keptAuthority ? `delete ${authorityPath(backup.caSha256)}, ` : ''}restore this one, and run trivet certs rotate`,
     );
   }
   const missing = missingKeys(files);

@@ -13,6 +13,8 @@ export interface RestoreRequest {
   readonly backup: BackupManifest;
   /** The size of its file, and the names of the packed keys. */
   readonly content: Pick<LocalBackup, 'bytes' | 'files' | 'authority'>;
+  /** The CA that a rotation from this computer has given the backup's cluster. */
+  readonly keptAuthority?: string | undefined;
   /** The disks of members that are not part of a quorum. */
   readonly disks: readonly MemberDisk[];
   /** Names of hosts that will never start again with their present disks. */
