@@ -72,6 +72,7 @@ async function runRolling(run: Run, stage: RollingStage): Promise<StageResult> {
     let read = common;
     let open = false;
     let begun = false;
+    let holdsUntil = 0;
     try {
       for (const { phase } of own) {
         if (failures.length > 0 && !begun) return;
@@ -82,7 +83,8 @@ async function runRolling(run: Run, stage: RollingStage): Promise<StageResult> {
           await enter();
           if (failures.length > 0 && !begun) throw notStarted;
           run.shared.results = undefined;
-          if (!open || phase.gated) await passGate(run, stage, host);
+          if (phase.gated || !(open || (phase.follows && run.clock.now() < holdsUntil))) await passGate(run, stage, host);
+          holdsUntil = phase.delegate === undefined ? 0 : run.clock.now() + gateHoldsMs;
           // A drain takes minutes: the gate is passed again before the host itself changes.
           open ||= phase.delegate === undefined && !phase.preliminary;
           outdated = begun = changed = true;
@@ -118,6 +120,8 @@ async function runRolling(run: Run, stage: RollingStage): Promise<StageResult> {
     ends[index]?.(failures.length === 0, ends.length > 1 ? (spent.get(phase) ?? 0) : undefined);
   return { hosts, failures };
 }
+
+const gateHoldsMs = 5000;
 
 const notStarted = new Error('another host has failed');
 

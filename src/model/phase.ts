@@ -35,6 +35,8 @@ export interface Phase {
   readonly delegate?: (input: PlanInput) => Promise<Host>;
   /** In a rolling stage: the gate is passed again before it, although the host has begun to change. */
   readonly gated?: true;
+  /** In a rolling stage: if a delegate's phase has passed the gate seconds ago, that counts for this one too. */
+  readonly follows?: true;
   /** In a rolling stage: it leaves the host in service, so the gate is passed again before the next phase. */
   readonly preliminary?: true;
   /** Earlier phases make its steps necessary: a plan lists them although their checks hold now. */

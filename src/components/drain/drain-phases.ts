@@ -184,6 +184,8 @@ export function drainPhase(name: string, rules: DrainRules): Phase {
   });
   return {
     ...phase,
+    // The checks would take CPU time from an operator that has just seen the cordon, and moves its primary.
+    follows: true,
     watch: (input) => webhooksReturn(input, rules.leaves),
     exclusive: async (input) => (await installedStores(await apiFor(input), input.cluster)).length > 0,
   };

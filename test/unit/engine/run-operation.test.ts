@@ -328,6 +328,32 @@ describe('runOperation on several hosts', () => {
       ]);
     });
 
+    test.each([
+      [0, 'gate cordon drain gate roll gate'],
+      [6000, 'gate cordon gate drain gate roll gate'],
+    ])('with %i ms between a cordon and its drain: %s', async (ms, order) => {
+      const [log, clock] = [[] as string[], hastyClock()];
+      const logged = (name: string) => ({
+        ...phase(name, { file: touch(`/${name}`) }),
+        awaits: async () => {
+          log.push(name);
+          await clock.sleep(ms, new AbortController().signal);
+          return undefined;
+        },
+      });
+      const delegate = async ({ host }: PlanInput) => host;
+      const phases = [{ ...logged('cordon'), delegate }, { ...logged('drain'), delegate, follows: true as const }, logged('roll')];
+      const gate = {
+        name: 'gate',
+        run: async () => {
+          log.push('gate');
+          return [];
+        },
+      };
+      await run([machine('m1')], { operation: operationOf(rolling(phases, [gate])), clock });
+      expect(log.join(' ')).toBe(order);
+    });
+
     test('is skipped if nothing has to be changed, and in plan mode', async () => {
       const machines = names.map((name) => machine(name));
       const log: string[] = [];
