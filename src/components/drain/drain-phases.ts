@@ -164,7 +164,11 @@ export function drainPhase(name: string, rules: DrainRules): Phase {
     const isReplica = (pod: Pod) => notes.some(({ ready }) => (ready[pod.workload] ?? 0) > 1) && !sharesVolume(pod);
     const uids = noteOn(node)?.uids;
     const kin = ({ controller, workload }: Pod) => [controller?.uid ?? [], uids?.[workload] ?? []].flat();
-    const gone = (some: readonly Pod[]) => evicted(some.map((pod) => ({ uid: pod.uid, kin: isReplica(pod) ? kin(pod) : undefined })));
+    const gone = (some: readonly Pod[]) =>
+      evicted(
+        some.map((pod) => ({ uid: pod.uid, kin: isReplica(pod) ? kin(pod) : undefined })),
+        isCareful ? moving : [],
+      );
     const hint = `${rules.remedy(host)}. With --workload-timeout 0, a drain waits for no replica and no Job`;
     const kinds = [
       ['', ''],

@@ -7,6 +7,7 @@ import { covers, isOfOperator } from './budget-problems.ts';
 import { type Api, list, write } from './cluster-objects.ts';
 import { cordoned, type Goal, uncordoned } from './node-goals.ts';
 import { type Pod, podsIn, podsOn } from './pods.ts';
+import { switchover } from './replicas/instances.ts';
 
 export interface Eviction {
   readonly uid: string;
@@ -17,8 +18,8 @@ export interface Eviction {
 /** Other nodes are drained meanwhile, and may have the other replica. */
 const alone = pLimit(1);
 
-/** These pods have stopped. Others do not count: a successor may tolerate the cordon. */
-export function evicted(evictions: readonly Eviction[]): Goal {
+/** These pods have stopped. Others do not count: a successor may tolerate the cordon. None leaves during a switchover of `databases`. */
+export function evicted(evictions: readonly Eviction[], databases: readonly Pod[] = []): Goal {
   const kinOf = new Map(evictions.map(({ uid, kin }) => [uid, kin]));
   return async (asked) => {
     const { api, name, acts } = asked;
@@ -27,6 +28,8 @@ export function evicted(evictions: readonly Eviction[]): Goal {
     // Only a finalizer keeps one that is released.
     const left = pods.filter(({ uid, released, ended, deletedAt }) => kinOf.has(uid) && !released && !(ended && deletedAt === undefined));
     const running = left.filter(({ deletedAt }) => deletedAt === undefined);
+    const changing = acts && running.length > 0 ? await switchover(api, databases) : undefined;
+    if (changing !== undefined) return changing;
     const reasons = new Map<Pod, string | undefined>(running.map((pod) => [pod, 'it still runs']));
     const going = new Set<string>();
     for (const pod of acts ? running.filter(({ uid }) => kinOf.get(uid) === undefined) : []) reasons.set(pod, await evict(api, pod));

@@ -9,6 +9,7 @@ import { type Api, list, requestAction, write } from '../cluster-objects.ts';
 import { nodePhase } from '../drain-phases.ts';
 import { claimOf, hasCondition, isConfined } from '../objects.ts';
 import { type Pod, podsIn } from '../pods.ts';
+import { isPrimary } from './instances.ts';
 import { replicasReturn } from './short-data.ts';
 
 const mark = 'trivet.dev/given-up';
@@ -16,7 +17,6 @@ const claimsWith = (label: string) => `/api/v1/persistentvolumeclaims?labelSelec
 const idOf = ({ metadata }: Named) => `${metadata.namespace}/${metadata.name}`;
 const pathOf = (id: string, kind: string) => `/api/v1/namespaces/${id.replace('/', `/${kind}/`)}`;
 const isOf = ({ metadata }: Named, { ready, labels }: Pod) => ready && labels['cnpg.io/cluster'] === metadata.labels?.['cnpg.io/cluster'];
-const isPrimary = ({ labels }: Pod) => labels['cnpg.io/instanceRole'] === 'primary';
 
 /** NAMESPACE/NAME of the claims that only these nodes can use, while another instance serves. A dead primary may have the last rows. */
 export async function spareClaims(
