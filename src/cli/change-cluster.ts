@@ -75,7 +75,7 @@ export async function changeCluster<Outcome>(options: RunOptions, change: Change
   const { output: format, verbose = false } = options;
   const { present, provide, save, approve } = change;
   const json = isForPrograms(format);
-  const screen = showEvents({ stream: process.stderr, tty: process.stderr.isTTY === true, verbose });
+  const screen = showEvents({ stream: process.stderr, tty: process.stderr.isTTY === true, verbose: verbose && !options.dryRun });
   const show = (text: string) => {
     screen.pause();
     process.stderr.write(fitTerminal(text, process.stderr));

@@ -43,3 +43,8 @@ test('fieldChange shows the lines that differ, the part of a long text that does
   expect(shown({ a: 'one\ntwo\n' }, { a: 'one\n\u001b[2Jthree\n' })).toBe('a:\n  - two\n  + ?[2Jthree');
   expect(shown({ a: `${'x'.repeat(900)}old` }, { a: `${'x'.repeat(900)}new` })).toMatch(/^a: …x{40}old → …x{40}new$/);
 });
+
+test("fieldChange: the path of a password's file hides nothing", () => {
+  const to = 'ipmitool -f /etc/bmc-password chassis power off';
+  expect(fieldChange({ path: ['run'], from: undefined, to }).to).toBe(to);
+});

@@ -3,6 +3,7 @@
 import { type Api, list } from '../components/drain/cluster-objects.ts';
 import { claimOf, hasCondition, isConfined } from '../components/drain/objects.ts';
 import { isEvicted, type Pod, podsIn, podsOn } from '../components/drain/pods.ts';
+import { hasStandby } from '../components/drain/replicas/instances.ts';
 import { spareClaims } from '../components/drain/replicas/spare-claims.ts';
 import { fencedLabel } from '../components/node-fencing/fence-node.ts';
 import type { KubeNode, Volume } from '../model/api-objects.ts';
@@ -35,12 +36,15 @@ export async function downNodeProblems(api: Api, names: readonly string[]): Prom
       // A pod that was deleted there waits for its volume without a node.
       const waiting = neighbours.flat().filter((pod) => pod.node === '' && pod.claims.some((claim) => claims.has(claim)));
       const pods = [...present.filter((pod) => pod.node === host && isEvicted(pod, true)), ...waiting];
-      const fates = Map.groupBy(pods, (pod) => fateOf(pod, claims, spare));
+      const fates = Map.groupBy(pods, (pod) => fateOf(pod, claims, spare, neighbours.flat()));
       const found = Object.entries(advice(host)).flatMap(([fate, [words, remedy]]) => {
         const workloads = [...new Set(fates.get(fate)?.map(({ workload }) => workload))].sort();
         return workloads.length === 0 ? [] : problem(`${words}: ${listed(workloads, 10)}`, remedy);
       });
-      const fenced = problem('fenced: its pods and volumes are free', 'switch it on: it returns by itself after its boot');
+      const fenced = problem(
+        'fenced: its pods and volumes are free',
+        'if it is still off, switch it on: it returns by itself after its boot',
+      );
       return labels[fencedLabel] === undefined ? found : [...found, fenced];
     });
   return (await Promise.all(each)).flat();
@@ -53,9 +57,10 @@ function fenceProblems({ metadata: { name, labels = {} }, status }: KubeNode): r
     : [['it has booted, and is still fenced', 'wait 10 s; on a control-plane node: systemctl status trivet-unfence.timer']];
 }
 
-function fateOf({ claims, controller, lasts, deletedAt }: Pod, local: ReadonlySet<string>, spare: ReadonlySet<string>): string {
+function fateOf(pod: Pod, local: ReadonlySet<string>, spare: ReadonlySet<string>, neighbours: readonly Pod[]): string {
+  const { claims, controller, lasts, deletedAt } = pod;
   const own = claims.filter((claim) => local.has(claim));
-  if (own.length > 0) return own.every((claim) => spare.has(claim)) ? 'replica' : 'onlyCopy';
+  if (own.length > 0) return own.every((claim) => spare.has(claim)) ? 'replica' : hasStandby(pod, neighbours) ? 'primary' : 'onlyCopy';
   if (controller?.kind === 'StatefulSet' || (controller !== undefined && claims.length > 0)) return 'held';
   if (deletedAt !== undefined) return 'over';
   return controller === undefined || !lasts ? 'unowned' : 'moving';
@@ -69,11 +74,15 @@ function advice(host: string): Readonly<Record<string, readonly [string, string]
       `wait, and bring ${host} back: fencing does not help them, and removing it gives the data up`,
     ],
     held: ['they start elsewhere only once this node is known to be off', `if it is off: trivet fence ${host}; if it is back soon, wait`],
+    primary: [
+      'they have lost their primary, and their operator promotes a replica on another node',
+      `wait a minute or two; until then, do not remove ${host}: it may have the last rows`,
+    ],
     replica: [
       'they have lost a replica, and serve from other nodes',
-      `wait for ${host}; if it is gone for good, trivet replace or trivet remove make a new one`,
+      `wait for ${host}; if it is gone for good, trivet replace ${host} or trivet remove ${host} makes a new one`,
     ],
     unowned: ['their work is interrupted', `bring ${host} back: Kubernetes deletes their pods after about six minutes`],
-    moving: ['they move to other nodes by themselves', 'wait'],
+    moving: ['they move to other nodes by themselves, if one can run them', 'wait'],
   };
 }

@@ -14,11 +14,11 @@ const watchdog = text('the path of a watchdog, such as /dev/watchdog1', /^(\/[\w
 export const fencing = z
   .union(
     [z.enum(['none', 'watchdog'], expects('none or watchdog')), z.strictObject({ powerOff }), z.strictObject({ watchdog })],
-    expects('one of none, watchdog, {watchdog: /dev/watchdog1} and {powerOff: COMMAND}'),
+    expects('none, watchdog, or a map with a single key: {watchdog: /dev/watchdog1} or {powerOff: COMMAND}'),
   )
   .optional()
   .describe(
-    'Frees the pods and volumes of a dead node without a person, and ends its pods that have no controller. watchdog: a node that is cut off resets itself through /dev/watchdog. none ends it.',
+    'Frees the pods and volumes of a dead node without a person, and ends its pods that have no controller. watchdog: a node that is cut off resets itself through /dev/watchdog. A map has either powerOff or watchdog. none ends it.',
   );
 
 const entry = z.strictObject(

@@ -9,6 +9,8 @@ import { onlyCopies, refuseOnlyCopies } from '../../operations/members/only-copi
 import { interruptedTasks, removalEffects, turnEffects } from './drain-effects.ts';
 import { cordonPhase } from './drain-phases.ts';
 import { milli } from './objects.ts';
+import { podsOn } from './pods.ts';
+import { switchover } from './replicas/instances.ts';
 import { noteKey } from './workloads.ts';
 
 const cluster = bind(specOf(clusterFile({ masters: 1, workers: 2 })), undefined);
@@ -332,6 +334,18 @@ describe('with an operator', () => {
     expect((await dead(instance('pg-2', 'w2', 'primary'))).volumes).toEqual([]);
   });
 
+  test.for([
+    ['unhealthy', 'replica', 'the Cluster.postgresql.cnpg.io shop/pg is getting a new primary'],
+    ['unhealthy', 'primary', undefined],
+    ['primary', 'replica', undefined],
+  ] as const)('switchover: with %s here and %s elsewhere', async ([here, there, why]) => {
+    const api = {
+      master: cluster.hosts[0] ?? expect.fail(),
+      read: reading(objects(instance('pg-1', 'w1', here), instance('pg-2', 'w2', there))),
+    };
+    expect(await switchover(api, await podsOn(api, ['w1']))).toBe(why);
+  });
+
   test('cordonPhase: waits for replicas unless the node is drained, or its turn has begun', async () => {
     const rules = { hosts: workers, leaves: false, concerns: () => true, seconds: () => 1, remedy: () => '' };
     const waits = async (w1: object, ...pods: object[]) => {
@@ -345,6 +359,15 @@ describe('with an operator', () => {
     };
     expect([await waits(node('w1')), await waits(cordoned, primary)]).toEqual([true, true]);
     expect([await waits(cordoned), await waits(begun, primary)]).toEqual([false, false]);
+  });
+
+  test.for([
+    [[instance('pg-2', 'w2', 'replica')], /lost their primary.*shop\/pg; wait/],
+    [[], /only on this node.*shop\/pg; wait/],
+  ] as const)('downNodeProblems: a dead primary, case %#', async ([others, says]) => {
+    const read = reading({ ...objects(instance('pg-1', 'w1', 'primary'), ...others), nodes: [m1, node('w1', {}, 'Unknown'), node('w2')] });
+    const problems = await downNodeProblems({ master: cluster.hosts[0] ?? expect.fail(), read }, ['w1']);
+    expect(problems.map(({ message, remedy }) => `${message}; ${remedy}`)).toEqual(one(says));
   });
 
   test('downNodeProblems: tells whether to wait or to fence', async () => {
@@ -366,7 +389,7 @@ describe('with an operator', () => {
       ...one(/known to be off: StatefulSet shop\/san; if it is off: trivet fence w1/),
       ...one(/lost a replica.*shop\/pg; wait/),
       ...one(/interrupted: Pod shop\/debug;/),
-      ...one(/by themselves: ReplicaSet shop\/web; wait/),
+      ...one(/by themselves.*: ReplicaSet shop\/web; wait/),
     ]);
   });
 });

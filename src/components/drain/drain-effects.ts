@@ -13,6 +13,7 @@ import { hasRefuge } from './node-turns.ts';
 import { claimOf, hasCondition, selectsNode } from './objects.ts';
 import { ignoresCordon } from './placement.ts';
 import { allPods, isEvicted, type Pod } from './pods.ts';
+import { hasStandby, neighboursOf } from './replicas/instances.ts';
 import { spareClaims } from './replicas/spare-claims.ts';
 import { successorProblems } from './successors.ts';
 import { nodesOf, type Survey, survey } from './survey.ts';
@@ -123,6 +124,7 @@ export async function haltEffects(
   const drained = seconds === 0 ? [] : seen.pods.filter((pod) => ready.has(pod.node) && isEvicted(pod, false));
   const { destroys, problems } = await evictionEffects(seen, drained, seconds);
   const stranded = await seen.stranded();
+  const neighbours = await neighboursOf(seen.api, drained);
   const waiting = [
     ...Map.groupBy(
       drained.filter((pod) => !ignoresCordon(pod)),
@@ -130,7 +132,11 @@ export async function haltEffects(
     ),
   ]
     .flatMap(([name, pods]) => [...stranded(pods, new Set([name]))])
-    .map(([pod, why]) => warning(pod, 'drain-pods', `is down until its node returns: ${why}`, 'to avoid that, add a node that can run it'));
+    .map(([pod, why]) =>
+      hasStandby(pod, neighbours)
+        ? warning(pod, 'drain-pods', `is down until its node returns, while ${standingBy}`, 'nothing is left to do')
+        : warning(pod, 'drain-pods', `is down until its node returns: ${why}`, 'to avoid that, add a node that can run it'),
+    );
   const stays = 'tolerates a cordon: its successor may start on the same node, and is then down until that returns';
   const tolerant = drained
     .filter(ignoresCordon)
@@ -147,6 +153,8 @@ export async function haltEffects(
     daemons: new Set(seen.pods.flatMap((pod) => (pod.ready && pod.controller?.kind === 'DaemonSet' ? [pod.uid] : []))),
   };
 }
+
+const standingBy = 'its database serves: a primary moves first, which takes seconds, and each node waits for all replicas';
 
 /** For a stop of the whole cluster. */
 export async function interruptedTasks(api: Api): Promise<readonly string[]> {

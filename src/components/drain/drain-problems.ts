@@ -5,6 +5,7 @@ import type { Problem } from '../../model/check.ts';
 import { budgetProblems, covers } from './budget-problems.ts';
 import { ignoresCordon } from './placement.ts';
 import type { Pod } from './pods.ts';
+import { isInstance } from './replicas/instances.ts';
 import { once, type Survey } from './survey.ts';
 import { interrupted, webhookProblems } from './webhooks.ts';
 
@@ -55,7 +56,8 @@ function slowPod(pod: Pod, seconds: number): readonly Problem[] {
       warning(pod, 'drain-pods', `has the finalizer ${finalizers.join(', ')}: it stops, but keeps its name until that is removed`, remedy),
     ];
   }
-  if (pod.graceSeconds <= seconds) return [];
+  // CloudNativePG asks for 30 minutes, but a primary has moved before its eviction.
+  if (pod.graceSeconds <= seconds || isInstance(pod)) return [];
   return [
     warning(
       pod,

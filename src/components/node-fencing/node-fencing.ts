@@ -97,7 +97,7 @@ async function agentSteps({ cluster, host, read }: PlanInput, fencing: Fencing):
       undo: { removes: [agentDirectory, runDirectory] },
       ...(nodes(cluster).length < 3 && { warning: 'nothing will be fenced: that needs three nodes' }),
       ...(lacksDevice && {
-        warning: `${fencing.watchdog} does not exist, so this node will not be fenced: load the driver of its watchdog`,
+        warning: `${fencing.watchdog} does not exist, so this node will not be fenced: enable its watchdog in the firmware or hypervisor, and load the driver, such as iTCO_wdt or i6300esb`,
       }),
     },
     step('answers', 'wait for the fencing agent', {
