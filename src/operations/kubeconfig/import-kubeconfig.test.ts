@@ -38,7 +38,7 @@ test.each([
 
 test.each([
   ['it has no personal certificate', () => fileOf('kubernetes-admin')],
-  ['incomplete', () => fileOf(ana, (text) => text.slice(0, 900))],
+  ['incomplete', () => fileOf(ana, (text) => text.slice(0, text.indexOf('users:')))],
   ['no such file', () => join(pki.directory, 'missing')],
 ])('a file is refused: %s', async (why, path) => {
   await expect(readImported(path())).rejects.toThrow(new RegExp(`^cannot import .*${why}`));
