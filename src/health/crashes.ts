@@ -34,7 +34,9 @@ function lastWords({ kubernetes }: Cluster): Fact<readonly (readonly [string, st
 
 export function reasonIn(line: string): string {
   const { msg, error } = fieldsOf(parseJson(line));
-  const text = msg ? [msg, error ?? []].flat().join(': ') : (/ err="(.*)"/.exec(line)?.[1] ?? line.replace(/^F\d{4} [^\]]*\] /, ''));
+  const text = msg
+    ? [msg, error ?? []].flat().join(': ')
+    : (/ err="((?:\\.|[^"\\])*)"/.exec(line)?.[1] ?? line.replace(/^F\d{4} [^\]]*\] /, ''));
   return text.replace(/\p{Cc}/gu, ' ').slice(0, 300);
 }
 

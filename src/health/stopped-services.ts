@@ -33,5 +33,7 @@ function cure({ name, adopted }: Host, unit: string, reason: string): Partial<Pr
   if (adopted) return {};
   if (unit === 'containerd' && /^panic: |meta\.db|invalid database|failed to recover state/.test(reason))
     return { remedy: `its data are damaged; clean the host, and let it join again: trivet replace ${name}` };
-  return /config\.toml|unknown service runtime/.test(reason) ? { remedy: "trivet up restores containerd's configuration" } : {};
+  return /config\.toml|unmarshal TOML|unknown service runtime/.test(reason)
+    ? { remedy: "trivet up restores containerd's configuration" }
+    : {};
 }

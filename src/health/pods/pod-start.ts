@@ -66,7 +66,11 @@ async function waitingPods({ cluster, hosts, read }: CheckInput): Promise<readon
     const found = master && (await unlessUnreadable(read(master, apiList<Item>(`/api/v1/${path}`))));
     return found?.kind === 'listed' ? found.items : [];
   };
-  const events = (await list<SandboxEvent>('events?fieldSelector=reason%3DFailedCreatePodSandBox')).filter(({ count = 1 }) => count > 2);
+  const all = await list<SandboxEvent>('events?fieldSelector=reason%3DFailedCreatePodSandBox');
+  // Each try has an event of its own if the message names its sandbox.
+  const events = [...Map.groupBy(all, ({ involvedObject }) => involvedObject.uid).values()]
+    .filter((own) => own.reduce((tries, { count = 1 }) => tries + count, 0) > 2)
+    .flat();
   const pods = events.length === 0 ? [] : await list<PodObject>('pods?fieldSelector=status.phase%3DPending');
   const problems = pods.flatMap(({ metadata: { uid, name, namespace }, spec: { nodeName = '' }, status }): readonly Problem[] => {
     const { message } = events.findLast(({ involvedObject }) => involvedObject.uid === uid) ?? {};

@@ -1,5 +1,6 @@
 /** Checks: etcd has no Secret as plain text where the cluster is meant to encrypt them, and none with a key that the apiservers lack. */
 
+import { flagsIn } from '../../components/kubeadm/manifest-flags.ts';
 import { type Key, keyFile, keysIn, keysPath } from '../../components/kubeadm/security/key-file.ts';
 import { askKeys, countsIn } from '../../components/kubeadm/security/key-steps.ts';
 import { apiserverManifest, encryptionIn, securityIn } from '../../components/kubeadm/security/level.ts';
@@ -39,10 +40,10 @@ async function secretProblems(input: CheckInput, always: boolean): Promise<reado
   return [];
 }
 
-/** None if the host has no apiserver, or does not answer: other checks report that. */
+/** None if the host has no apiserver, a broken manifest, or does not answer: other checks report that. */
 async function apiserverOn(host: Host, { cluster, read }: CheckInput): Promise<readonly Apiserver[]> {
   const found = await valueOrReason(Promise.all([read(host, apiserverManifest), read(host, keyFile)]));
-  if (typeof found === 'string' || found[0] === '') return [];
+  if (typeof found === 'string' || flagsIn(found[0]).size === 0) return [];
   const [manifest, file] = found;
   const path = encryptionIn(manifest);
   const keys = (path === keysPath && keysIn(file.reveal())) || [];

@@ -130,7 +130,7 @@ kubectl --kubeconfig /root/admin.conf run waits --image ${sandboxImage} --overri
     name: "containerd's configuration cannot be read (containerd/containerd#7844)",
     on: 'w1',
     plant: `echo '[plugins' >> /etc/containerd/config.toml; ${restartRuntime}`,
-    says: /containerd is not running .*config.toml.*; trivet up/,
+    says: /containerd is not running .*TOML at row.*; trivet up/,
     cure: up,
   },
   {
