@@ -18,6 +18,7 @@ test.each<[string, Json]>([
   ['an argument', { args: ['--db-password=hunter2!'] }],
   ['the word after a flag', { args: ['--token', 'hunter2!'] }],
   ['a command', { run: 'mysql --password hunter2! shop' }],
+  ['the argument of a program', { run: '/usr/bin/set-password hunter2!' }],
   ['a URL', { url: 'postgres://shop:hunter2!@db/shop' }],
   ['a file', { 'app.ini': '[db]\npassword = hunter2!\n' }],
   ['a key in PEM', { tls: '-----BEGIN EC PRIVATE KEY-----\nhunter2\n-----END EC PRIVATE KEY-----\n' }],
@@ -42,9 +43,4 @@ test('fieldChange hides a changed variable, and shows what only sounds secret', 
 test('fieldChange shows the lines that differ, the part of a long text that does, and no control character', () => {
   expect(shown({ a: 'one\ntwo\n' }, { a: 'one\n\u001b[2Jthree\n' })).toBe('a:\n  - two\n  + ?[2Jthree');
   expect(shown({ a: `${'x'.repeat(900)}old` }, { a: `${'x'.repeat(900)}new` })).toMatch(/^a: …x{40}old → …x{40}new$/);
-});
-
-test("fieldChange: the path of a password's file hides nothing", () => {
-  const to = 'ipmitool -f /etc/bmc-password chassis power off';
-  expect(fieldChange({ path: ['run'], from: undefined, to }).to).toBe(to);
 });

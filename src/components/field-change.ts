@@ -17,8 +17,8 @@ const word =
 const named = new RegExp(word, 'i');
 /** These name a secret or describe one. */
 const harmless = /(name|file|path|ref|mode|ttl|seconds|length)\]?$/i;
-/** In a file or a command. The word after a path is no value of it. */
-const assigned = new RegExp(`([\\w.-]{0,40}(?:${word})[\\w.-]{0,40})(["']?\\s*[:=]\\s*|(?<=-[\\w-]+)(?<!/[\\w.-]+) +)(\\S.*)`, 'gi');
+/** In a file or a command. */
+const assigned = new RegExp(`([\\w.-]{0,40}(?:${word})[\\w.-]{0,40})(["']?\\s*[:=]\\s*|(?<=-[\\w-]+) +)(\\S.*)`, 'gi');
 
 export function fieldChange({ path, from, to }: Difference, hidden: Hidden = {}): FieldChange {
   const all = hidden.all === true || path.some((part) => /^(extraEnvs|receivers)$/.test(part)) || isSecretPlace(path);
